@@ -49,7 +49,7 @@ import tools.jackson.databind.JsonNode;
 class ArchitectureTest {
   private static final String ROOT_PACKAGE = "org.asaman";
 
-  /// The Java packages that execute a build plan, as ArchUnit patterns.
+  /// The ArchUnit patterns for the Java packages that run builds.
   private static final String[] EXECUTION_PACKAGES = {"..engine.build..", "..engine.lock"};
 
   /// All production classes of asaman, excluding generated protocol classes.
@@ -107,8 +107,8 @@ class ArchitectureTest {
         .check(PRODUCTION_CLASSES);
   }
 
-  /// Subclasses of [TargetSystem] must not be public. Code that runs builds must not check whether
-  /// a toolchain is hermetic, because that decision belongs to the build planner.
+  /// Only the build planner may choose between the host's compilers and pinned compilers. Code that
+  /// runs builds must treat both alike.
   @Test
   void keepsBuildExecutionIndependentOfToolchainType() {
     assertThat(TargetSystem.class.getPermittedSubclasses())
@@ -264,8 +264,8 @@ class ArchitectureTest {
         .check(PRODUCTION_CLASSES);
   }
 
-  /// The `cli.legacy` package is exempt from this rule, because its commands convert one JSON
-  /// format to another.
+  /// Verification results must be handled as typed objects, not as `JsonNode`. The `cli.legacy`
+  /// package is exempt, because it only converts between JSON formats.
   @Test
   void forbidsUntypedJsonInResultHandlingCode() {
     noClasses()
@@ -341,8 +341,8 @@ class ArchitectureTest {
         .check(PRODUCTION_CLASSES);
   }
 
-  /// The JSON writer is exempt from this rule, because its output includes each full
-  /// [WheelVerificationResult].
+  /// The text, Markdown and SARIF formatters must only render a finished report. The JSON formatter
+  /// is exempt, because it prints the complete verification results.
   @Test
   void keepsPassOrFailLogicOutOfReportFormatters() {
     noClasses()

@@ -21,8 +21,8 @@ class PackageManagerEncapsulationTest {
   private static final Pattern ADAPTER_CLASS_NAME =
       Pattern.compile("Poetry|Pdm|Pipenv|Pipfile|(Uv|Pip)\\w+Adapter");
 
-  /// The classes that may mention a package manager although they are not named after one. Each key
-  /// is the reason for the exemption.
+  /// The classes that are exempt from the ban on mentioning package managers such as Poetry,
+  /// grouped by the reason for the exemption.
   private static final Map<String, List<String>> EXEMPT_CLASSES_BY_REASON =
       Map.of(
           "registers the adapters",

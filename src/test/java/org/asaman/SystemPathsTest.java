@@ -27,8 +27,7 @@ class SystemPathsTest {
   /// The Java packages that run only on Linux, and so may hard-code Unix paths.
   private static final Set<String> LINUX_ONLY_PACKAGES = Set.of("sandbox", "rootfs");
 
-  /// Maps each class that may hard-code a Unix path to the reason why. Classes in
-  /// [#LINUX_ONLY_PACKAGES] need no entry.
+  /// Maps each class that may hard-code a Unix path to the reason for the exemption.
   private static final Map<String, String> EXEMPTION_REASONS_BY_CLASS =
       new TreeMap<>(
           Map.ofEntries(
@@ -120,8 +119,8 @@ class SystemPathsTest {
         .containsExactlyInAnyOrder("/usr/bin/env", "PATH=/bin:\1");
   }
 
-  /// Sample input for the class file scan. Two of its strings contain system paths, and the others
-  /// only look similar.
+  /// Sample input for testing the detection of hard-coded Unix paths. Two of the strings contain
+  /// such a path, and the others only look similar.
   record Example(String name) {
     List<String> sampleStrings() {
       return List.of(

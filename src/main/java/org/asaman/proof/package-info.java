@@ -1,5 +1,6 @@
-/// Decides whether a wheel comes from its source distribution and its commit.
+/// Verifies that a wheel was built from its sdist, and that the sdist matches its Git commit.
 ///
-/// `service` runs a verification: `input` selects the wheels, `check` tests each of them with the
-/// help of `compare` and `buildsystem`, `result` holds the outcome, and `evidence` signs it.
+/// Start in the `service` package, which runs a verification. The `input` package selects the
+/// wheels, and `check` tests them using `compare` and `buildsystem`. The `result` package holds the
+/// outcome, and `evidence` signs that outcome.
 package org.asaman.proof;

@@ -119,8 +119,8 @@ enum FuzzedParser {
     this.parseFunction = parseFunction;
   }
 
-  /// Runs this parser on the input. Ignores ordinary parse errors, so that only a crash or a wrong
-  /// result reaches the fuzzer.
+  /// Runs this parser on the input, and ignores the exceptions that normally signal invalid input.
+  /// Any other failure propagates, so that the fuzzer reports it as a bug.
   void parseIgnoringExpectedErrors(byte[] data) throws InterruptedException {
     try {
       parseFunction.parse(data);

@@ -28,10 +28,11 @@ final class BackgroundClassPreloader implements AutoCloseable {
     var _ = TomlTableReader.parse("", "");
   }
 
-  /// Waits for the preload thread to finish. Two threads that initialize a library's classes in
-  /// different orders could otherwise deadlock.
+  /// Waits for the preload thread to finish.
   @Override
   public void close() {
+    // Wait before the main thread uses the libraries. Two threads can deadlock if they initialize
+    // the same classes in different orders.
     try {
       thread.join();
     } catch (InterruptedException _) {

@@ -19,12 +19,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Generates the class list for the JVM's class data sharing (CDS) archive, which speeds up
-/// asaman's startup. This tool runs while asaman itself is built.
-///
-/// Classes are selected by name pattern. Recording a real run would need a network and a sandbox,
-/// and would not be reproducible.
+/// A build-time tool that lists the classes for the JVM's class data sharing (CDS) archive, which
+/// speeds up asaman's startup.
 public final class ClassDataSharingListGenerator {
+  /// Matches the names of the classes to put in the JVM's class data sharing archive.
   private static final Pattern ARCHIVED_CLASSES =
       Pattern.compile(
           "(org/asaman|picocli|com/jcraft|tools/jackson|com/fasterxml|org/tomlj|org/antlr|com/google/protobuf|org/slf4j)/.*"
@@ -47,6 +45,8 @@ public final class ClassDataSharingListGenerator {
   /// Writes the class list to the file `args[0]`. The remaining arguments are the jars or class
   /// directories to scan.
   public static void main(String[] args) throws IOException {
+    // Select classes by name pattern. Recording which classes a real run loads would need a network
+    // and a sandbox, and would not be reproducible.
     SortedSet<String> lines = new TreeSet<>();
     for (String module : List.of("java.base", "java.management", "jdk.management")) {
       addClassesUnder(Path.of(URI.create("jrt:/" + module)), lines);
@@ -79,8 +79,8 @@ public final class ClassDataSharingListGenerator {
     }
   }
 
-  /// Adds a line for each lambda of the class, in the format of `-XX:DumpLoadedClassList`. The JVM
-  /// then archives the lambda classes instead of generating them on every run.
+  /// Adds a class-list entry to `lines` for each lambda in the class, so that the JVM can archive
+  /// the lambda instead of generating it on every run.
   private static void addLambdas(String className, ClassModel model, Set<String> lines) {
     for (var entry : model.constantPool()) {
       if (entry instanceof InvokeDynamicEntry callSite
@@ -88,6 +88,7 @@ public final class ClassDataSharingListGenerator {
           && callSite.bootstrap().arguments().get(0) instanceof MethodTypeEntry erasedType
           && callSite.bootstrap().arguments().get(1) instanceof MethodHandleEntry implementation
           && callSite.bootstrap().arguments().get(2) instanceof MethodTypeEntry instantiatedType) {
+        // This is the line format that `-XX:DumpLoadedClassList` writes.
         lines.add(
             String.join(
                 " ",

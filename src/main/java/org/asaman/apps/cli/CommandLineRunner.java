@@ -173,8 +173,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     return console.execute(commandLine, arguments.toArray(String[]::new));
   }
 
-  /// Returns the project's settings as extra arguments for the selected command. Options that the
-  /// user already passed are left out.
+  /// Reads the project's `[tool.asaman]` settings and returns them as command-line arguments, such
+  /// as `--python=3.12`. Skips options that the user already passed.
   private static List<String> readOptionsFromSettings(
       CommandLine commandLine, List<String> arguments) {
     try {
@@ -199,7 +199,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
                     // published wheels.
                     || (argument.startsWith("--exclude-newer=")
                         && command.findOption("--sde") == null);
-            // A project under verification must not choose the mirror that supplies the compilers.
+            // Ignore the `toolchain-mirror` setting during verification. An untrusted project could
+            // otherwise supply the compilers that check its own wheels.
             boolean isUnsafe =
                 argument.startsWith("--toolchain-mirror=")
                     && command.findOption("--toolchain") == null;
@@ -227,8 +228,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     return createAsamanCommandLine(console, SUBCOMMANDS.keySet());
   }
 
-  /// Creates the `asaman` parser with only the subcommands named in `arguments`, because each
-  /// subcommand adds milliseconds to startup. Adds all subcommands if `arguments` names none.
+  /// Creates the `asaman` parser with only the subcommands that are needed to parse `arguments`.
+  /// Skipping the others shortens startup.
   private static CommandLine createAsamanCommandLine(
       Console console, Collection<String> arguments) {
     CommandLine commandLine = new AsamanCommand().createCommandLine(console);
@@ -417,7 +418,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
       }
       case MachineSetupException setupError -> {
         int exitCode = reportFailure(setupError.error());
-        // Exit with 2 if the index fails, as on a bad login. Exit code 1 would blame a package.
+        // Exit with 2 if the package index fails, for example by rejecting the credentials. Exit
+        // code 1 would wrongly suggest that a package failed.
         yield setupError.error().problem() instanceof Problem.IndexFailed
             ? ExitCode.USAGE
             : exitCode;

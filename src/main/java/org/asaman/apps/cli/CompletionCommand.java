@@ -32,8 +32,8 @@ final class CompletionCommand extends AbstractCliCommand {
     }
   }
 
-  /// Matches the lines to remove from picocli's completion script. These lines disable file name
-  /// completion or change how zsh completes unrelated aliases.
+  /// Matches the lines to remove from picocli's generated completion script. Those lines have side
+  /// effects, such as turning off file name completion or changing zsh's alias settings.
   private static final Pattern UNWANTED_SCRIPT_LINES =
       Pattern.compile("(?m)^.*(compopt \\+o default|COMPLETE_ALIASES$|alias ).*\n");
 
@@ -46,8 +46,8 @@ final class CompletionCommand extends AbstractCliCommand {
         [ "${COMP_WORDS[at-1]}" != = ] || COMP_WORDS[at-1]=${COMP_WORDS[at-2]}
       """;
 
-  /// Shell code that makes the first Tab press work in zsh. On that press, zsh only loads the
-  /// script from `$fpath`, so the script must call the completion function itself.
+  /// Shell code that makes completion work on the first Tab press in zsh. Without this code, the
+  /// first press only loads the completion script.
   private static final String ZSH_AUTOLOAD_SNIPPET =
       "[ \"${funcstack[1]-}\" != _asaman ] || _bash_complete -o default -F _complete_$service";
 

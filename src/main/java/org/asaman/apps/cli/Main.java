@@ -42,9 +42,11 @@ public final class Main {
     }
   }
 
-  /// URL-decodes the arguments if the launcher encoded them. The Windows launcher encodes arguments
-  /// because Java loses characters outside the system code page.
+  /// Returns the command-line arguments, undoing the Windows launcher's URL encoding if it was
+  /// applied.
   private static String[] decodeArguments(String[] rawArguments) {
+    // The Windows launcher URL-encodes arguments, because Java would lose characters outside the
+    // system code page.
     return Boolean.getBoolean("asaman.escaped")
         ? Stream.of(rawArguments)
             .map(argument -> URLDecoder.decode(argument, UTF_8))

@@ -8,10 +8,10 @@ import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The explanation and advice for one type of verification finding, read from `rules.json`.
-/// `tools/rules` generates `docs/rules.md` from that file too.
+/// The explanation and advice for one type of verification finding. Reports embed this text,
+/// because the manual has no stable URL to link to.
 ///
-/// Reports embed this text because the manual has no stable URL.
+/// The text comes from `rules.json`, which is also the source of `docs/rules.md`.
 record FindingTypeDocumentation(String group, String meaning, String example, String advice) {
   private static final class LazyHolder {
     static final Map<String, FindingTypeDocumentation> DOCUMENTATION_BY_ID =

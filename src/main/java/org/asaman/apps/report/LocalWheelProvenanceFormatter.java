@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// Formats the summary lines that say where the inputs for rebuilding locally built wheels came
-/// from, such as the project's lock file or the wheel's build record.
+/// Formats the report lines that say what each local wheel was verified against, such as the
+/// project's lock file.
 final class LocalWheelProvenanceFormatter {
   private LocalWheelProvenanceFormatter() {}
 

@@ -11,8 +11,8 @@ import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LineLocation;
 
-/// Resolves the file and line that a SARIF result points to. GitHub requires a file for every
-/// result, and displays only paths inside the repository, with symbolic links resolved.
+/// Resolves the file and line that a SARIF result points to. GitHub displays a result only if it
+/// names a real path (not a symbolic link) inside the repository.
 ///
 /// @param root the repository root, or the working directory if there is no repository
 /// @param fallbackLocation the location for results that have no file in the repository

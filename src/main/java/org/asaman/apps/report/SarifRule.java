@@ -44,7 +44,7 @@ record SarifRule(String id, String title, String description, String help) {
             + ".");
   }
 
-  /// Returns the rule for a failure of a whole wheel, as opposed to one file in the wheel.
+  /// Returns the SARIF rule for a failure of a whole wheel, as opposed to one file in the wheel.
   ///
   /// @param label the wheel's verification result, such as `unknown`
   static SarifRule forResultLabel(VerificationResultLabel label) {

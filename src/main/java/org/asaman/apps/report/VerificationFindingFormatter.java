@@ -30,8 +30,8 @@ final class VerificationFindingFormatter {
     return formatFileName(finding) + " " + VerificationMessageFormatter.describeFinding(finding);
   }
 
-  /// Returns the most relevant lines of the finding's file. In a diff, each line is labelled with
-  /// its side, such as `published` or `source`.
+  /// Returns the most relevant lines of a differing file. In a diff, each line has a prefix such as
+  /// `published` or `source`.
   static List<String> formatPreview(
       VerificationFinding finding, DiffSideLabels labels, int maxLines) {
     List<DiffPreviewSelector.Line> lines = DiffPreviewSelector.selectLines(finding, maxLines);
@@ -105,9 +105,9 @@ final class VerificationFindingFormatter {
         + (codeFileCount == 0 ? "" : ", " + codeFileCount + " with code");
   }
 
-  /// Returns the highest execution risk among the findings. An empty list yields `CODE`, because a
-  /// failure that names no file could involve executable code.
+  /// Returns the highest risk of code execution among the findings.
   static FileExecutionRisk findHighestRisk(List<VerificationFinding> findings) {
+    // Default to `CODE`, because a failure that names no file could involve executable code.
     return findings.stream()
         .map(VerificationFinding::executionRisk)
         .min(Comparator.naturalOrder())

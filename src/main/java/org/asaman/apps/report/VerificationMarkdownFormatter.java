@@ -15,7 +15,7 @@ import org.asaman.proof.result.VerificationFinding;
 /// Untrusted text is always formatted as code, so that it cannot inject links, mentions or HTML.
 public final class VerificationMarkdownFormatter {
   /// The report length after which no more failures are added, because GitHub drops job summaries
-  /// over 1 MiB. A single code block is limited to about half this length.
+  /// over 1 MiB.
   private static final int SOFT_LIMIT_CHARS = 100_000;
 
   private static final int MAX_WHEELS = 40;
@@ -166,9 +166,10 @@ public final class VerificationMarkdownFormatter {
     return fence + " " + body + " " + fence;
   }
 
-  /// Truncates a line and escapes control characters. Also breaks up long runs of backticks,
-  /// because Markdown renderers limit the length of the enclosing code fence.
+  /// Truncates and escapes an untrusted line for use in a Markdown code block.
   private static String sanitizeLine(String line) {
+    // Break up long runs of backticks. The enclosing fence must be longer than any run, and
+    // renderers limit the length of a fence.
     return DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(line, 2000))
         .replace("`".repeat(16), "`".repeat(15) + "\\u0060");
   }

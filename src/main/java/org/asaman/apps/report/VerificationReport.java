@@ -74,9 +74,9 @@ public record VerificationReport(
     return Stream.concat(summaryLines.stream(), summaryHints.stream().map(Hint::oneLine)).toList();
   }
 
-  /// Returns the failures for display, merged by release where possible. Omits the releases that
-  /// [#formatMissingSdistSummary] already lists.
+  /// Returns the failures to display individually, merged by release where possible.
   List<WheelsWithSameFindings> mergeFailuresByRelease() {
+    // Omit the releases without an sdist if a single summary line already lists them.
     boolean hasMissingSdistSummary = formatMissingSdistSummary().isPresent();
     return WheelsWithSameFindings.mergeByRelease(
         failures.stream()

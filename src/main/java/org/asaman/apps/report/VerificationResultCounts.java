@@ -15,12 +15,12 @@ import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 
-/// The wheel counts of a verification run. Results that are not about a wheel, such as a missing
-/// sdist, count only in `byRelease`.
+/// The wheel counts of a verification run.
 ///
 /// @param screened the number of wheels that were compared with their sdist without a rebuild
-/// @param results the number of wheels with each result
-/// @param byRelease the number of results for each release
+/// @param results the number of wheels with each result, such as `match`
+/// @param byRelease the number of results for each release, including results for files other than
+///   wheels
 public record VerificationResultCounts(
     long wheels,
     long failing,
@@ -55,8 +55,8 @@ public record VerificationResultCounts(
         && !isNonPackageFailure(entry.result());
   }
 
-  /// Returns true if the result is a failure that belongs to no package, such as an outdated
-  /// generated file or an unknown file in a virtual environment.
+  /// Returns true if the result is a failure that belongs to no package, such as a stray file in a
+  /// virtual environment.
   static boolean isNonPackageFailure(WheelVerificationResult entry) {
     return (entry.matchLevel() == WheelMatchLevel.DIFFERS
             || entry.isAltered()

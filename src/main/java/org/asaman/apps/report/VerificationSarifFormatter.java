@@ -32,7 +32,8 @@ public final class VerificationSarifFormatter {
   private static final int MAX_PREVIEW_LINES = 3;
   private static final int MAX_LINE_CHARS = 500;
 
-  /// GitHub displays at most 5,000 results, and rejects a SARIF file with more than 25,000.
+  /// The maximum number of results to write. GitHub displays at most 5,000 results, and rejects a
+  /// SARIF file with more than 25,000.
   private static final int MAX_RESULTS = 5_000;
 
   private final List<Alert> alerts = new ArrayList<>();
@@ -43,8 +44,9 @@ public final class VerificationSarifFormatter {
   ///
   /// @param risk the execution risk of the affected file, or empty if the alert is about a setting
   private record Alert(SarifRule rule, Optional<FileExecutionRisk> risk, ObjectNode result) {
-    /// Sorts alerts about loosened settings first, then the others by descending risk. Settings
-    /// must survive truncation, because they fail no run and would go unnoticed.
+    /// Orders alerts by importance, because only the first 5,000 are reported. Alerts about
+    /// weakened settings come first: they do not fail the run, so they would otherwise go
+    /// unnoticed.
     static final Comparator<Alert> WORST_FIRST =
         Comparator.comparing((Alert alert) -> alert.risk.isPresent())
             .thenComparing(alert -> alert.risk.orElse(FileExecutionRisk.DATA));
@@ -211,9 +213,9 @@ public final class VerificationSarifFormatter {
           List.of());
     }
 
-    /// Creates the content for a failure that names no file. The risk is `CODE`, because executable
-    /// code cannot be ruled out.
+    /// Creates the alert content for a failure that is not about a specific file.
     static AlertContent forGeneralFailure(String detail, String headline) {
+      // Rate the risk as `CODE`, because executable code cannot be ruled out.
       return new AlertContent(detail, "", FileExecutionRisk.CODE, headline, List.of());
     }
   }
@@ -256,11 +258,10 @@ public final class VerificationSarifFormatter {
     alerts.add(new Alert(rule, Optional.of(content.risk()), result));
   }
 
-  /// Sets the fingerprints that identify a result across runs, numbering duplicates as GitHub does.
-  ///
-  /// GitHub reads only `primaryLocationLineHash`. Its default is a hash of the lock file line,
-  /// which is equal for all findings of a package.
+  /// Sets the fingerprints with which GitHub recognizes the same SARIF result across runs.
   private void putFingerprints(ObjectNode result, String findingHash, String distinguishingDetail) {
+    // GitHub reads only `primaryLocationLineHash`. Its default is a hash of the lock file line,
+    // which is equal for all findings of a package. Duplicates are numbered as GitHub numbers them.
     String hash = hashParts(findingHash, distinguishingDetail);
     result
         .putObject("partialFingerprints")

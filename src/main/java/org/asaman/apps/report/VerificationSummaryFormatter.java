@@ -157,8 +157,7 @@ record VerificationSummaryFormatter(
         .forEach(this::addNewCapabilities);
   }
 
-  /// Adds lines that list the packages whose machine code was not checked. A wheel without an sdist
-  /// is assumed to contain machine code if it has a platform tag.
+  /// Adds lines that list the packages whose machine code was not checked.
   private void addUncheckedMachineCode() {
     List<WheelVerificationResult> uncheckedWheels =
         allResults()
@@ -183,6 +182,7 @@ record VerificationSummaryFormatter(
       hints.add(Hint.of("to check machine code, run `asaman verify` with `--machine-code`"));
       hints.add(BUILD_YOURSELF_HINT);
     }
+    // Assume that a wheel without an sdist contains machine code if it has a platform tag.
     String packagesWithoutSdist =
         formatPackageNames(
             allResults()
@@ -227,9 +227,9 @@ record VerificationSummaryFormatter(
                     + "_x86_64@sha256:DIGEST")));
   }
 
-  /// Adds the line with the result counts. Published wheels in a directory of locally built wheels
-  /// get a separate line.
+  /// Adds a totals line such as `3 of 4 wheels match their source distribution`.
   private void addTotals() {
+    // Downloaded wheels in a directory of locally built wheels get a separate line.
     Map<Boolean, List<WheelWithPolicyDecisions>> entriesByIsPublished =
         run.evaluatedWheels().stream()
             .collect(

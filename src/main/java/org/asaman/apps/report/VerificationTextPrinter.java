@@ -140,8 +140,8 @@ public record VerificationTextPrinter(TextReportOutput output, boolean quiet, bo
     }
   }
 
-  /// Prints the group's most severe findings and counts the rest, so that the user knows how many
-  /// files allowing the wheel would cover.
+  /// Prints the most serious differing files of a failed wheel, followed by the number of files not
+  /// shown.
   private void printFindings(WheelsWithSameFindings group) {
     List<VerificationFinding> findings = group.findings();
     List<List<VerificationFinding>> findingGroups =
@@ -167,6 +167,7 @@ public record VerificationTextPrinter(TextReportOutput output, boolean quiet, bo
       shownCount++;
     }
     // The first group's headline has no per-directory count, so count its other files as omitted.
+    // The count tells the user how many files they would waive by allowing the wheel.
     List<VerificationFinding> omittedFindings =
         Stream.concat(
                 findingGroups.stream()

@@ -64,9 +64,9 @@ public record WheelsWithSameFindings(
         .map(WheelsWithSameFindings::of);
   }
 
-  /// Merges groups with the same release and result label, and drops duplicate findings. Repository
-  /// comparisons and groups that need their own summary line stay separate.
+  /// Merges the report entries that have the same release and result, and drops duplicate findings.
   static List<WheelsWithSameFindings> mergeByRelease(List<WheelsWithSameFindings> groups) {
+    // Repository comparisons and entries that need their own summary line stay separate.
     return groupBy(
             groups.stream(),
             group ->
@@ -148,6 +148,8 @@ public record WheelsWithSameFindings(
     findings.sort(VerificationFinding.WORST_FIRST);
     WheelPolicyViolations violations = decision.violations();
     // The wheel's own summary could name a finding that the user has accepted.
+    // The wheel's original summary could name a finding that the user has accepted, and must then
+    // be replaced.
     boolean needsNewSummary =
         !violations.acceptedViolations().isEmpty()
             || findings.stream()
@@ -257,9 +259,10 @@ public record WheelsWithSameFindings(
         comparableFindings);
   }
 
-  /// Returns the most severe finding, for sorting. A failure without findings, such as a moved git
-  /// tag, could hide any code and so ranks as a machine code finding.
+  /// Returns the most severe finding, for sorting failures.
   private VerificationFinding worstFinding() {
+    // A failure without findings, such as a moved Git tag, could hide any code. It therefore ranks
+    // like a difference in machine code.
     List<VerificationFinding> candidates =
         findings.isEmpty() && repositoryResult().isEmpty()
             ? firstResult().effectiveWheelComparison().findingsWithoutNotes()
@@ -327,8 +330,8 @@ public record WheelsWithSameFindings(
     return !summaryNamesFirstFile() || firstResult().builderResults().isPresent();
   }
 
-  /// Returns the result of the comparison with the git repository, without accepted findings.
-  /// Returns empty if this group compares wheels with their sdist instead.
+  /// Returns the result of the comparison with the Git repository, without the findings that the
+  /// user accepted. Returns empty if this report entry is about a different check.
   Optional<GitRepositoryCheckResult> repositoryResult() {
     return decision.remainingResult() instanceof GitRepositoryCheckResult repositoryResult
         ? Optional.of(repositoryResult)

@@ -6,9 +6,8 @@ import org.flywaydb.core.api.migration.Context;
 import org.flywaydb.core.api.migration.JavaMigration;
 import org.jdbi.v3.core.Jdbi;
 
-/// A Flyway schema migration that runs an SQL resource from `apps/serve/db/`. Flyway cannot
-/// discover these resources itself: it scans only directories and jars, and the installed program
-/// uses neither.
+/// A Flyway schema migration that runs an SQL resource from `apps/serve/db/`. Flyway finds SQL
+/// files only in directories and jars, and an installed asaman stores its resources in neither.
 record DatabaseMigration(int versionNumber, String name) implements JavaMigration {
   @Override
   public MigrationVersion getVersion() {

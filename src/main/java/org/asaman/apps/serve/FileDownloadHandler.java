@@ -17,7 +17,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Serves downloads of wheels, sdists and wheel metadata. Under the strict policy, unverified
+/// Serves downloads of wheels, sdists and wheel metadata. If `policy` is `STRICT`, unverified
 /// wheels are refused with HTTP 403.
 ///
 /// @param verifiedPaths the cached files whose hashes were already checked, so that range requests

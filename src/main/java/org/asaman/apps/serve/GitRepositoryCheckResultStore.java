@@ -23,8 +23,8 @@ record GitRepositoryCheckResultStore(SqlStatementRunner database) {
         Map.of("json", json, "sha256", wheel.sha256(), "worker", workerId));
   }
 
-  /// Requeues the finished files that have not been compared with their Git repository. Existing
-  /// verification results are kept.
+  /// Schedules a comparison with the Git repository for each processed file that has not had one.
+  /// Existing verification results are kept.
   void queueUnchecked() {
     database.update(REQUEUE_SQL_PREFIX + "repository = ''", Map.of("due", 0));
   }

@@ -63,7 +63,7 @@ public final class PackageIndexServer implements AutoCloseable {
   private final Thread releasePoller;
   private final WebServer server;
 
-  /// The host, port and TLS files that the server listens with.
+  /// The server's network settings: host, port and optional TLS certificate.
   ///
   /// @param certificate the PEM certificate file; empty for plain HTTP
   /// @param privateKey the PEM key file; empty if the key is in the certificate file
@@ -233,9 +233,9 @@ public final class PackageIndexServer implements AutoCloseable {
         : MAX_CONNECTIONS;
   }
 
-  /// Returns true for `localhost` and literal loopback addresses. Never resolves a name, because
-  /// its owner controls the answer.
+  /// Returns true if the host is `localhost` or a loopback IP address such as `127.0.0.1`.
   private static boolean isLoopbackHost(String host) {
+    // Never look the name up in DNS: an attacker can make any domain they own resolve to 127.0.0.1.
     return host.equals("localhost")
         || ExceptionTranslator.tryParse(() -> InetAddress.ofLiteral(host))
             .filter(InetAddress::isLoopbackAddress)
@@ -258,11 +258,10 @@ public final class PackageIndexServer implements AutoCloseable {
   }
 
   /// Closes the connection after a HEAD request or a request with `Connection: close`.
-  ///
-  /// This works around two faults of Helidon 4.5.0: it sends a body in reply to HEAD, and it
-  /// acknowledges `Connection: close` without closing.
   private static void closeConnectionIfNeeded(
       FilterChain chain, RoutingRequest request, RoutingResponse response) {
+    // Work around two bugs in Helidon 4.5.0: it sends a body in reply to HEAD, and it acknowledges
+    // `Connection: close` without closing the connection.
     boolean isHeadRequest = request.prologue().method().equals(Method.HEAD);
     if (isHeadRequest) {
       response.header(HeaderValues.CONNECTION_CLOSE);
@@ -282,7 +281,6 @@ public final class PackageIndexServer implements AutoCloseable {
     return server.isRunning();
   }
 
-  /// Returns the TCP port that the server listens on.
   public int port() {
     return server.port();
   }
@@ -292,14 +290,19 @@ public final class PackageIndexServer implements AutoCloseable {
     HttpResponseSender.sendText(response, "text/plain", "ok, " + pendingCount + " in the queue\n");
   }
 
-  /// Queues a dependency's files for verification, and returns their SHA-256 hashes. Only files
-  /// that are installable on the server's platform are queued.
+  /// Adds a dependency's installable files to the verification queue.
+  ///
+  /// @param priority higher values are verified first
+  /// @return the SHA-256 hashes of the queued files
   public List<String> enqueue(DependencyToVerify dependency, int priority) {
     return catalog.enqueue(dependency, priority);
   }
 
-  /// Queues the newest release that satisfies a requirement for verification. Returns the SHA-256
-  /// hashes of the queued files.
+  /// Finds the newest release that satisfies the requirement, and adds its files to the
+  /// verification queue.
+  ///
+  /// @param priority higher values are verified first
+  /// @return the SHA-256 hashes of the queued files
   public List<String> enqueue(Requirement requirement, int priority) {
     return catalog.enqueueNewestRelease(requirement.name(), requirement.specifier(), priority);
   }

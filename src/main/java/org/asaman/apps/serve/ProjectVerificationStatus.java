@@ -6,7 +6,9 @@ import java.util.Optional;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.WheelMatchLevel;
 
-/// The verification status of a project's wheels, ordered from the newest version to the oldest.
+/// The verification status of all wheels of one project.
+///
+/// @param wheels the project's wheels, newest version first
 public record ProjectVerificationStatus(String name, List<WheelVerificationRow> wheels) {
   private static final String MATCHES_SOURCE_SUFFIX = " matches its source";
 
@@ -27,8 +29,8 @@ public record ProjectVerificationStatus(String name, List<WheelVerificationRow> 
         && formatSummary().equals(wheels.getFirst().version() + MATCHES_SOURCE_SUFFIX);
   }
 
-  /// Returns a one-line status of the project, such as `2.4: differs; 2.3 is the last that matches
-  /// its source`.
+  /// Returns the project's verification status as one line, such as "2.4 matches its source" or
+  /// "not verified yet".
   public String formatSummary() {
     List<WheelVerificationRow> wheelsWithResult =
         wheels.stream().filter(wheel -> wheel.result().isPresent()).toList();

@@ -89,8 +89,8 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
     sendJson(response, state.toString());
   }
 
-  /// Sends the most recently verified wheels as JSON, filtered by the `result` query parameter if
-  /// present.
+  /// Responds with a JSON list of recently verified wheels. A query such as `?result=differs`
+  /// filters the list.
   private void sendWheelList(ServerRequest request, ServerResponse response) {
     Optional<String> resultParameter = request.query().first("result").asOptional();
     Optional<WheelMatchLevel> result =
@@ -160,10 +160,11 @@ record RestApiHandler(WheelVerificationDatabase database, ServerPackageCatalog c
     }
   }
 
-  /// Creates a handler that updates the wheel named in the URL, and responds with 204 on success or
-  /// 404 otherwise.
+  /// Creates an HTTP handler that applies an action, such as cancelling verification, to the wheel
+  /// whose SHA-256 is in the URL.
   ///
-  /// @param wheelAction takes the wheel's SHA-256, and returns true if the wheel was updated
+  /// @param wheelAction takes the SHA-256, and returns true on success
+  /// @param notFoundMessage the text of the 404 response if the action returns false
   private static Handler createWheelActionHandler(
       Predicate<String> wheelAction, String notFoundMessage) {
     return (request, response) -> {

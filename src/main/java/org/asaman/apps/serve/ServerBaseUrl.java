@@ -4,8 +4,10 @@ import io.helidon.http.HeaderNames;
 import io.helidon.webserver.http.ServerRequest;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The server's base URL as one client sees it, possibly through a proxy. The URL comes from
-/// request headers, which can be forged, so never show it to other clients.
+/// The base URL through which a client reached this server, such as `https://pypi.example.com`.
+///
+/// The URL comes from request headers that the client can forge, so it must never appear in a
+/// response to another client.
 record ServerBaseUrl(String url) {
   static ServerBaseUrl of(ServerRequest request) {
     boolean isHttps =

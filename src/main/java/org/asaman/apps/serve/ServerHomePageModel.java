@@ -23,7 +23,8 @@ public record ServerHomePageModel(
   /// matched their source.
   public record DailyTotal(LocalDate date, long wheelCount, long matchingCount) {}
 
-  /// Returns the SVG polyline points for a chart of the percentage of matching wheels over time.
+  /// Returns the `points` attribute of the SVG trend chart, which plots the percentage of wheels
+  /// that match their source over time.
   public String formatTrendPoints() {
     StringBuilder points = new StringBuilder();
     for (int i = 0; i < dailyTotals.size(); i++) {
@@ -35,8 +36,8 @@ public record ServerHomePageModel(
     return points.toString().strip();
   }
 
-  /// Describes the trend chart for screen readers: the percentage of matching wheels on the first
-  /// day and on the last day.
+  /// Returns the trend chart's text for screen readers, such as "80 % on 2025-01-01, 85 % on
+  /// 2025-01-31".
   public String formatTrendAltText() {
     return formatMatchPercentage(dailyTotals.getFirst())
         + " on "

@@ -37,8 +37,8 @@ final class ServerPackageCatalog {
   /// The cache is cleared when the cached project pages list more than this many files in total.
   private static final int MAX_CACHED_FILES = 500_000;
 
-  /// The queue length at which requests for project pages stop queueing wheels for verification.
-  /// Downloads may still fill the queue to twice this length.
+  /// The length of the verification queue at which the server stops adding new releases
+  /// automatically. Wheels that clients download are still added, up to twice this length.
   private static final int QUEUE_SOFT_LIMIT = 5_000;
 
   private final PackageIndexClient upstreamIndex;
@@ -50,10 +50,11 @@ final class ServerPackageCatalog {
   private final AtomicInteger cachedFileCount = new AtomicInteger();
   private final Map<ProjectName, CacheEntry> cacheEntries = new ConcurrentHashMap<>();
 
-  /// A project's files as served to installers, with their verification status.
+  /// A project's downloadable files, with their verification status.
   ///
-  /// @param unverifiedReasons for each file that has not passed verification, the reason
-  /// @param responseCache the pages already rendered from this listing
+  /// @param unverifiedReasons maps each unverified file to a message that explains why it did not
+  ///   pass
+  /// @param responseCache the HTML and JSON responses already rendered for this project
   record ProjectListing(
       IndexProjectPage project,
       Map<String, WheelVerificationRow> wheelsBySha256,
@@ -62,9 +63,9 @@ final class ServerPackageCatalog {
 
   private record CachedListing(
       Optional<ProjectListing> listing, Instant fetchedAt, Instant statusLoadedAt) {
-    /// Returns how much this entry counts toward [#MAX_CACHED_FILES]: one per file, plus one
-    /// because even a "project not found" entry uses memory.
+    /// Returns the size of this cache entry, measured in listed files.
     int computeCacheWeight() {
+      // Add one, because even a "project not found" entry uses memory.
       return fetchedAt.equals(Instant.MIN)
           ? 0
           : 1 + listing.map(projectListing -> projectListing.project().files().size()).orElse(0);
@@ -93,8 +94,8 @@ final class ServerPackageCatalog {
     this.clock = dependencies.clock();
   }
 
-  /// Returns a project's listing, or empty if the upstream index has no such project. While one
-  /// thread refreshes the listing, other threads get the stale copy.
+  /// Returns a project's files and their verification status, or empty if the upstream index has no
+  /// such project. The result may be stale while another thread refreshes the cache.
   Optional<ProjectListing> findProject(ProjectName name) {
     CacheEntry entry = cacheEntries.computeIfAbsent(name, _ -> new CacheEntry());
     CachedListing cachedListing = entry.cachedListing;
@@ -154,12 +155,12 @@ final class ServerPackageCatalog {
     return new CachedListing(project.map(this::buildListing), now, now);
   }
 
-  /// Removes files with `%` in their name from an upstream page, because clients decode such names
-  /// differently.
-  ///
-  /// Unless the policy is `WARN`, also removes the PEP 658 metadata hashes, so that installers read
-  /// metadata from the verified wheel itself.
+  /// Returns a copy of an upstream project page without the parts that are unsafe to pass on to
+  /// installers.
   private IndexProjectPage sanitizePage(IndexProjectPage upstreamPage) {
+    // Drop files with `%` in their name, because clients decode such names differently. Unless the
+    // policy is WARN, also drop the PEP 658 metadata hashes, so that installers read the metadata
+    // from the verified wheel itself.
     return new IndexProjectPage(
         upstreamPage.name(),
         upstreamPage.location(),
@@ -199,8 +200,8 @@ final class ServerPackageCatalog {
         new ConcurrentHashMap<>());
   }
 
-  /// Adds the locally built wheels to an upstream page. Skips a wheel if the page already has a
-  /// file with the same name.
+  /// Returns a copy of an upstream project page that also lists the wheels that this server built
+  /// from sdists.
   private IndexProjectPage withLocallyBuiltWheels(IndexProjectPage upstreamPage) {
     List<DistributionFile> allFiles = new ArrayList<>(upstreamPage.files());
     for (WheelVerificationDatabase.LocallyBuiltWheel wheel :
@@ -224,8 +225,11 @@ final class ServerPackageCatalog {
     }
   }
 
-  /// Queues the newest release that satisfies the specifiers for verification. Returns the SHA-256
-  /// hashes of the queued files.
+  /// Finds the project's newest release within the version range, and adds its files to the
+  /// verification queue.
+  ///
+  /// @param priority higher values are verified first
+  /// @return the SHA-256 hashes of the queued files
   List<String> enqueueNewestRelease(
       ProjectName name, VersionSpecifierSet specifiers, int priority) {
     return findProject(name)
@@ -248,8 +252,10 @@ final class ServerPackageCatalog {
         .orElse(List.of());
   }
 
-  /// Queues a dependency's files for verification, and returns their SHA-256 hashes. Only files
-  /// that are installable on the server's platform are queued.
+  /// Adds a dependency's installable files to the verification queue.
+  ///
+  /// @param priority higher values are verified first
+  /// @return the SHA-256 hashes of the queued files
   List<String> enqueue(DependencyToVerify dependency, int priority) {
     ProjectName name = dependency.release().name();
     List<DistributionFile> installableFiles = jobExecutor.selectInstallableFiles(dependency);
@@ -269,8 +275,7 @@ final class ServerPackageCatalog {
                 priority));
   }
 
-  /// Queues a file that a client is downloading, so that it is verified before files that nobody
-  /// has requested.
+  /// Moves a file forward in the verification queue because a client is downloading it.
   void prioritizeDownloadedFile(ProjectListing listing, DistributionFile file, int priority) {
     ProjectName name = listing.project().name();
     // A locally built wheel was never published, so use the database row of its sdist.

@@ -19,8 +19,8 @@ record SimpleIndexApiHandler(
     WheelVerificationDatabase database) {
   private static final int MAX_LISTED_PROJECTS = 100_000;
 
-  /// Limits the cache of rendered pages, because the cache key can include a host name that the
-  /// client chooses.
+  /// The maximum number of cached responses per project. Responses can be cached per `Host` header,
+  /// so without a limit a client could exhaust memory by varying that header.
   private static final int MAX_CACHED_PAGES_PER_PROJECT = 8;
 
   /// Sends the list of projects in the server's database. The upstream index may have more

@@ -26,9 +26,10 @@ record SqlStatementRunner(Jdbi jdbi) {
     return jdbi.withHandle(handle -> handle.createUpdate(sql).bindMap(parameters).execute());
   }
 
-  /// Runs `statements` in one transaction. Jdbi binds the transaction to the current thread, so
-  /// calls to this runner join it automatically.
+  /// Runs the callback in a single database transaction.
   void runInTransaction(Runnable statements) {
+    // Jdbi binds the transaction to the current thread, so the callback's calls to this runner join
+    // it automatically.
     jdbi.useTransaction(_ -> statements.run());
   }
 }

@@ -47,7 +47,7 @@ record StatusPageHandler(
       "default-src 'none'; style-src 'self' 'unsafe-inline'; script-src 'self'; img-src 'self';"
           + " connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-  /// Passed to the jte templates to render HTML without an interceptor.
+  /// A named `null` for the optional interceptor argument of the generated HTML templates.
   @SuppressWarnings("NullAway") // The generated templates accept null.
   private static final HtmlInterceptor NO_INTERCEPTOR = null;
 
@@ -130,9 +130,9 @@ record StatusPageHandler(
         policy);
   }
 
-  /// Returns true if the home page should flag a wheel as failing verification. Under the `WARN`
-  /// policy, a wheel is not flagged merely because it could not be rebuilt.
+  /// Returns true if the home page should highlight the wheel as having failed verification.
   private boolean shouldFlag(WheelVerificationRow wheel) {
+    // Under the WARN policy, a wheel is not flagged merely because it could not be rebuilt.
     return wheel
         .toVerificationResult()
         .filter(result -> unverifiedFinder.policy().evaluate(result).fails())

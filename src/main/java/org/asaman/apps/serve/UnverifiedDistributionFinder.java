@@ -23,7 +23,8 @@ record UnverifiedDistributionFinder(
   private static final String NOT_VERIFIED_YET_MESSAGE =
       "not verified yet; try again in a few minutes";
 
-  /// Returns each file of a project that has not passed verification, mapped to the reason.
+  /// Returns a map from each unverified file of the project to a message that explains why the file
+  /// did not pass.
   Map<DistributionFile, String> findUnverifiedReasons(
       IndexProjectPage project, Map<String, WheelVerificationRow> wheelsBySha256) {
     ProjectName name = project.name();
@@ -62,9 +63,11 @@ record UnverifiedDistributionFinder(
     return reasonsByFile;
   }
 
-  /// Returns a wheel's verification result, or empty if there is none yet. Loads the individual
-  /// findings only if the configuration accepts some findings for the wheel's project.
+  /// Returns a wheel's verification result, or empty if there is none yet. The result may omit the
+  /// per-file details.
   Optional<WheelVerificationResult> loadResult(WheelVerificationRow wheel) {
+    // The full report is needed only if the configuration accepts individual findings for this
+    // project.
     return wheel
         .toVerificationResult()
         .map(briefResult ->
@@ -94,8 +97,8 @@ record UnverifiedDistributionFinder(
         .orElse(NOT_VERIFIED_YET_MESSAGE);
   }
 
-  /// Returns the reason why a version's sdists do not pass the Git repository check, or an empty
-  /// string if they pass or the check is off. Locally built wheels inherit this verdict.
+  /// Explains why a version's sdist is not verified against its Git repository. Returns an empty
+  /// string if the sdist passed or the check is disabled.
   private String describeSdistFailure(
       Optional<Version> version, Collection<WheelVerificationRow> projectRows) {
     if (!policy.requiresRepository()) {

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.result.WheelMatchLevel;
 
-/// Archives results that passed under an older version of the verification rules, and queues their
-/// wheels to be verified again.
+/// Stores the past verification results of wheels. A result moves here when an asaman upgrade makes
+/// verification stricter, so that the wheel must be verified again.
 record VerificationHistoryStore(
     SqlStatementRunner database, VerificationResultRowMapper resultMapper) {
   private static final String WHERE_OUTDATED_SQL =
       " where rules < :rules and result not in ('', 'differs', 'unknown')";
 
-  /// A wheel's result under an earlier version of the verification rules.
+  /// A past verification result of a wheel, recorded by an older version of asaman.
   record ArchivedResult(
       int rulesVersion,
       WheelMatchLevel result,
@@ -20,14 +20,16 @@ record VerificationHistoryStore(
       Instant changedAt,
       String reportJson) {}
 
-  /// Archives the passing results from verification rules older than `rulesVersion`, and requeues
-  /// their wheels. A byte-for-byte match stays valid in the meantime, because it depends on no
-  /// rule.
+  /// Archives the passing results that older, less strict versions of asaman recorded, and queues
+  /// those wheels to be verified again.
+  ///
+  /// @param rulesVersion the current version number of the verification logic
   void archiveResultsOlderThan(int rulesVersion) {
     Map<String, Integer> parameters = Map.of("rules", rulesVersion);
     database.runInTransaction(() -> {
       // Clear outdated repository results, so that a server started with `--repository` checks
-      // these wheels again.
+      // these wheels again. Then archive, requeue and clear the wheel results. A byte-for-byte
+      // match is not cleared, because it holds under any version of the rules.
       database.update(
           "update wheel set repository = '' where rules < :rules and repository like '%\"result\":\"verified\"%'",
           parameters);

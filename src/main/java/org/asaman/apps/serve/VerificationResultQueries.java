@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.result.WheelMatchLevel;
 
-/// Queries the verification results of either the wheels that users requested, or the wheels that
-/// the server verified in advance.
+/// The database queries for the verification results on the server's home page.
 ///
-/// @param isRequested true to query the wheels that users requested
+/// @param isRequested true to select the wheels that users asked for; false to select the wheels
+///   that the server queued automatically
 record VerificationResultQueries(WheelVerificationDatabase database, boolean isRequested) {
   private static final String REQUESTED_FILTER_SQL = "(priority > 0) = :requested and ";
 
@@ -16,8 +16,8 @@ record VerificationResultQueries(WheelVerificationDatabase database, boolean isR
         REQUESTED_FILTER_SQL + "result <> ''", Map.of("requested", isRequested));
   }
 
-  /// Returns the checked wheels that were not shown to match their sdist or their Git repository,
-  /// worst result first.
+  /// Returns the wheels whose verification found a difference or was inconclusive, most severe
+  /// first.
   List<WheelVerificationRow> findNonMatching() {
     return select(
         "result <> '' and (result <> 'match' or repository <> '' and repository not like '%\"result\":\"verified\"%')"

@@ -14,11 +14,10 @@ import org.asaman.proof.result.json.GitRepositoryCheckResultJson;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
 import org.jdbi.v3.core.statement.StatementContext;
 
-/// Reads verification results from database rows.
+/// Converts database rows to wheel verification results.
 ///
-/// A server started without `--machine-code` reports a stored `equivalent` (machine code verified)
-/// as `compiled` (machine code not verified). The rows do not change, so servers with and without
-/// the option can share a database.
+/// @param checksMachineCode whether the server runs with `--machine-code`; if false, machine code
+///   is always reported as unverified
 record VerificationResultRowMapper(boolean checksMachineCode) {
   WheelMatchLevel parseMatchLevel(String storedValue) {
     return checksMachineCode
@@ -26,9 +25,10 @@ record VerificationResultRowMapper(boolean checksMachineCode) {
         : WheelMatchLevel.parse(storedValue).withoutMachineCodeProof();
   }
 
-  /// Returns the SQL expression for the `result` column. If machine code checks are off, the
-  /// expression maps the value `equivalent` to `compiled`.
+  /// Returns the SQL expression that selects a wheel's verification result.
   String buildResultColumnSql() {
+    // Without `--machine-code`, report `equivalent` (machine code verified) as `compiled` (machine
+    // code not verified).
     return checksMachineCode ? "result" : "replace(result, 'equivalent', 'compiled')";
   }
 
@@ -49,6 +49,8 @@ record VerificationResultRowMapper(boolean checksMachineCode) {
   }
 
   private boolean shouldDowngradeResult(ResultSet row) throws SQLException {
+    // Results are downgraded only when read, so that servers with and without `--machine-code` can
+    // share a database.
     return !checksMachineCode
         && row.getString("result").equals(WheelMatchLevel.EQUIVALENT.toString());
   }

@@ -86,8 +86,8 @@ final class VerificationWorkerPool implements AutoCloseable {
     }
   }
 
-  /// Claims the next queued wheel for a worker. Returns empty if no wheel is due or the database is
-  /// unavailable.
+  /// Assigns the next queued wheel to the worker and returns that wheel. Returns empty if no wheel
+  /// is ready or the database is unavailable.
   private Optional<WheelVerificationRow> claimNextWheel(String workerId) {
     List<WheelVerificationRow> claimedWheels = new ArrayList<>();
     boolean _ = tryDatabaseUpdate(() -> database.claimNext(workerId).ifPresent(claimedWheels::add));
@@ -162,10 +162,11 @@ final class VerificationWorkerPool implements AutoCloseable {
     }
   }
 
-  /// Creates an `unknown` result for a file that could not be verified. Omits the file name and
-  /// hash if the index listed a name that is not a valid wheel name.
+  /// Creates the result for a file that could not be verified, with the status `unknown` and the
+  /// given reason.
   private static WheelVerificationResult createUnknownResult(
       WheelVerificationRow wheel, String failureReason) {
+    // Omit the file name and hash if the name is not a valid wheel name.
     return WheelVerificationResult.unknown(
         wheel.fileId().wheelName().isPresent()
             ? wheel.fileId()

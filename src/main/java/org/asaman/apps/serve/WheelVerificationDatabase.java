@@ -53,10 +53,10 @@ public final class WheelVerificationDatabase implements AutoCloseable {
   private final boolean isPostgres;
   private final VerificationResultRowMapper resultMapper;
 
-  /// Wraps the connection pools of an open database.
+  /// Creates a database that uses the given connection pools.
   ///
-  /// @param writePool must have a single connection for SQLite. Threads that wait for the write
-  ///   lock inside SQLite could starve the thread that holds the lock.
+  /// @param writePool the pool for updates; for SQLite it must have only one connection, so that
+  ///   competing writers cannot starve each other
   private WheelVerificationDatabase(
       HikariDataSource readPool,
       HikariDataSource writePool,
@@ -81,8 +81,8 @@ public final class WheelVerificationDatabase implements AutoCloseable {
   /// Opens a database, and creates or migrates its tables.
   ///
   /// @param location a PostgreSQL JDBC URL, or the path of a SQLite file
-  /// @param checksMachineCode whether the server verifies machine code. If true, wheels whose
-  ///   machine code was never checked are requeued.
+  /// @param checksMachineCode whether the server runs with `--machine-code`; if so, compiled wheels
+  ///   that were verified without that option are queued again
   public static WheelVerificationDatabase open(String location, boolean checksMachineCode) {
     boolean isPostgres = location.startsWith("jdbc:");
     try {
@@ -164,8 +164,8 @@ where state = 'done' and report not like '%"not-proven"%'
     readPool.close();
   }
 
-  /// Queues a wheel for verification. If the wheel is already in the database, this can only raise
-  /// its priority.
+  /// Adds a wheel to the verification queue. If the wheel was added before, keeps the higher of the
+  /// two priorities.
   ///
   /// @param priority higher values are verified first; 0 means that no user has requested the wheel
   ///   yet
@@ -189,9 +189,11 @@ where state = 'done' and report not like '%"not-proven"%'
             "now", nowEpochSeconds()));
   }
 
-  /// Atomically assigns the next due wheel to a worker. Only idle workers call this, so a wheel
-  /// still assigned to the caller counts as abandoned and can be claimed again.
+  /// Atomically assigns the next queued wheel to the worker and returns that wheel, or empty if no
+  /// wheel is ready.
   public Optional<WheelVerificationRow> claimNext(String workerId) {
+    // Only idle workers call this method. A wheel that is still assigned to the caller was
+    // therefore abandoned, and can be claimed again.
     return writer.queryFirst(
         """
         update wheel set state = 'running', worker = :worker, alive = :now, changed = :now,
@@ -261,8 +263,8 @@ where state = 'done' and report not like '%"not-proven"%'
     requeue(wheel, workerId, delay, reason, 0);
   }
 
-  /// Requeues a wheel without counting the failed attempt. Use this when the machine, not the
-  /// wheel, caused the failure.
+  /// Puts a wheel back in the queue without using up one of its retries. This is meant for failures
+  /// of the server itself, such as a missing sandbox.
   void postpone(WheelVerificationRow wheel, String workerId, Duration delay, String reason) {
     requeue(wheel, workerId, delay, reason, 1);
   }
@@ -364,7 +366,8 @@ where state = 'done' and report not like '%"not-proven"%'
     }
   }
 
-  /// Returns the sdist with the given hash, if the server has built a wheel from that sdist.
+  /// Looks up an sdist by its hash. Returns empty unless the server has built a wheel from that
+  /// sdist.
   public Optional<WheelVerificationRow> findBuiltSdist(String sha256) {
     return select("sha256 = :sha256 and state = 'built'", Map.of("sha256", sha256)).stream()
         .findFirst();
@@ -392,7 +395,8 @@ where state = 'done' and report not like '%"not-proven"%'
         (row, _) -> row.getBytes("content"));
   }
 
-  /// Returns a worker's unfinished wheels to the queue, without counting the interrupted attempt.
+  /// Puts a worker's unfinished wheels back in the queue. The interrupted attempt does not count
+  /// toward the retry limit.
   void releaseClaimedWheels(String workerId) {
     writer.update(
         """
@@ -441,8 +445,10 @@ where state = 'done' and report not like '%"not-proven"%'
         > 0;
   }
 
-  /// Returns the running totals of checked wheels and matching wheels, for the last `maxDays` days
-  /// that have results.
+  /// Returns cumulative counts per day of the wheels checked and the wheels that matched their
+  /// source.
+  ///
+  /// @param maxDays the number of most recent days to return; days without results are skipped
   List<ServerHomePageModel.DailyTotal> computeDailyTotals(int maxDays) {
     List<ServerHomePageModel.DailyTotal> dailyCounts =
         reader.queryList(

@@ -16,16 +16,14 @@ import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// A database row with the queue state and verification result of a wheel, or of an sdist that the
-/// server must build.
+/// A database row that tracks the verification of one wheel, or the build of one sdist.
 ///
 /// @param result empty until the wheel has been checked
 /// @param summary the differences found, or the reason why the last attempt failed
 /// @param changedAt the time of the last state change
-/// @param isRequested whether a user listed, downloaded or queued the file
-/// @param quickCheckFailed whether the wheel could not be rebuilt and also has files that its sdist
-///   does not explain
-/// @param causes only the mismatch causes that affect whether the wheel passes
+/// @param isRequested whether a user asked for the file, for example by downloading it
+/// @param quickCheckFailed whether the wheel could not be rebuilt and also failed `verify --quick`
+/// @param causes the reasons for a mismatch, limited to those that decide whether the wheel passes
 public record WheelVerificationRow(
     String sha256,
     String project,
@@ -55,8 +53,8 @@ public record WheelVerificationRow(
     return new DistributionFileId(project, version, filename, sha256);
   }
 
-  /// Converts this row to a verification result without individual findings. Returns empty if the
-  /// wheel has no result yet.
+  /// Converts this row to a verification result that has a summary but no per-file details. Returns
+  /// empty if the wheel has no result yet.
   Optional<WheelVerificationResult> toVerificationResult() {
     return result
         .map(matchLevel ->
@@ -102,8 +100,8 @@ public record WheelVerificationRow(
     }
   }
 
-  /// Adds this row's SHA-256 to an index entry that has the same file name but no SHA-256.
-  /// Downloads of the file must then match that hash.
+  /// Fills in this wheel's SHA-256 if the package index lists the wheel without one, so that
+  /// downloads can be checked against the hash. Returns any other file unchanged.
   public DistributionFile addHashIfMissing(DistributionFile file) {
     return file.sha256().isEmpty() && file.filename().equals(filename)
         ? file.withHash(Hash.sha256(sha256))

@@ -3,8 +3,10 @@ package org.asaman.proof.buildsystem;
 import java.util.BitSet;
 import java.util.List;
 
-/// Matches paths against a glob with `*`, `?`, `[a-z]` and `**`. Backtracking is bounded, because
-/// both the pattern and the path are untrusted.
+/// Matches paths against a glob with `*`, `?`, `[a-z]` and `**`.
+///
+/// @param workBudget counts the matching steps and throws at a limit, so that a malicious pattern
+///   cannot hang the process
 record BoundedGlobMatcher(List<String> segments, ProjectFileReader workBudget) {
   static boolean containsWildcard(String text) {
     return text.chars()
@@ -20,8 +22,8 @@ record BoundedGlobMatcher(List<String> segments, ProjectFileReader workBudget) {
     return findMatchingDepths(path).nextSetBit(1) > 0;
   }
 
-  /// Returns a set in which bit `n` is set if the glob matches the first `n` segments of the path.
-  /// A trailing `**` must match at least one segment.
+  /// Returns the lengths, in segments, of the path prefixes that this glob matches. For example,
+  /// the glob `src/*` and the path `src/pkg/a.py` give `{2}`.
   BitSet findMatchingDepths(String path) {
     String[] pathSegments = path.split("/");
     BitSet depths = new BitSet();
@@ -29,6 +31,7 @@ record BoundedGlobMatcher(List<String> segments, ProjectFileReader workBudget) {
     for (int i = 0; i < segments.size() && !depths.isEmpty(); i++) {
       BitSet nextDepths = new BitSet();
       if (segments.get(i).equals("**")) {
+        // A trailing `**` must match at least one segment.
         nextDepths.set(
             depths.nextSetBit(0) + (i == segments.size() - 1 ? 1 : 0), pathSegments.length + 1);
       } else {
@@ -44,7 +47,10 @@ record BoundedGlobMatcher(List<String> segments, ProjectFileReader workBudget) {
     return depths;
   }
 
-  /// Matches text like Python's `fnmatch`, where `*` also matches a slash.
+  /// Returns true if the text matches the wildcard pattern. As in Python's `fnmatch`, `*` also
+  /// matches a slash.
+  ///
+  /// @param workBudget limits the number of matching steps
   static boolean fnmatch(String pattern, String text, ProjectFileReader workBudget) {
     int patternIndex = 0;
     int indexAfterStar = -1;

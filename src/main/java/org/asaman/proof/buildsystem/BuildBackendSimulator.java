@@ -2,12 +2,11 @@ package org.asaman.proof.buildsystem;
 
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 
-/// Predicts the wheel that a build backend would produce, without running the backend. Each
-/// implementation reads only its own backend's settings, with that backend's defaults and
-/// precedence rules.
+/// Predicts the wheel that a build backend such as hatchling would produce, by reading the
+/// project's settings instead of running a build.
 
 interface BuildBackendSimulator {
-  /// Records the predicted wheel contents in the context, and returns the metadata that a build
-  /// would write.
+  /// Predicts the wheel's files and adds them to `context`. Returns the wheel's predicted metadata,
+  /// such as its name and requirements.
   DeclaredProjectMetadata simulate(BuildSimulationContext context);
 }

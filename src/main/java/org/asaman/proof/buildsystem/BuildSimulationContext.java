@@ -9,10 +9,10 @@ import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// The inputs and outputs of a [BuildBackendSimulator].
+/// The state used while predicting which files a project's wheel will contain.
 ///
-/// @param backendModule the top-level module of `build-backend`, such as `hatchling`
-/// @param predictedContents the predicted wheel contents, which the simulator fills in
+/// @param backendModule the top-level module of the build backend, such as `hatchling`
+/// @param predictedContents collects the predicted files
 record BuildSimulationContext(
     ProjectFileReader projectFiles,
     TomlTableReader pyproject,
@@ -20,8 +20,8 @@ record BuildSimulationContext(
     Set<String> buildRequirementNames,
     PredictedWheelContents predictedContents,
     ProjectBuildScripts buildScripts) {
-  /// Returns the project name as written in `pyproject.toml`, falling back to the name of the
-  /// release.
+  /// Returns the project name from `pyproject.toml`, or the name on the package index if that file
+  /// declares none.
   String projectName() {
     return pyproject
         .tableAt("project")
@@ -44,8 +44,10 @@ record BuildSimulationContext(
     return ProjectName.normalize(projectName()).replace('-', '_');
   }
 
-  /// Adds the file or directory at `sourcePath` to the predicted wheel at `wheelPath`, skipping
-  /// files that the filter rejects.
+  /// Records that the wheel is expected to contain a copy of a source file or directory.
+  ///
+  /// @param wheelPath the destination inside the wheel
+  /// @param fileFilter selects the source files to include
   void addFilesToWheel(String sourcePath, String wheelPath, Predicate<String> fileFilter) {
     String normalizedSource = ArchiveMemberPaths.normalize(sourcePath);
     projectFiles.listFiles(normalizedSource).stream()

@@ -2,13 +2,13 @@ package org.asaman.proof.buildsystem;
 
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
-/// Infers which Python modules Cython or mypyc compiles when the build scripts do not list them
-/// explicitly. A wheel may replace only these modules with native extensions.
+/// Guesses which of a project's Python modules are compiled to native extensions by Cython or
+/// mypyc. Verification rejects a native extension that replaces any other Python module.
 final class CompiledPythonModuleFinder {
   private CompiledPythonModuleFinder() {}
 
-  /// Marks each Python module with a matching `.pyx` or `.pxd` file as compiled. A matching `.c`
-  /// file also counts if the build script computes its extension names.
+  /// Records which Python modules Cython probably compiles, such as a `foo.py` with a `foo.pxd`
+  /// next to it.
   static void markCythonModules(BuildSimulationContext context) {
     context
         .predictedContents()
@@ -26,8 +26,8 @@ final class CompiledPythonModuleFinder {
         });
   }
 
-  /// Marks all Python modules as compiled if the build scripts use mypyc. Otherwise looks for
-  /// Cython modules if the scripts compute their extension names.
+  /// Records which Python modules the project's build scripts probably compile with mypyc or
+  /// Cython.
   static void markModulesFromBuildScripts(BuildSimulationContext context) {
     if (context.buildScripts().mentionsInCode("mypyc")
         && context.buildRequirementNames().stream()

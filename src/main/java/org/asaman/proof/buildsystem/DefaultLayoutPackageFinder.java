@@ -21,8 +21,9 @@ final class DefaultLayoutPackageFinder {
     addDiscoveredPackages(context, DEFAULT_SOURCE_ROOTS);
   }
 
-  /// Adds the packages of one source root to the predicted wheel. Prefers the root with a package
-  /// named like the project, and falls back to the first root with any package.
+  /// Searches for the project's Python packages, and records their files as expected in the wheel.
+  ///
+  /// @param sourceRoots the directories to search, such as `src`
   static void addDiscoveredPackages(BuildSimulationContext context, List<String> sourceRoots) {
     ProjectFileReader projectFiles = context.projectFiles();
     String projectNameWithDash = projectFiles.release.name().value() + "-";
@@ -35,6 +36,8 @@ final class DefaultLayoutPackageFinder {
                 && !sourceRoots.contains(path);
     Predicate<String> isImportable =
         path -> path.contains("/") || projectFiles.hasFile(path + "/__init__.py");
+    // Use only one source root. Prefer the root with a package named like the project, and fall
+    // back to the first root with any package.
     for (Predicate<String> packageFilter : List.of(matchesProjectName, isImportable)) {
       if (packageFilter.equals(isImportable) && projectFiles.hasFile("__init__.py")) {
         addModuleOrPackage(
@@ -70,11 +73,13 @@ final class DefaultLayoutPackageFinder {
             .anyMatch(file -> file.endsWith(".py") || file.endsWith(".pyi"));
   }
 
-  /// Adds a module or package to the predicted wheel. The published wheel is allowed to omit data
-  /// files and entire test directories.
+  /// Records the files of a Python module or package as expected in the wheel.
+  ///
+  /// @param isRequired false if the wheel may omit the whole module or package
   static void addModuleOrPackage(
       BuildSimulationContext context, String sourcePath, String wheelPath, boolean isRequired) {
     String normalizedSource = ArchiveMemberPaths.normalize(sourcePath);
+    // The wheel may always omit data files and entire test directories.
     for (String path : context.projectFiles().listFiles(normalizedSource)) {
       String relativePath = path.substring(normalizedSource.length());
       boolean isInRegularPackage =

@@ -14,9 +14,10 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// The generated metadata in an sdist's `PKG-INFO` and `.egg-info` files. The uploader controls
-/// these files, so they are used only for fields that build code computes. The comparison with the
-/// commit checks them separately.
+/// The package metadata stored in an sdist's `PKG-INFO` and `.egg-info` files.
+///
+/// The uploader can forge these files. They are therefore only a fallback for values that cannot be
+/// read from the build settings, such as requirements that `setup.py` computes.
 public record EggInfoMetadata(
     PackageMetadataHeaders pkgInfo,
     List<DeclaredRequirement> requirements,
@@ -55,8 +56,8 @@ public record EggInfoMetadata(
         .equals(release.name() + "-egg-info");
   }
 
-  /// Returns the declared metadata, with dynamically computed fields filled in from `PKG-INFO` and
-  /// `.egg-info`.
+  /// Returns a copy of the metadata in which values computed at build time, such as dynamic
+  /// dependencies, are filled in from `PKG-INFO` and `.egg-info`.
   public DeclaredProjectMetadata fillDynamicFields(DeclaredProjectMetadata declaredMetadata) {
     return new DeclaredProjectMetadata(
         declaredMetadata.name(),

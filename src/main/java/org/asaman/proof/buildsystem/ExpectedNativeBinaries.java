@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// The extension modules and executables that a project's build compiles. Modules are identified by
-/// paths such as `pkg/_speedups`; see [ArchiveMemberPaths#toModulePath].
+/// The extension modules and executables that a project's build is expected to compile. Module
+/// names use slashes, such as `pkg/_speedups`.
 public final class ExpectedNativeBinaries {
   private static final Pattern NATIVE_SOURCE_PATTERN =
       Pattern.compile("(?i)[^.].*\\.(c|cc|cpp|cxx|mm|rs|pyx|go|f|f90|zig|cu|nim)");
@@ -27,12 +27,13 @@ public final class ExpectedNativeBinaries {
   /// True if the project uses mypyc, which adds helper modules whose names end in `__mypyc`.
   boolean usesMypyc;
 
-  /// True if build code computes the names of the compile targets, so the names are unknown without
-  /// a build.
+  /// True if the build may compile additional binaries whose names cannot be determined without
+  /// running it.
   boolean mayHaveUnknownBinaries;
 
-  /// Assumes that the build compiles unknown targets if the project has native sources, such as C
-  /// or Rust files, outside its tests and samples. Used for build code that cannot be analyzed.
+  /// Records that the build may produce native binaries if the project contains source code in a
+  /// compiled language, such as C or Rust. This is a fallback for build scripts that cannot be
+  /// analyzed.
   void inferFromNativeSources(ProjectFileReader projectFiles) {
     mayHaveUnknownBinaries |=
         projectFiles.tree.paths().stream()
@@ -64,7 +65,7 @@ public final class ExpectedNativeBinaries {
     return executables.contains(name);
   }
 
-  /// Returns true if every compile target of `other` is also declared in this object.
+  /// Returns true if this object includes every extension module and executable of `other`.
   public boolean containsAll(ExpectedNativeBinaries other) {
     return (mayHaveUnknownBinaries || !other.mayHaveUnknownBinaries)
         && extensionModules.containsAll(other.extensionModules)
@@ -72,9 +73,11 @@ public final class ExpectedNativeBinaries {
         && executables.containsAll(other.executables);
   }
 
-  /// Returns the native source files that this project compiles and `other` does not. Ignores
-  /// `.pyx` files, because an sdist may ship Cython's output instead.
+  /// Returns the native source files, such as `.c` files, that are compiled in this build but not
+  /// in `other`.
   public Stream<String> findSourcesMissingFrom(ExpectedNativeBinaries other) {
+    // Ignore `.pyx` files, because an sdist may ship the C files that Cython generated from them
+    // instead.
     return sourceFiles.stream()
         .filter(path ->
             NATIVE_SOURCE_PATTERN.matcher(path).matches()

@@ -10,8 +10,7 @@ import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 
-/// Predicts the wheel that flit builds: one complete module or package, plus an optional directory
-/// of external data.
+/// Predicts the files and metadata of the wheel that flit would build for a project.
 final class FlitBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {

@@ -33,8 +33,8 @@ public final class GitAttributes {
     this.projectFiles = projectFiles;
   }
 
-  /// Returns the value of a file's Git attribute. The value is `"true"` for a bare `attr`, and
-  /// `"false"` for `-attr`.
+  /// Returns the value of a Git attribute for a file, such as `lf` for `eol=lf`, or empty if the
+  /// attribute is unspecified. A flag such as `text` gives `"true"`, and `-text` gives `"false"`.
   public Optional<String> findValue(String path, String attributeName) {
     return resolveAttribute(toRepositoryPath(path), attributeName);
   }

@@ -24,15 +24,18 @@ record GitignorePatterns(List<IgnoreRule> rules) {
             .toList());
   }
 
-  /// Returns true if the patterns match the path. The last matching pattern wins, except that a
-  /// negated directory pattern cannot override a pattern that matches the file itself.
+  /// Returns true if a `.gitignore` file with these patterns would ignore the path.
   boolean matches(String path) {
+    // The last matching pattern wins, except that a negated directory pattern cannot override a
+    // pattern that matches the file itself.
     return matches(path, false);
   }
 
-  /// Returns true if the path matches in both old and new versions of the `pathspec` library. Since
-  /// version 1.0, a directory pattern never overrides a pattern that matches the file itself.
+  /// Returns true if the path is ignored under both old and new versions of `pathspec`, the Python
+  /// library that hatchling uses for `.gitignore` patterns.
   boolean matchesInAllPathspecVersions(String path) {
+    // Since pathspec 1.0, a directory pattern never overrides a pattern that matches the file
+    // itself.
     return matches(path, false) && matches(path, true);
   }
 

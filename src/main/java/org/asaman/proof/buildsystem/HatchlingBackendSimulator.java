@@ -108,14 +108,15 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
         : metadata;
   }
 
-  /// Predicts the wheel contents from the layout that the project had before the sdist was built.
-  ///
-  /// Hatch's global `sources` and `packages` options also relocate files in the sdist. A build from
-  /// such an sdist misses those files, so the published wheel must come from the original layout.
+  /// Predicts the wheel contents for a project whose files hatch moved while building the sdist,
+  /// for example from `src/pkg` to `pkg`.
   private static void addFilesFromOriginalLayout(
       BuildSimulationContext context,
       TomlTableReader buildSettings,
       HatchlingFileSelector wheelSelector) {
+    // Hatch's global `sources` and `packages` options also move files in the sdist. A build from
+    // such an sdist no longer finds those files, so the published wheel must have been built from
+    // the original layout.
     FileTree sdist = context.projectFiles().tree;
     TreeMap<String, String> sdistPathByOriginalPath =
         new TreeMap<>(

@@ -15,8 +15,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
-/// Selects the files that hatchling includes in a build target (wheel or sdist). A target-specific
-/// option overrides the global option of the same name.
+/// Determines which project files hatchling would include in a wheel or an sdist.
 final class HatchlingFileSelector {
   private static final Pattern ALWAYS_EXCLUDED_PATTERN =
       Pattern.compile(
@@ -36,11 +35,12 @@ final class HatchlingFileSelector {
   private final Map<String, String> prefixRewrites = new HashMap<>();
   private final Set<String> forceIncludedPaths = new HashSet<>();
 
-  /// Creates a file selector for one hatch build target.
+  /// Creates a selector for the files of either the wheel or the sdist.
   ///
+  /// @param settings the `[tool.hatch.build]` table
   /// @param targetName `wheel` or `sdist`
-  /// @param includeVersionDependentFiles true to also select files that only some versions of
-  ///   hatchling's `pathspec` library include
+  /// @param includeVersionDependentFiles true to also select files whose exclusion depends on the
+  ///   version of hatchling's pattern library, `pathspec`
   HatchlingFileSelector(
       BuildSimulationContext context,
       TomlTableReader settings,
@@ -88,9 +88,10 @@ final class HatchlingFileSelector {
             source -> forceIncludedPaths.add(toArchivePath(ArchiveMemberPaths.normalize(source))));
   }
 
-  /// Registers a path rewrite from hatch's `sources` option. The prefix `.` is ignored unless `.`
-  /// is explicitly included, because only then do hatchling's paths start with `./`.
+  /// Registers a directory rename from hatch's `sources` option, such as `src/pkg` to `pkg`.
   private void addPrefixRewrite(String sourcePrefix, String targetPrefix) {
+    // Hatchling's paths start with `./` only if `.` is explicitly included. Otherwise the prefix
+    // `.` matches nothing.
     if (!sourcePrefix.matches("\\./?")
         || onlyIncludePaths.stream().map(ArchiveMemberPaths::normalize).anyMatch(String::isEmpty)) {
       prefixRewrites.put(
@@ -100,6 +101,7 @@ final class HatchlingFileSelector {
   }
 
   private TomlTableReader findTableForOption(String key) {
+    // An option for the wheel or sdist overrides the global option of the same name.
     return targetSettings.has(key) ? targetSettings : globalSettings;
   }
 
@@ -146,7 +148,8 @@ final class HatchlingFileSelector {
     return Optional.empty();
   }
 
-  /// Returns the selected files as a map from archive path to source path.
+  /// Returns the files that hatchling would package, as a map from the path in the wheel or sdist
+  /// to the path in the project.
   Map<String, String> selectFiles() {
     Map<String, String> files = new TreeMap<>();
     if (onlyIncludePaths.isEmpty()) {
@@ -218,11 +221,10 @@ final class HatchlingFileSelector {
                 : excludePatterns.matches(path)));
   }
 
-  /// Returns the files that hatch's `sources` option relocated in the sdist, as a map from original
-  /// path to sdist path.
+  /// Finds the files that hatch moved when it built the sdist, for example from `src/pkg` to `pkg`.
   ///
-  /// A file counts as relocated if the wheel settings name its original package, or if the sdist
-  /// settings would not select its current path.
+  /// @param wheelSelector supplies the wheel settings, which still name the original directories
+  /// @return a map from each file's original path to its path in the sdist
   Map<String, String> findRelocatedFiles(HatchlingFileSelector wheelSelector) {
     Set<String> sdistFiles = new HashSet<>(selectFiles().values());
     Set<String> wheelSourceDirectories =
@@ -238,6 +240,8 @@ final class HatchlingFileSelector {
       if (projectFiles.hasDirectory(sourcePrefix) || projectFiles.hasFile(targetPrefix)) {
         return;
       }
+      // A file counts as moved if the wheel settings name its original package, or if the sdist
+      // settings would not select its current path.
       for (String path : projectFiles.listFiles(targetPrefix)) {
         projectFiles.consumeSteps(2000 + 10L * sourcePrefix.length());
         String relativePath = path.substring(targetPrefix.length());
@@ -267,9 +271,10 @@ final class HatchlingFileSelector {
     return explicitExcludePatterns.matches(path);
   }
 
-  /// Converts a source path to an archive path by applying hatch's `sources` option. The shortest
-  /// matching prefix wins.
+  /// Returns the path that a project file gets inside the wheel or sdist, such as `pkg/a.py` for
+  /// `src/pkg/a.py`.
   String toArchivePath(String path) {
+    // The shortest matching prefix in hatch's `sources` option wins.
     return ArchiveMemberPaths.ancestorDirectories(path).reversed().stream()
         .filter(prefixRewrites::containsKey)
         .findFirst()

@@ -161,7 +161,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
         });
   }
 
-  /// Adds the `__init__.py` and type stub with which maturin wraps the extension module of a pure
+  /// Predicts the `__init__.py` and `__init__.pyi` files that maturin adds to the wheel of a pure
   /// Rust project.
   private static void addGeneratedPackage(
       BuildSimulationContext context, String extensionPath, String manifestPath) {
@@ -205,8 +205,8 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
                 ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path))));
   }
 
-  /// Marks the predicted contents as incomplete for cffi and uniffi bindings, which generate Python
-  /// files and choose the library name at build time.
+  /// Allows additional files in the wheel if the project uses cffi or uniffi. These binding
+  /// generators create files whose names are known only at build time.
   private static void allowGeneratedBindings(
       PredictedWheelContents predictedContents, TomlTableReader settings) {
     if (settings

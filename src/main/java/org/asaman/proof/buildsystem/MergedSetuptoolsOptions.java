@@ -27,8 +27,8 @@ final class MergedSetuptoolsOptions {
   private final Map<String, SetupPyExpressionValue> setupCfgOptions = new HashMap<>();
   private final Map<String, SetupPyExpressionValue> pyprojectOptions = new HashMap<>();
 
-  /// The `package_dir` entries implied by the `where` option of `packages.find`, as a map from
-  /// package name to directory.
+  /// Maps package names to the directories where setuptools' package discovery found them. As in
+  /// `package_dir`, the empty name stands for all packages.
   final Map<String, String> discoveredPackageDirs = new HashMap<>();
 
   MergedSetuptoolsOptions(ProjectFileReader projectFiles, TomlTableReader pyproject) {

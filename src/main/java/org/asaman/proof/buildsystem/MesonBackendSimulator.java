@@ -17,8 +17,8 @@ import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Predicts the wheel that meson-python builds. The prediction is incomplete, because only literal
-/// file lists passed to `install_sources` in `meson.build` are evaluated.
+/// Predicts the wheel that meson-python would build, by scanning the `meson.build` files. The
+/// prediction misses files whose names are computed at build time.
 final class MesonBackendSimulator implements BuildBackendSimulator {
   private static final Set<String> COMPILING_FUNCTIONS =
       Set.of(
@@ -110,8 +110,12 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
         : Optional.empty();
   }
 
-  /// Records the sources and compile targets that a `meson.build` file declares. Returns the build
-  /// files included through `subdir()`.
+  /// Adds the files that one `meson.build` installs or compiles to the predicted wheel.
+  ///
+  /// @param conventionalFiles the files found in usual package locations such as `src`, keyed by
+  ///   wheel path
+  /// @param listedSources collects the paths passed to `install_sources()`
+  /// @return the nested `meson.build` files to analyze next
   private static List<MesonBuildFile> analyzeBuildFile(
       BuildSimulationContext context,
       MesonBuildFile buildFile,

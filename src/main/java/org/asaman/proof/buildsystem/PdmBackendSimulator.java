@@ -14,8 +14,7 @@ import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
-/// Predicts the wheel that pdm-backend builds from its include and exclude patterns. If both kinds
-/// match a path, the more specific pattern wins.
+/// Predicts the files and metadata of the wheel that pdm-backend would build for a project.
 final class PdmBackendSimulator implements BuildBackendSimulator {
   private static final Comparator<String> BY_SPECIFICITY =
       Comparator.comparingInt((String pattern) -> splitIntoSegments(pattern).size())
@@ -129,15 +128,16 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
     }
   }
 
-  /// Returns the files that the include and exclude patterns select.
+  /// Returns the files that pdm-backend would package, given its `includes` and `excludes` globs.
   ///
-  /// @param patternPriority ranks include patterns that match the same path; the highest-ranked
-  ///   pattern applies
+  /// @param patternPriority decides which glob applies when several globs of one list match the
+  ///   same path
   private static Set<String> selectFiles(
       ProjectFileReader projectFiles,
       List<String> includes,
       List<String> excludes,
       Comparator<String> patternPriority) {
+    // If both an include and an exclude pattern match a path, the more specific pattern wins.
     Map<String, String> excludePatternByPath =
         expandGlobs(projectFiles, excludes, patternPriority.reversed());
     Map<String, String> includePatternByPath = expandGlobs(projectFiles, includes, patternPriority);
@@ -164,7 +164,8 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Maps each path that the globs match to the matching glob with the highest priority.
+  /// Expands the globs, and returns a map from each path to the glob that matched it. If several
+  /// globs match, the one with the highest priority wins.
   private static Map<String, String> expandGlobs(
       ProjectFileReader projectFiles, List<String> patterns, Comparator<String> patternPriority) {
     Map<String, String> patternByPath = new HashMap<>();

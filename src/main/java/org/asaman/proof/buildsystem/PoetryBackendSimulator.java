@@ -70,8 +70,9 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
         : metadata;
   }
 
-  /// Returns the files that Poetry's `include` option may add to the wheel, each mapped to the
-  /// `format` list of its pattern.
+  /// Finds the files that Poetry's `include` option may add to the wheel.
+  ///
+  /// @return a map from each file's path to its `format` setting, such as `["sdist", "wheel"]`
   private static Map<String, List<String>> findIncludedFiles(
       BuildSimulationContext context, TomlTableReader poetrySettings) {
     ProjectFileReader projectFiles = context.projectFiles();
@@ -147,9 +148,9 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
             predictedContents.addFile(".data/scripts/" + ArchiveMemberPaths.fileName(path), path));
   }
 
-  /// Returns true if poetry-core 1.x could build the project. The build requirements must permit
-  /// 1.x, and `tool.poetry.name` must be set because 1.x ignores `[project]`.
+  /// Returns true if the project's settings allow a build with poetry-core 1.x.
   private static boolean mayUsePoetryCore1(BuildSimulationContext context) {
+    // poetry-core 1.x ignores `[project]`, so it needs the name in `[tool.poetry]`.
     return context.pyproject().tableAt("tool.poetry").has("name")
         && context.pyproject().tableAt("build-system").strings("requires").stream()
             .map(DeclaredRequirement::parse)

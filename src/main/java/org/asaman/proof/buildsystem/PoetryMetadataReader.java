@@ -109,12 +109,13 @@ final class PoetryMetadataReader {
     return targets.flatMap(target -> EntryPoints.toLines("console_scripts", Map.of(name, target)));
   }
 
-  /// Returns the entry point targets that Poetry may write for a script table. Only some Poetry
-  /// versions append the `extras`, and Poetry 2 ignores `callable`.
+  /// Returns the entry point values, such as `pkg.cli:main`, that Poetry may generate for one
+  /// script in `[tool.poetry.scripts]`. The value depends on the Poetry version.
   private static PartiallyKnownList<String> readScriptTargets(TomlTableReader script) {
     if (script.optionalString("type").equals(Optional.of("file"))) {
       return PartiallyKnownList.of(List.of());
     }
+    // Only some Poetry versions append the `extras`, and Poetry 2 ignores `callable`.
     String target = script.optionalString("callable").orElseGet(() -> script.string("reference"));
     return new PartiallyKnownList<>(
         script.has("callable") ? List.of() : List.of(target),
@@ -175,13 +176,16 @@ final class PoetryMetadataReader {
         .collect(Collectors.joining(" or "));
   }
 
-  /// Returns the requirements with a copy for each extra that lists them. The unconditional
-  /// requirement then becomes uncertain, because old Poetry versions treat every dependency of an
-  /// extra as optional.
+  /// Returns the requirements that Poetry writes for one dependency, including a copy with an
+  /// `extra == "name"` marker for each given extra.
+  ///
+  /// @param isOptional whether the dependency is declared with `optional = true`
   private static PartiallyKnownList<DeclaredRequirement> assignToExtras(
       PartiallyKnownList<DeclaredRequirement> requirements,
       List<String> extras,
       boolean isOptional) {
+    // Old Poetry versions treat every dependency that an extra lists as optional. The requirement
+    // without an `extra` marker may therefore be missing.
     PartiallyKnownList<DeclaredRequirement> extraRequirements =
         requirements.flatMap(requirement -> extras.stream().map(requirement::forExtra));
     return isOptional

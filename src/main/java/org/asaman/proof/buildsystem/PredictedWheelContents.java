@@ -18,18 +18,17 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.PathMappedFileTree;
 
-/// The files that a project's wheel is predicted to install, each with its source file. A
-/// [BuildBackendSimulator] fills in the prediction.
-///
-/// Installed paths use the format of [WheelFileTree#toInstalledLayout].
+/// The files that a project's wheel should install according to the build settings, each mapped to
+/// the source file that it is copied from.
 public final class PredictedWheelContents {
   /// Specifies whether a predicted file must be present in the wheel.
   public enum ExpectedPresence {
     ALWAYS,
-    /// The build settings select the file, but a custom setuptools command may omit the file from
-    /// the wheel.
+    /// The build settings list the file, but the wheel may still omit it because the project
+    /// customizes the setuptools build.
     LISTED,
-    /// The file is required only if the wheel contains a module from the same directory.
+    /// The wheel must contain the file, unless the wheel omits all Python modules of the file's
+    /// directory.
     WITH_FOLDER,
     /// The file may be absent, depending on build code, the platform or the backend version.
     OPTIONAL
@@ -38,9 +37,10 @@ public final class PredictedWheelContents {
   /// A file that the wheel is predicted to contain, with the path of its source file.
   public record PredictedFile(String sourcePath, ExpectedPresence presence) {}
 
+  /// The predicted files, keyed by installed path, such as `pkg/a.py` or `.data/scripts/run`.
   private final NavigableMap<String, PredictedFile> files = new TreeMap<>();
 
-  /// Maps each installed directory of the project to the corresponding source directory.
+  /// Maps each directory in the wheel to its source directory, such as `pkg/` to `src/pkg/`.
   private final Map<String, String> sourceDirByInstalledDir = new HashMap<>();
 
   private final Supplier<Set<String>> packageSourceDirectories =
@@ -56,16 +56,16 @@ public final class PredictedWheelContents {
   final Map<String, String> generatedTextByPath = new TreeMap<>();
   final ExpectedNativeBinaries nativeBinaries = new ExpectedNativeBinaries();
 
-  /// Tests whether the build settings allow a source file to be in the wheel but missing from the
-  /// sdist.
+  /// Matches the source files that the build settings may exclude from the sdist.
   Predicate<String> sdistOmissionFilter = _ -> false;
 
   void addFile(String installedPath, String sourcePath) {
     addFile(installedPath, sourcePath, ExpectedPresence.ALWAYS);
   }
 
-  /// Adds a file to the prediction. An existing entry at the same path is replaced only if
-  /// `presence` is `ALWAYS` or stricter than that entry's presence.
+  /// Records that the build copies the file at `sourcePath` into the wheel at `installedPath`.
+  ///
+  /// @param presence whether the file is required or optional in the wheel
   void addFile(String installedPath, String sourcePath, ExpectedPresence presence) {
     String path =
         ArchiveMemberPaths.normalize(installedPath).replaceFirst("^\\.data/(pure|plat)lib/", "");
@@ -85,8 +85,8 @@ public final class PredictedWheelContents {
     }
   }
 
-  /// Registers a directory as one of the project's packages, even if the build generates all of the
-  /// directory's files.
+  /// Records that the wheel contains a package directory, without predicting any of the files
+  /// inside.
   void addPackageDirectory(String installedDirectory, String sourceDirectory) {
     sourceDirByInstalledDir.putIfAbsent(
         ArchiveMemberPaths.toDirectoryPath(installedDirectory),
@@ -100,14 +100,16 @@ public final class PredictedWheelContents {
             file -> installedAndSourcePathFilter.test(file.getKey(), file.getValue().sourcePath()));
   }
 
-  /// Records that build code decides which files are installed, so the predicted file list may be
-  /// incomplete.
+  /// Records that the wheel may contain more files than predicted, for example because a custom
+  /// build script runs.
   void markIncomplete() {
     isIncomplete = true;
   }
 
-  /// Adds the source files inside the project's packages that match the filter as optional files,
-  /// because build code may install them.
+  /// Allows, but does not require, the wheel to contain further files from the project's package
+  /// directories.
+  ///
+  /// @param sourceFilter selects the files by source path
   void addOptionalPackageFiles(ProjectFileReader projectFiles, Predicate<String> sourceFilter) {
     Map<String, String> installedDirBySourceDir = new HashMap<>();
     new TreeMap<>(sourceDirByInstalledDir)
@@ -129,8 +131,8 @@ public final class PredictedWheelContents {
     }
   }
 
-  /// Removes optional files that could shadow a required module on import, such as an optional
-  /// `foo/__init__.py` next to a required `foo.py`.
+  /// Removes optional files from the prediction if Python could import them in place of a required
+  /// module. For example, `foo/__init__.py` would hide `foo.py`.
   void removeShadowingFiles() {
     Set<String> requiredModules = new HashSet<>();
     files.forEach((path, entry) ->
@@ -157,8 +159,8 @@ public final class PredictedWheelContents {
     return new PathMappedFileTree(sourceTree, sourceByInstalledPath);
   }
 
-  /// Returns true if build code decides which files are installed, so the predicted file list may
-  /// be incomplete.
+  /// Returns true if the wheel may contain more files than predicted, for example because a custom
+  /// build script runs.
   public boolean isIncomplete() {
     return isIncomplete;
   }
@@ -171,8 +173,8 @@ public final class PredictedWheelContents {
                 !directory.isEmpty() && sourceDirByInstalledDir.containsKey(directory));
   }
 
-  /// Returns the source path that corresponds to an installed path. The source file does not
-  /// necessarily exist.
+  /// Maps a path in the wheel to the matching path in the project, such as `pkg/a.py` to
+  /// `src/pkg/a.py`. Does not check that the file exists.
   public Optional<String> findSourcePath(String installedPath) {
     return Optional.ofNullable(files.get(installedPath))
         .map(PredictedFile::sourcePath)
@@ -193,14 +195,15 @@ public final class PredictedWheelContents {
         .anyMatch(packageSourceDirectories.get()::contains);
   }
 
-  /// Returns true if the build settings allow the source file to be in the wheel but missing from
-  /// the sdist.
+  /// Returns true if the build settings may exclude the file from the sdist.
   public boolean mayBeOmittedFromSdist(String sourcePath) {
     return sdistOmissionFilter.test(sourcePath);
   }
 
-  /// Returns true if the build is configured to write the package version to this file. Accepts a
-  /// source path or an installed path.
+  /// Returns true if the build writes the package version into this file, as setuptools-scm does
+  /// with `_version.py`.
+  ///
+  /// @param path the file's path in either the project or the wheel
   public boolean isVersionFile(String path) {
     return versionFiles.contains(path);
   }

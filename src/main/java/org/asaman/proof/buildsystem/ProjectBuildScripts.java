@@ -18,8 +18,8 @@ import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
-/// Scans the scripts that a project's build runs, such as `setup.py` or a build hook, for the names
-/// they use and for file writes.
+/// Scans a project's build scripts, such as `setup.py`, to find out which files they mention and
+/// whether they write files.
 public final class ProjectBuildScripts {
   private static final int MAX_SCANNED_FILES = 200;
   private static final int MAX_NON_PYTHON_SCRIPTS = 1000;
@@ -64,8 +64,8 @@ public final class ProjectBuildScripts {
     plugins.add(name);
   }
 
-  /// Returns the first build script or plugin that may write files during the build. The name is
-  /// only shown as a hint and never affects the verdict.
+  /// Returns the name of a build script or plugin that may write files during the build, for use in
+  /// hints to the user.
   public Optional<String> findFileWritingHook() {
     return Stream.concat(
             entryScripts.stream()
@@ -88,16 +88,18 @@ public final class ProjectBuildScripts {
     return Collections.unmodifiableSet(entryScripts);
   }
 
-  /// Returns true if a build script or imported helper may refer to the file or directory name.
-  /// Docstrings and comments can match too, so use the result only to reject a file, never to allow
-  /// one.
+  /// Returns true if the build scripts appear to mention the file or directory name.
+  ///
+  /// Even a docstring can match, so a match is no proof that the build uses the file.
   public boolean mayReferTo(String name) {
+    // Anyone can add a name to a comment. Callers may use this result to reject a file, but must
+    // use `mentionsInCode` to allow one.
     scanPendingScripts();
     return wordsIncludingComments.contains(name);
   }
 
-  /// Returns true if the build scripts mention the name outside comments and docstrings. Unlike
-  /// [#mayReferTo], the result may be used to allow a file.
+  /// Returns true if the build scripts mention the name in their code, ignoring comments and
+  /// docstrings.
   public boolean mentionsInCode(String name) {
     scanPendingScripts();
     return wordsInCode.contains(name);

@@ -17,8 +17,8 @@ import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// Gives the build backend simulators access to a project's files. Records which files were read,
-/// and limits the work that untrusted glob patterns can cause.
+/// Reads and searches the files of an untrusted project, and records which paths were read. A step
+/// limit keeps malicious glob patterns from hanging the process.
 final class ProjectFileReader {
   private static final long MAX_STEPS = 1_000_000_000;
 
@@ -114,8 +114,7 @@ final class ProjectFileReader {
 
   /// Returns the files and directories that match a glob.
   ///
-  /// @param includeHidden true if wildcards match names with a leading dot, as in Python's
-  ///   `pathlib` but not in the `glob` module
+  /// @param includeHidden true if wildcards should also match names that start with a dot
   Set<String> glob(String pattern, boolean includeHidden) {
     Set<String> matches = new TreeSet<>(Set.of(""));
     for (String segment : ArchiveMemberPaths.normalize(pattern).split("/")) {

@@ -15,7 +15,8 @@ import org.asaman.proof.buildsystem.SetupPyExpressionValue.OneOf;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.UnknownValue;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 
-/// Converts statically evaluated `setup()` arguments into [PartiallyKnownList] instances.
+/// Converts the arguments of `setup()`, such as `install_requires`, from nested Python values to
+/// flat lists.
 record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
   private static final int MAX_NESTING_DEPTH = 20;
 
@@ -44,8 +45,8 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
     };
   }
 
-  /// Merges lists of which any one may be the actual value. An item is certain only if every
-  /// alternative certainly contains the item.
+  /// Merges the lists that different branches of `setup.py` could produce. The result treats an
+  /// item as certainly present only if all branches produce it.
   <T> PartiallyKnownList<T> mergeAlternatives(
       List<PartiallyKnownList<T>> alternatives, BiPredicate<T, T> areEqual) {
     PartiallyKnownList<T> union = PartiallyKnownList.concat(alternatives.stream());
@@ -71,8 +72,9 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
         : strings;
   }
 
-  /// Applies `entryMapper` to each entry of a Python dict and concatenates the results. Unknown
-  /// entries are passed with the key `*`.
+  /// Applies `entryMapper` to each entry of a Python dict and concatenates the results. If some
+  /// keys could not be determined statically, the mapper is also called with the placeholder key
+  /// `*`.
   <T> PartiallyKnownList<T> flatMapEntries(
       SetupPyExpressionValue value,
       BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<T>> entryMapper) {
@@ -103,12 +105,14 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
         Object::equals);
   }
 
-  /// Returns all strings and paths that the value contains or was computed from.
+  /// Returns all strings that went into a `setup.py` value. For example, the value of
+  /// `load("requirements.txt")` gives `requirements.txt` even if `load` cannot be evaluated.
   List<String> collectReachableStrings(SetupPyExpressionValue value) {
     return collectReachableValues(value).stream().flatMap(part -> part.asText().stream()).toList();
   }
 
-  /// Returns the value itself and, recursively, all values that it contains or was computed from.
+  /// Returns a `setup.py` value together with all its parts, recursively, such as list items and
+  /// the arguments of unevaluated calls.
   List<SetupPyExpressionValue> collectReachableValues(SetupPyExpressionValue value) {
     Set<SetupPyExpressionValue> visitedValues = Collections.newSetFromMap(new IdentityHashMap<>());
     List<SetupPyExpressionValue> reachableValues = new ArrayList<>(List.of(value));

@@ -23,8 +23,8 @@ import org.asaman.proof.buildsystem.SetupPyExpressionValue.UnknownValue;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
-/// Implements the Python operators, methods and library functions that [SetupPyStaticEvaluator]
-/// supports. File paths are relative to the project root.
+/// Emulates common Python operators and library functions, such as `+` and `os.path.join`, so that
+/// `setup.py` can be analyzed without running it. File paths are relative to the project root.
 record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEvaluator evaluator) {
   private static final Pattern FORMAT_PLACEHOLDER_PATTERN = Pattern.compile("%s|\\{}");
   private static final Map<String, String> PACKAGE_FINDER_ALIASES =
@@ -190,8 +190,9 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
     }
   }
 
-  /// Marks a list or dict as having unknown contents, because code that cannot be analyzed may have
-  /// modified the container.
+  /// Records that a Python list or dict may have been modified by code that cannot be analyzed.
+  ///
+  /// @param cause the value that the code may have inserted
   private void markContentsUnknown(SetupPyExpressionValue container, SetupPyExpressionValue cause) {
     if (container instanceof ListValue(List<SetupPyExpressionValue> items, _)) {
       evaluator.consumeSteps(items.size() / 4);

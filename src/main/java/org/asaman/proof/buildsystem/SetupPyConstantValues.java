@@ -2,8 +2,10 @@ package org.asaman.proof.buildsystem;
 
 import java.util.List;
 
-/// Shared [SetupPyExpressionValue] constants. They are in a separate class to avoid a class
-/// initialization deadlock between the interface and its implementations.
+/// Constants such as `None` and `True`, used in the static analysis of `setup.py`.
+///
+/// Declaring them in [SetupPyExpressionValue] itself could deadlock class initialization, because
+/// they are instances of its subtypes.
 final class SetupPyConstantValues {
   static final SetupPyExpressionValue NONE = new SetupPyExpressionValue.Symbol("None");
   static final SetupPyExpressionValue TRUE = new SetupPyExpressionValue.Symbol("True");

@@ -30,22 +30,24 @@ sealed interface SetupPyExpressionValue {
 
   record FunctionValue(PythonAstNode definition) implements SetupPyExpressionValue {}
 
-  /// The result of a call such as `Extension(...)`, `cythonize(...)` or `mypycify(...)`.
+  /// A native extension that `setup.py` declares by calling a function such as `Extension(...)` or
+  /// `cythonize(...)`.
   record NativeExtension(
       String calleeName, SetupPyExpressionValue name, SetupPyExpressionValue sources)
       implements SetupPyExpressionValue {}
 
   /// A Python list, tuple or set.
   ///
-  /// @param creationBranch identifies the control flow branch that created the list; mutations in
-  ///   other branches are treated as conditional
+  /// @param creationBranch identifies the code branch, such as an `if` body, that created the list.
+  ///   An item appended in another branch may be missing, because that branch may not run.
   record ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
       implements SetupPyExpressionValue {}
 
   /// A Python dict with string keys.
   ///
-  /// @param unknownEntrySources the values that may have contributed further entries; empty if all
-  ///   keys are known
+  /// @param unknownEntrySources values merged into the dict that could not be evaluated, such as
+  ///   `x` in `d.update(x)`
+  /// @param creationBranch identifies the code branch, such as an `if` body, that created the dict
   record DictValue(
       Map<String, SetupPyExpressionValue> entries,
       List<SetupPyExpressionValue> unknownEntrySources,
@@ -97,10 +99,10 @@ sealed interface SetupPyExpressionValue {
     return List.of(this);
   }
 
-  /// Compares strings, symbols and paths by value. Other values are compared by identity, because a
-  /// container may contain itself.
+  /// Returns true if both values are the same object, or are equal simple values such as strings.
   @SuppressWarnings("ReferenceEquality")
   default boolean isSameAs(SetupPyExpressionValue other) {
+    // Compare containers by identity. A list may contain itself, so `equals` could recurse forever.
     return this == other
         || ((this instanceof StringValue || this instanceof Symbol || this instanceof PathValue)
             && equals(other));

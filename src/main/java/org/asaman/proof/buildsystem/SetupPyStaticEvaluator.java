@@ -44,8 +44,8 @@ final class SetupPyStaticEvaluator {
       Collections.newSetFromMap(new IdentityHashMap<>());
   private SetupPyExpressionValue returnValue = SetupPyConstantValues.ABSENT;
 
-  /// A token that identifies the control flow branch being evaluated. Each conditional branch gets
-  /// a new token.
+  /// Identifies the branch of `setup.py` that is being evaluated, such as the body of an `if`. Each
+  /// branch is represented by a unique object.
   Object currentBranch = SetupPyConstantValues.ABSENT;
 
   private int stepCount;
@@ -162,8 +162,8 @@ final class SetupPyStaticEvaluator {
     return StatementOutcome.NEXT;
   }
 
-  /// Executes each branch from the same initial variables, then merges the values that the branches
-  /// assigned.
+  /// Evaluates all branches of a statement such as `if`/`else` when it is unknown which one would
+  /// run. Afterwards, each variable holds its possible values from all branches.
   private StatementOutcome executeAllBranches(List<Supplier<StatementOutcome>> branches) {
     Object outerBranch = currentBranch;
     Map<String, SetupPyExpressionValue> initialScope = new HashMap<>(scope);

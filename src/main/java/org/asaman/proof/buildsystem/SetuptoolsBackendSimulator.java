@@ -113,9 +113,10 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
         .forEach(node -> versionFiles.add(ArchiveMemberPaths.normalize(node.text())));
   }
 
-  /// Adds the `.pth` files that custom command classes in `setup.py` may install. A class can name
-  /// an existing file, or define one through `_pth_name` and `_pth_contents`.
+  /// Predicts the `.pth` files that custom commands in `setup.py` may add to the wheel.
   private static void addPthFiles(BuildSimulationContext context, PythonAstNode script) {
+    // A command class can name an existing file, or define one through `_pth_name` and
+    // `_pth_contents`.
     for (PythonAstNode commandClass :
         script.walk().stream().filter(node -> node.kind() == PythonAstNode.Kind.CLASS).toList()) {
       Map<String, String> pthConstants = new HashMap<>();
@@ -215,8 +216,10 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
         extraRequirements.mayHaveUnknownItems());
   }
 
-  /// Parses a `setup()` argument such as `install_requires`. If code computes the list, the strings
-  /// and requirements files that the code uses are returned as possible requirements.
+  /// Returns the requirements in a `setup()` argument such as `install_requires`.
+  ///
+  /// If the argument cannot be fully evaluated, guesses the requirements from the strings and files
+  /// that it refers to.
   private static PartiallyKnownList<DeclaredRequirement> readRequirements(
       ProjectFileReader projectFiles, SetupPyExpressionValue value) {
     SetupPyArgumentFlattener converter = new SetupPyArgumentFlattener(projectFiles);

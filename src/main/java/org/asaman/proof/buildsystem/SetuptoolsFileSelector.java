@@ -148,8 +148,8 @@ final class SetuptoolsFileSelector {
                 ArchiveMemberPaths.toModulePath(wheelPath).orElseThrow().replace('/', '.')));
   }
 
-  /// Returns true if the module is below a directory that is not a package. setuptools can install
-  /// such a module only as a data file.
+  /// Returns true if the Python file is inside a subdirectory without an `__init__.py`. setuptools
+  /// treats such a file as data rather than as a module.
   private boolean isInNonPackageDirectory(String modulePath) {
     return ArchiveMemberPaths.ancestorDirectories(modulePath).stream()
         .takeWhile(
@@ -214,8 +214,10 @@ final class SetuptoolsFileSelector {
         optionalPackages.contains(packageName) ? ExpectedPresence.OPTIONAL : presence);
   }
 
-  /// Returns the globs of an option such as `package_data`, keyed by package name. The empty key
-  /// applies to all packages.
+  /// Reads the file globs of a setuptools option such as `package_data`.
+  ///
+  /// @return for each package name (`""` means all packages), a map from each glob to whether its
+  ///   files are required or optional
   private Map<String, Map<String, ExpectedPresence>> readPatternsByPackage(String option) {
     Map<String, Map<String, ExpectedPresence>> patterns = new HashMap<>();
     forEachPossibleItem(
@@ -281,8 +283,9 @@ final class SetuptoolsFileSelector {
                     sourceDirectory + pattern.getKey(), path, projectFiles));
   }
 
-  /// Implements `include_package_data`: adds each file in the sdist manifest to its nearest
-  /// enclosing package.
+  /// Predicts the data files that setuptools' `include_package_data` option adds to the wheel.
+  ///
+  /// @param defaultFiles the source files that other options, such as `packages`, already selected
   private void addManifestData(Set<String> defaultFiles) {
     Optional<Boolean> includePackageData = options.get("include_package_data").evaluateAsBoolean();
     if (!includePackageData.orElse(true)) {
@@ -347,9 +350,10 @@ final class SetuptoolsFileSelector {
     }
   }
 
-  /// Returns the files that setuptools lists before applying `MANIFEST.in`. An sdist supplies the
-  /// list in `SOURCES.txt`. In a commit, a plugin such as setuptools-scm lists every file.
+  /// Returns the file list that setuptools starts from before applying `MANIFEST.in`.
   private List<String> listInitialManifestFiles() {
+    // In a Git checkout, a plugin such as setuptools-scm lists every tracked file. An sdist
+    // supplies the list in `SOURCES.txt`.
     if (projectFiles.tree instanceof CommitFileTree) {
       boolean hasVcsPlugin =
           options.hasOption("use_scm_version")

@@ -30,9 +30,8 @@ final class SetuptoolsPackageDiscovery {
   /// The dotted names of the discovered packages and single-file modules.
   record DiscoveryResult(List<String> packages, List<String> modules) {}
 
-  /// Returns the package names that `find_packages()` would return. Subpackages of an excluded
-  /// package are marked as possibly absent, because an sdist lacks the excluded parent's
-  /// `__init__.py`.
+  /// Returns the package names that setuptools' `find_packages()` would return for the given
+  /// arguments.
   static List<SetupPyExpressionValue> evaluateFindPackages(
       ProjectFileReader projectFiles,
       String root,
@@ -42,6 +41,9 @@ final class SetuptoolsPackageDiscovery {
     Set<String> names =
         new TreeSet<>(
             findPackages(projectFiles, root, includeNamespaces, includePatterns, excludePatterns));
+    // An sdist lacks the `__init__.py` of an excluded package, so a build from the sdist does not
+    // find that package's subpackages. A build from the repository does. Mark such subpackages as
+    // possibly absent.
     List<String> excludedPackages =
         includeNamespaces
             ? List.of()

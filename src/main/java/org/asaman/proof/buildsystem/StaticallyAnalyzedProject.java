@@ -18,12 +18,12 @@ import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// A project's build settings and predicted wheel contents, determined without running any project
-/// code. Only these settings decide which files a wheel may contain, not metadata that the uploader
-/// generated.
+/// A Python project's build settings and the wheel contents predicted from them, without running
+/// any project code. The prediction does not rely on `PKG-INFO`, which an uploader could forge.
 ///
-/// @param buildScripts the project's scripts that a build runs
-/// @param settingsPaths the paths that the analysis tried to read, including missing files
+/// @param buildScripts the scripts that a build would run, such as `setup.py`
+/// @param settingsPaths the configuration files that the analysis looked for, whether or not they
+///   exist
 public record StaticallyAnalyzedProject(
     FileTree files,
     Release release,
@@ -38,8 +38,8 @@ public record StaticallyAnalyzedProject(
   public static final List<String> PROJECT_FILE_NAMES =
       List.of("pyproject.toml", "setup.py", "setup.cfg");
 
-  /// The files that analyzing a project usually reads, listed so that they can be fetched in a
-  /// single request.
+  /// The configuration files that most projects have. They are fetched from the Git repository in
+  /// one batch to save requests.
   public static final List<String> FILES_TO_PREFETCH =
       Stream.concat(
               PROJECT_FILE_NAMES.stream(), Stream.of("MANIFEST.in", ".gitignore", ".gitattributes"))
@@ -232,8 +232,8 @@ public record StaticallyAnalyzedProject(
         gitAttributes);
   }
 
-  /// Returns true if the project name in the build settings matches the release. Returns false if
-  /// build code computes the name.
+  /// Returns true if the build settings explicitly declare the same project name as the published
+  /// release.
   public boolean declaresReleaseName() {
     return metadata.name().filter(release::hasName).isPresent();
   }
@@ -242,8 +242,8 @@ public record StaticallyAnalyzedProject(
     return List.of(backendNames).contains(backendName);
   }
 
-  /// Returns true if the backend is setuptools or unknown, so a build may generate files such as
-  /// `.egg-info`.
+  /// Returns true if the build backend is setuptools, or an unrecognized backend that might wrap
+  /// setuptools.
   public boolean mayUseSetuptools() {
     return usesAnyBackend(
         SetuptoolsBackendSimulator.BACKEND_NAME, UnknownBuildBackendSimulator.BACKEND_NAME);

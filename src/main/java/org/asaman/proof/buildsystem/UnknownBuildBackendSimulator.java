@@ -2,8 +2,8 @@ package org.asaman.proof.buildsystem;
 
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 
-/// Predicts the wheel of an unrecognized build backend, using only the `[project]` table and
-/// conventional package locations.
+/// Predicts the wheel contents of a project whose build backend asaman does not recognize. Looks
+/// for packages in the usual locations, such as `src`.
 
 final class UnknownBuildBackendSimulator implements BuildBackendSimulator {
   static final String BACKEND_NAME = "unknown";

@@ -1,2 +1,3 @@
-/// The checks of `asaman verify`, one in each subpackage. `rules` holds the rules that they share.
+/// Contains one subpackage for each check of `asaman verify`. The `rules` subpackage decides which
+/// file differences are harmless.
 package org.asaman.proof.check;

@@ -38,8 +38,8 @@ public record AttestationAuthor(Optional<SigningKey> signingKey, String program,
         .orElse("urn:asaman:builder:unsigned");
   }
 
-  /// Writes the builder ID, the asaman version and the version of the verification rules into
-  /// `node`.
+  /// Adds JSON fields to `node` that identify who issued the attestation: the signer's ID, and the
+  /// versions of asaman and of its verification rules.
   void writeIdentity(ObjectNode node) {
     node.put("id", builderId())
         .putObject("version")

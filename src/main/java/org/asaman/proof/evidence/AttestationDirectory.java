@@ -62,8 +62,12 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
     writeIndexPages(wheel);
   }
 
-  /// Stores the SLSA provenance of a rebuild of a published wheel, and adds or deletes the
-  /// verification summary according to the result.
+  /// Stores an attestation (SLSA provenance) of how a published wheel was rebuilt. If the rebuild
+  /// matches, also stores a summary attestation that the wheel passed; otherwise deletes any
+  /// earlier summary.
+  ///
+  /// @param recipe the inputs and settings of the rebuild
+  /// @param votes the results that other trusted builders signed for this wheel
   public void addRebuildProvenance(
       RebuildRecipe recipe,
       RebuiltWheelInfo rebuiltWheel,
@@ -92,7 +96,8 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
     }
   }
 
-  /// Deletes this author's earlier verification summary for the wheel, if there is one.
+  /// Deletes the attestation in which [#author] stated that the wheel passed verification, if there
+  /// is one.
   public void deleteVerificationSummary(WheelName wheel) {
     if (Files.isDirectory(root.resolve(wheelDirectory(wheel)))) {
       delete(
@@ -110,11 +115,12 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
     write(path, out -> Files.copy(file, out));
   }
 
-  /// Stores a summary attesting that a published wheel matches its source. If the repository was
-  /// checked and not verified, deletes any earlier summary instead.
+  /// Stores an attestation that a published wheel matches its source. If `repositoryCheck` did not
+  /// confirm that the release matches its Git repository, deletes any such attestation instead.
   ///
   /// @param rebuildResult the result of the local rebuild, if there was one
   /// @param localProvenance the provenance file of that rebuild
+  /// @param votes the results that other trusted builders signed for this wheel
   public void addVerificationSummary(
       WheelName wheel,
       String sha256,
@@ -146,8 +152,8 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
         .write(name, author.serialize(SlsaProvenance.createBuildStatement(record, author)));
   }
 
-  /// Writes the author's public key, and an `index.html` in each directory from the root down to
-  /// the wheel's attestations.
+  /// Regenerates the `index.html` of the wheel's directory and of each parent directory up to the
+  /// root. Also writes the public key file that the pages link to.
   private void writeIndexPages(WheelName wheel) {
     author
         .signingKey()

@@ -38,9 +38,6 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Generates the CycloneDX 1.6 SBOM of an application, for `asaman sbom` and `asaman evidence`.
-///
-/// The component list is flat, because vulnerability scanners skip nested components. Build tools
-/// appear only under `formulation`, so that scanners do not report them.
 public final class CycloneDxSbomGenerator {
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -79,7 +76,8 @@ public final class CycloneDxSbomGenerator {
     }
   }
 
-  /// Reads all wheels immediately, so the caller may delete the wheel files afterwards.
+  /// Creates an SBOM generator for an application and its wheels. The wheel files are read
+  /// immediately, so the caller may delete them afterwards.
   public CycloneDxSbomGenerator(Application application, List<SbomWheelEntry> shippedWheels)
       throws InterruptedException {
     this.application = application;
@@ -116,8 +114,9 @@ public final class CycloneDxSbomGenerator {
                             first.licenses().isEmpty() ? second.licenses() : first.licenses())));
   }
 
-  /// Returns the libraries that vulnerability scanners cannot identify, because they have neither a
-  /// CPE identifier nor a Linux distribution package.
+  /// Returns the names of the native libraries that vulnerability scanners cannot look up. These
+  /// libraries have no CPE (the product ID in vulnerability databases) and come from no known Linux
+  /// distribution package.
   public List<String> findLibrariesWithoutCpe() {
     return embeddedComponents.values().stream()
         .filter(SbomComponent::lacksCpe)
@@ -156,6 +155,7 @@ public final class CycloneDxSbomGenerator {
             SbomComponent.of(application.name(), application.version(), ""))
         .put("bom-ref", APPLICATION);
 
+    // Keep the component list flat, because vulnerability scanners skip nested components.
     ArrayNode components = document.putArray("components");
     findersByWheel.keySet().forEach(wheel -> writeWheel(components.addObject(), wheel));
     embeddedComponents.forEach(
@@ -176,6 +176,8 @@ public final class CycloneDxSbomGenerator {
               .putArray("dependencies");
       findWheelsWithMachineCode().forEach(wheel -> possiblyIncompleteRefs.add(wheel.bomRef()));
     }
+    // List build dependencies only under `formulation`, so that scanners do not report them as part
+    // of the application.
     ArrayNode builds = document.putArray("formulation");
     findersByWheel.keySet().forEach(wheel -> writeBuildDependencies(builds, wheel));
     return JSON.writeValueAsString(document).replace("\r\n", "\n") + "\n";
@@ -327,10 +329,11 @@ public final class CycloneDxSbomGenerator {
     }
   }
 
-  /// Adds the result of the Git repository check to a component. The `vcs` reference and the commit
-  /// are added only if verified, because other tools treat them as facts.
+  /// Adds to an SBOM component the result of comparing the package with its Git repository.
   private static void writeRepositoryCheck(
       ObjectNode component, GitRepositoryCheckResult checkResult) {
+    // Add the `vcs` reference and the commit only if they were verified, because other tools treat
+    // them as facts.
     GitComparisonResultSerializer.toProperties(checkResult)
         .forEach((name, value) -> addProperty(component, "asaman:repository:" + name, value));
     checkResult

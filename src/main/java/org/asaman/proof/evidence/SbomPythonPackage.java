@@ -5,11 +5,12 @@ import java.util.Optional;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 
-/// A Python package that an SBOM lists: a wheel of the application, or a build tool.
+/// A Python package that an SBOM lists: a wheel of the application, or a build dependency.
 ///
-/// @param sha256 the hash of the package's file; empty if unknown, as for a package that is not
-///   from an index
+/// @param sha256 the hash of the package's file, or an empty string if unknown
 /// @param file the local copy of the package's file, if it could be downloaded
+/// @param repositoryCheck the result of comparing the package with its Git repository, if that was
+///   done
 public record SbomPythonPackage(
     String name,
     String version,

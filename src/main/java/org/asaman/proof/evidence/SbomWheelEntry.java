@@ -11,11 +11,11 @@ import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// A wheel that an SBOM lists, with the build inputs named in its lock file or build record.
+/// A wheel that an SBOM lists, with the inputs that it was built from.
 ///
-/// @param toolchain the conda-forge packages in the build environment
+/// @param toolchain the compilers and other conda-forge packages in the build environment
 /// @param mesonWraps the subproject archives that were downloaded for Meson
-/// @param bundledLibraries the libraries copied into the wheel from a known package
+/// @param bundledLibraries the shared libraries that the build copied into the wheel
 /// @param isPublished true for a published wheel, false for a locally built one
 public record SbomWheelEntry(
     SbomPythonPackage wheel,
@@ -31,8 +31,8 @@ public record SbomWheelEntry(
     return withoutBuildInputs(wheel, Optional.empty(), isPublished);
   }
 
-  /// Creates an SBOM entry for a wheel that was not rebuilt. The entry can name the sdist, but
-  /// lists no build tools or libraries.
+  /// Creates an SBOM entry for a wheel whose build dependencies and libraries are unknown because
+  /// it was not rebuilt.
   public static SbomWheelEntry withoutBuildInputs(
       SbomPythonPackage wheel, Optional<RebuildRecipe.PublishedFile> sdist, boolean isPublished) {
     return new SbomWheelEntry(

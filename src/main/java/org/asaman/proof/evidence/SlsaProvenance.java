@@ -29,14 +29,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Creates and parses SLSA Provenance v1 attestations, in which a builder states how it built a
-/// wheel.
+/// A SLSA Provenance v1 attestation, in which a builder states how it built a wheel.
 ///
-/// The attestation's subject is always the wheel that the builder produced, never the published
-/// wheel. So a tool that checks only the subject and the signature cannot mistake a failed
-/// comparison for approval.
-///
-/// @param sdistSha256 empty if the wheel was built from the git repository
+/// @param sha256 the hash of the wheel that the builder produced
+/// @param sdistSha256 the hash of the sdist, or empty if the wheel was built from a Git repository
 /// @param rulesVersion the version of asaman's verification rules that the builder used
 /// @param comparison the result of comparing the built wheel with the published wheel; present only
 ///   for a rebuild
@@ -69,21 +65,18 @@ public record SlsaProvenance(
     }
   }
 
-  /// A published wheel and the result of comparing it with a rebuilt wheel.
+  /// A published wheel and the result of comparing it with a rebuilt wheel, as recorded in an
+  /// attestation.
   ///
-  /// @param result the strict result, which counts `notes` as differences so that it never
-  ///   overstates the match
+  /// @param result how closely the wheels match if even minor differences count
   /// @param summary the differences in one line
-  /// @param resultIgnoringNotes the result without `notes`; present only if it is better than
-  ///   `result`
-  /// @param notes minor differences that are tolerated by default, one line each; written to the
-  ///   attestation but never parsed
-  /// @param hasDifferentInstructions true if the machine code was proved equivalent although its
-  ///   instructions differ, which is a weaker proof
-  /// @param rulesVersion the version of asaman's verification rules, or 0 if the attestation names
-  ///   none
-  /// @param repositoryCheck written to the attestation but never parsed, because users check the
-  ///   git repository themselves
+  /// @param resultIgnoringNotes how closely the wheels match if minor differences are ignored;
+  ///   empty if no better than `result`
+  /// @param notes the minor differences, one line each
+  /// @param hasDifferentInstructions true if the machine code uses different instructions but was
+  ///   proven to behave the same
+  /// @param rulesVersion the version of asaman's verification rules, or 0 if unknown
+  /// @param repositoryCheck the result of comparing the release with its Git repository
   public record PublishedWheelComparison(
       String fileName,
       String sha256,
@@ -158,11 +151,15 @@ public record SlsaProvenance(
 
   /// Creates the unsigned provenance statement for a rebuilt wheel, including its comparison with
   /// the published wheel.
+  ///
+  /// @param recipe the inputs and settings of the rebuild
   static InTotoStatement createRebuildStatement(
       RebuildRecipe recipe,
       RebuiltWheelInfo rebuiltWheel,
       PublishedWheelComparison comparison,
       AttestationAuthor author) {
+    // The statement's subject is the rebuilt wheel, never the published wheel. So a tool that
+    // checks only the subject and the signature cannot mistake a failed comparison for approval.
     ArrayNode dependencies = JsonMapper.shared().createArrayNode();
     recipe
         .tools()
@@ -378,6 +375,8 @@ public record SlsaProvenance(
   private static PublishedWheelComparison parseComparison(JsonNode byproducts)
       throws AttestationRejectedException {
     rejectUnless(byproducts.isArray() && byproducts.size() == 1, AttestationRejectionReason.RESULT);
+    // The notes and the repository check are not read back. Users check the Git repository
+    // themselves.
     JsonNode byproduct = byproducts.path(0);
     Optional<WheelMatchLevel> result = parseMatchLevel(stringAt(byproduct, "/annotations/result"));
     String sha256 = stringAt(byproduct, "/digest/sha256");

@@ -39,16 +39,16 @@ import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
 
-/// Downloads the attestations that a project's trusted builders have signed for a wheel, and turns
-/// them into one vote per builder.
+/// Downloads and validates the signed build results (attestations) that the project's trusted
+/// builders have published for a wheel.
 ///
-/// @param requiredLevel the lowest match level that counts as a vote for the wheel
-/// @param checksMachineCode if false, an attested `equivalent` result is downgraded to `compiled`
-/// @param indexClient the client that downloads the attestations
-/// @param attestationSink receives the bytes of accepted attestations, so that they can be
-///   republished
-/// @param unreachableBuilders the names of builders that are skipped because a download has failed
-/// @param buildersWithAttestations the names of builders that have returned at least one
+/// @param requiredLevel how closely a builder's wheel must match for the result to count as a
+///   confirmation
+/// @param checksMachineCode true to accept a builder's proof that differing machine code is
+///   equivalent
+/// @param attestationSink receives the bytes of valid attestations, so that they can be republished
+/// @param unreachableBuilders collects the names of builders to skip after a failed download
+/// @param buildersWithAttestations collects the names of builders that returned at least one
 ///   attestation
 public record TrustedAttestationFetcher(
     TrustedBuildersConfig trustConfig,
@@ -109,9 +109,9 @@ public record TrustedAttestationFetcher(
   /// versions wrongly reported some machine code as `equivalent`.
   private static final int MIN_RULES_FOR_MACHINE_CODE = 9;
 
-  /// The oldest version of asaman's verification rules whose attestations are trusted when no lock
-  /// file pins the build tools. Older versions let a builder sign a rebuild with any tools that the
-  /// wheel's build record named.
+  /// The oldest version of asaman's verification rules that is trusted for builds whose build
+  /// dependencies are not locked. Older versions installed whichever build dependencies the wheel's
+  /// producer had recorded, even malicious ones.
   private static final int MIN_RULES_FOR_UNLOCKED_BUILD = 10;
 
   /// Identifies the wheel to fetch attestations for, and the inputs that the wheel must have been
@@ -136,8 +136,8 @@ public record TrustedAttestationFetcher(
     }
   }
 
-  /// Collects the trusted builders' votes on a published wheel. Returns no votes if the wheel is
-  /// absent or the hash of its sdist is unknown.
+  /// Fetches the rebuild result that each trusted builder has signed for a published wheel. Returns
+  /// no results if `publishedWheel` is empty or the hash of its sdist is unknown.
   public TrustedBuilderResults collectForPublishedWheel(
       Optional<WheelToVerify.Published> publishedWheel) {
     return publishedWheel
@@ -165,9 +165,9 @@ public record TrustedAttestationFetcher(
             .toList());
   }
 
-  /// Returns a builder's vote, taken from the newest valid attestation signed with any of its keys.
-  /// Without a valid attestation, the vote has no result and carries the last rejection reason, if
-  /// any.
+  /// Downloads a trusted builder's attestations for a wheel, and returns the build result from the
+  /// newest valid one. If none is valid, the returned [BuilderResult] holds no result, only the
+  /// reason for any rejection.
   private BuilderResult fetchVote(TrustedBuildersConfig.TrustedBuilder builder, WheelQuery query) {
     String builderName = builder.name();
     Optional<AttestationRejectedException> lastRejection = Optional.empty();
@@ -234,8 +234,12 @@ public record TrustedAttestationFetcher(
     return problem instanceof Problem.IndexFailed ? message.withoutHints() : message;
   }
 
-  /// Downloads the wheel that a trusted builder produced when its bytes differ from the local
-  /// build. Returns empty if the vote names no such wheel or the download fails.
+  /// Downloads a trusted builder's version of a wheel that differs from the local build, so that
+  /// the two can be compared.
+  ///
+  /// @param vote the builder's signed result for the wheel
+  /// @return the digest of the download in `store`, or empty if the builder has no differing wheel
+  ///   or the download fails
   public Optional<Digest> downloadDifferingWheel(BuilderResult vote, DiskCacheStore store) {
     return vote.other()
         .flatMap(wheel ->
@@ -258,7 +262,8 @@ public record TrustedAttestationFetcher(
     return ExceptionTranslator.tryGet(() -> indexClient.download(file, List.of(hash), store));
   }
 
-  /// Converts a builder's attestation into a vote on the queried wheel.
+  /// Validates a trusted builder's attestation, and returns how closely the builder's wheel matched
+  /// the wheel in `query`.
   ///
   /// @throws AttestationRejectedException if the attestation is not trusted, or is about another
   ///   wheel or other build inputs

@@ -26,14 +26,14 @@ import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.databind.JsonNode;
 
-/// The build tools, crates and libraries that went into a wheel, according to asaman's lock file, a
-/// build record or an attestation.
+/// The build dependencies, Rust crates and native libraries that went into a wheel.
 ///
-/// @param isPublished true if somebody else may have built the wheel; `packageUrls` then describes
-///   only a rebuild
-/// @param isComplete true if `packageUrls` lists everything that went into the wheel
-/// @param possiblyBundledLibraries the libraries in the build environment, listed if the wheel file
-///   is not available for inspection
+/// @param isPublished true if somebody else may have built the wheel, so that only the inputs of a
+///   rebuild can be known
+/// @param packageUrls the known inputs, such as `pkg:pypi/setuptools@80.9.0`
+/// @param isComplete true if `packageUrls` lists every input
+/// @param possiblyBundledLibraries the libraries that were available to the build; listed only if
+///   the wheel file cannot be inspected
 /// @param declaredComponents the components that the wheel itself names, such as in its SBOM; may
 ///   be incomplete
 public record WheelBuildInputInventory(
@@ -47,11 +47,10 @@ public record WheelBuildInputInventory(
   private static final Pattern PURL_PATTERN =
       Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
 
-  /// Creates the inventory of a wheel from its locked build inputs and, if the wheel file is
-  /// available, from its contents.
+  /// Lists the build dependencies, Rust crates and native libraries that went into a wheel.
   ///
-  /// @param bundlesLibraries true if the project uses auditwheel to bundle libraries into its
-  ///   wheels
+  /// @param bundlesLibraries true if the project runs auditwheel on its wheels, which makes
+  ///   auditwheel a build dependency too
   public static WheelBuildInputInventory of(
       String fileName, SbomWheelEntry wheelWithInputs, boolean bundlesLibraries) {
     SbomPythonPackage wheel = wheelWithInputs.wheel();
@@ -108,8 +107,8 @@ public record WheelBuildInputInventory(
         wheel.map(WheelSbom::read).map(WheelSbom::components).orElse(List.of()));
   }
 
-  /// Reads the inventory from a build record, an attestation or a wheel file. Returns empty for any
-  /// other file.
+  /// Reads a wheel's build inputs from `file`, which may be the record that `asaman build` wrote,
+  /// an attestation or the wheel itself. Returns empty for any other kind of file.
   public static Optional<WheelBuildInputInventory> read(Path file) {
     String fileName = String.valueOf(file.getFileName());
     try {
@@ -192,14 +191,14 @@ public record WheelBuildInputInventory(
         : Optional.empty();
   }
 
-  /// Returns the name and version of each component that the wheel itself declares and that matches
-  /// `requirement`.
+  /// Searches the components that the wheel itself lists, such as in its SBOM. Returns the name and
+  /// version of each one that matches `requirement`.
   public List<String> findMatchingDeclaredComponents(Requirement requirement) {
     return describeMatches(declaredComponents, requirement);
   }
 
-  /// Returns the name and version of each library that the wheel may bundle and that matches
-  /// `requirement`.
+  /// Searches the libraries that the build might have bundled into the wheel. Returns the name and
+  /// version of each one that matches `requirement`.
   public List<String> findMatchingPossibleLibraries(Requirement requirement) {
     return describeMatches(possiblyBundledLibraries, requirement);
   }

@@ -138,8 +138,7 @@ final class WheelNativeDependencyScanner {
     return edges;
   }
 
-  /// Returns true if the wheel contains machine code or is corrupt. Such a wheel may include
-  /// libraries that were not detected.
+  /// Returns true if the wheel contains machine code, or if it is too corrupt to tell.
   boolean mayContainMachineCode() {
     return mayContainMachineCode;
   }
@@ -150,9 +149,11 @@ final class WheelNativeDependencyScanner {
             .equals(ProjectName.normalize(wheel.wheel().name()));
   }
 
-  /// Returns a system package's license as a name rather than an SPDX expression, because consumers
-  /// of the SBOM read it from `license.name`.
+  /// Returns the license of the system package that supplied a bundled library, or an empty list if
+  /// the license is unknown.
   private static List<SbomComponent.License> toNamedLicenses(BuildRecord.Owner systemPackage) {
+    // Use a license name rather than an SPDX expression, because consumers of the SBOM read
+    // `license.name`.
     return systemPackage.license().map(SbomComponent.License::named).stream().toList();
   }
 
@@ -250,8 +251,12 @@ final class WheelNativeDependencyScanner {
     }
   }
 
-  /// Records the occurrence under the matching declared library. If none matches and
-  /// `mayAddComponent` is true, adds the library as a new component.
+  /// Records that a library was found in one of the wheel's files.
+  ///
+  /// @param declaredLibraries the libraries already listed for the wheel; one with a matching name
+  ///   is reused
+  /// @param mayAddComponent true to add an unlisted library as a new SBOM component, false to
+  ///   ignore it
   private void addOccurrence(
       LibraryOccurrence occurrence,
       List<SbomComponent> declaredLibraries,
@@ -290,8 +295,10 @@ final class WheelNativeDependencyScanner {
         .toList();
   }
 
-  /// Adds a shared library that is bundled in the wheel. The version comes from the system package
-  /// that supplied the library, or else from strings in the file.
+  /// Adds a shared library file from the wheel to the SBOM.
+  ///
+  /// @param bundledLibrary the build's record of where the library was copied from, if any
+  /// @param declaredLibraries the libraries already listed for the wheel, which are not added again
   private void addBundledLibrary(
       ZipArchive archive,
       ZipMember member,
@@ -314,6 +321,8 @@ final class WheelNativeDependencyScanner {
         KnownNativeLibrary.findByLibrary(stem)
             .map(KnownNativeLibrary::name)
             .orElse(DisplayTextSanitizer.escape(stem));
+    // Take the version from the system package that supplied the library, or else from strings in
+    // the file.
     SbomComponent library =
         bundledLibrary
             .flatMap(BuildRecord.Graft::owner)

@@ -62,9 +62,10 @@ public final class BaselineLockFileReader {
 
   /// Creates a reader for the lock files as they were at `baseline`.
   ///
-  /// @param selection the groups and extras from the command line, without those that the current
-  ///   settings add
-  /// @param otherPlatformReleases the currently locked releases that only other platforms install
+  /// @param selection the dependency groups and extras given on the command line; those from a
+  ///   settings file must not be included
+  /// @param otherPlatformReleases the releases in the current lock files that are installed only on
+  ///   other platforms
   public BaselineLockFileReader(
       BaselineRevision baseline,
       PythonInterpreter python,
@@ -277,10 +278,11 @@ public final class BaselineLockFileReader {
         : input;
   }
 
-  /// Returns true if the requirement's release is still installed only on other platforms. A
-  /// package that now applies to this platform counts as new, because it could not be rebuilt
-  /// before.
+  /// Returns true if a requirement from the earlier lock file is still installed only on platforms
+  /// other than this one.
   private boolean isStillForOtherPlatform(RequirementLine baselineLine) {
+    // A package that now applies to this platform counts as new, because it could not be rebuilt
+    // here before.
     return DependencyToVerify.of(baselineLine)
         .filter(dependency -> otherPlatformReleases.contains(dependency.release()))
         .isPresent();
@@ -291,10 +293,12 @@ public final class BaselineLockFileReader {
     return input.lines().stream().flatMap(line -> DependencyToVerify.of(line).stream());
   }
 
-  /// Returns the dependencies that `no-binary` does not apply to. The wheels of `no-binary`
-  /// dependencies were never verified.
+  /// Returns the dependencies that may be installed from wheels, leaving out those marked
+  /// `no-binary`.
   private static Stream<DependencyToVerify> listDependenciesAllowingWheels(
       InterpreterFilteredRequirements input) {
+    // The wheels of a `no-binary` dependency were never verified, so they must not be skipped as
+    // unchanged.
     Predicate<ProjectName> noBinary = PackageManagerSettings.noBinary(input.file());
     return listDependencies(input)
         .filter(dependency -> !noBinary.test(dependency.release().name()));

@@ -32,9 +32,10 @@ import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Retrieves the earlier version of a lock or requirements file that `--since` refers to.
+/// The Git revision or older file that `--since` names, from which the earlier version of a lock or
+/// requirements file is read.
 ///
-/// @param reference a git revision, or the path of an older copy of the file
+/// @param reference a Git revision, or the path of an older copy of the file
 public record BaselineRevision(String reference, Map<String, String> environment) {
   private static final List<String> SETTINGS_FILE_NAMES =
       Stream.of(
@@ -78,16 +79,17 @@ public record BaselineRevision(String reference, Map<String, String> environment
       }
     }
 
-    /// Reads the project's settings as of the git revision, and extracts the patch files that they
-    /// refer to.
+    /// Reads the project's asaman settings as they were in the earlier Git revision. Any patch
+    /// files that the settings list are extracted from that revision too.
     ProjectConfig readSettings() {
       return readSettingsBeside(ProjectDependencyFiles.settingsLookupPath(file));
     }
 
-    /// Reads the settings in the directory of `siblingPath`, and extracts the patch files that they
-    /// refer to.
+    /// Reads `asaman.toml` or `pyproject.toml` as it was in the earlier Git revision. Any patch
+    /// files that the settings list are extracted from that revision too.
     ///
-    /// @param siblingPath a path inside the temporary copy of the git revision
+    /// @param siblingPath any file in the same directory as the settings, inside the temporary copy
+    ///   of the revision
     public ProjectConfig readSettingsBeside(Path siblingPath) {
       for (String name : List.of("asaman.toml", "pyproject.toml")) {
         Path path = siblingPath.resolveSibling(name);
@@ -115,11 +117,12 @@ public record BaselineRevision(String reference, Map<String, String> environment
     }
   }
 
-  /// Returns `input` as it was at the merge base of [#reference] and `HEAD`, and reports that
-  /// commit. If the reference names a file, returns that file. Rejects an ambiguous reference.
+  /// Extracts a lock file as it was at the merge base of the `--since` revision and `HEAD`. If
+  /// `--since` names an older file instead of a revision, returns that file.
   ///
   /// @param input the current lock file, with symbolic links in its directory resolved
   /// @param scratchDirectory an empty directory for the extracted files
+  /// @throws AsamanException if the `--since` argument is ambiguous
   public FileSnapshot extractAtMergeBase(
       Path input, Path scratchDirectory, ProgressListener listener) throws IOException {
     return extractSnapshot(
@@ -129,8 +132,8 @@ public record BaselineRevision(String reference, Map<String, String> environment
         directory -> LocalGitRevision.findMergeBase(directory, reference, environment));
   }
 
-  /// Returns `input` as it is in the commit that [#reference] names, rather than at that commit's
-  /// merge base with `HEAD`.
+  /// Extracts the lock file `input` into `scratchDirectory`, as it was in the commit that `--since`
+  /// names.
   public FileSnapshot extractAtRevision(
       Path input, Path scratchDirectory, ProgressListener listener) throws IOException {
     return extractSnapshot(
@@ -192,9 +195,10 @@ public record BaselineRevision(String reference, Map<String, String> environment
         .isPresent();
   }
 
-  /// Returns true if the `--since` argument names a file but may have been meant as a git revision.
-  /// A malicious change could add a file named `main` to a clone that lacks that branch.
+  /// Returns true if the `--since` argument names a file but may have been meant as a Git revision.
   private boolean mayMeanRevision() {
+    // If a clone lacks the branch `main`, a malicious change could add a file named `main`.
+    // `--since main` would then skip every package that the attacker lists in that file.
     Path file = Path.of(reference);
     return !file.isAbsolute()
         && !reference.matches("\\..*|.*\\.(txt|in|lock|toml|old|bak|orig)\\b[^/]*")
@@ -231,14 +235,15 @@ public record BaselineRevision(String reference, Map<String, String> environment
     return Hint.of("to use the file, pass `--since ./" + reference + "`");
   }
 
-  /// Uses an older copy of the input file as the baseline. A file such as `uv.lock.old` is copied
-  /// to the name of `input`, because the name determines the lock format.
+  /// Returns a snapshot for `baselineFile`, an older copy of the lock or requirements file `input`.
   private FileSnapshot createSnapshotFromFile(Path baselineFile, Path input, Path scratchDirectory)
       throws IOException {
     throwUsageIf(
         Files.exists(input) && Files.isSameFile(baselineFile, input),
         "`--since " + reference + "` would compare the file to verify with itself",
         Hint.of("pass an older copy of the file, or a git revision"));
+    // The file name determines the lock format, so copy a file such as `uv.lock.old` to the name of
+    // `input`.
     boolean needsLockFileName =
         DependencyFileReader.isLock(input)
             && !DependencyFileReader.isLock(baselineFile)

@@ -69,6 +69,8 @@ public record InstallableWheelFinder(
   /// The wheels to verify for one dependency. If `wheels` and `missing` are both empty, an
   /// installer would build the sdist.
   ///
+  /// @param leftOut the skipped files, such as wheels for other platforms
+  /// @param missing the files that should be verified but are not available from the index
   /// @param yanked the index's reason for each yanked wheel, keyed by file name
   public record WheelSelection(
       List<WheelToVerify.Published> wheels,
@@ -186,10 +188,12 @@ public record InstallableWheelFinder(
         findLockedUploadTime(wheel, dependency));
   }
 
-  /// Returns the locked sdists that none of `wheels` is compared with. They are reported as
-  /// unverified, because an installer may build any locked sdist when no wheel is compatible.
+  /// Returns the extra sdists in the lock file that go unverified because `wheels` are compared
+  /// with a different sdist.
   private static Stream<VerificationScope.SkippedItem> findUncomparedSdists(
       List<DistributionFile> wheels, List<DistributionFile> files, DependencyToVerify dependency) {
+    // These sdists must be reported, because an installer may build any locked sdist when no wheel
+    // is compatible.
     Set<DistributionFile> comparedSdists =
         wheels.stream()
             .flatMap(
@@ -223,8 +227,8 @@ public record InstallableWheelFinder(
         .findFirst();
   }
 
-  /// Returns the files with missing hashes filled in, downloading files as needed. Wheels that will
-  /// not be verified are downloaded only while a locked hash still matches no file.
+  /// Returns `indexFiles` with the hashes needed to match them against the lock file. Downloads a
+  /// file to hash it if the index's hashes are not sufficient.
   private List<DistributionFile> fillInHashes(
       List<DistributionFile> indexFiles, DependencyToVerify dependency) {
     List<DistributionFile> files = new ArrayList<>(indexFiles);
@@ -236,6 +240,8 @@ public record InstallableWheelFinder(
                 || (includesAllPlatforms && file.mayHaveAnyHash(dependency.hashes()))
             ? withComputedHashes(file, dependency)
             : file);
+    // Download the remaining wheels, which will not be verified, only until every locked hash is
+    // matched to a file.
     List<Hash> unmatchedHashes =
         new ArrayList<>(LockFileHashCheck.findUnmatchedHashes(dependency, files));
     for (int i = 0; i < files.size() && !unmatchedHashes.isEmpty(); i++) {
@@ -247,11 +253,12 @@ public record InstallableWheelFinder(
     return files;
   }
 
-  /// Returns the dependency's installable wheels on the first index that has the project, or its
-  /// sdist if there are none. Downloads a file only if the index's hashes are not enough to match
-  /// it against the lock or requirements file.
+  /// Returns the files that an installer could pick for the dependency: its compatible wheels, or
+  /// its sdist if there are none. Searches only the first index that has the project.
   public List<DistributionFile> listInstallableFiles(DependencyToVerify dependency) {
     Release release = dependency.release();
+    // A file is downloaded only if the index's hashes are not enough to match it against the lock
+    // or requirements file.
     List<DistributionFile> files =
         filterByRelease(release, indexClient.listFiles(release.name())).stream()
             .filter(file -> !file.isWheel() || nameMatcher.isInstallable(file))

@@ -32,12 +32,13 @@ public final class InstallableWheelNameMatcher {
     supportedTagsByPlatform = tags.stream().collect(Collectors.groupingBy(WheelTag::platform));
   }
 
-  /// Parses the version from the file name of a wheel or sdist. Like older pip, reads `1.0_1` in a
-  /// wheel name as `1.0.post1` and drops a suffix such as `_py3.9`.
+  /// Parses the version from the file name of a wheel or sdist. Accepts the nonstandard wheel
+  /// versions that older pip accepts, such as `1.0_1` for `1.0.post1`.
   static Optional<Version> parseVersion(DistributionFile file, ProjectName project) {
     if (!file.isWheel()) {
       return file.version(project);
     }
+    // Older pip also drops a version suffix such as `_py3.9`.
     List<String> parts = splitFileName(file.filename());
     return parts.size() > 2 && ProjectName.normalize(parts.getFirst()).equals(project.value())
         ? Version.tryParse(parts.get(1))
@@ -103,17 +104,18 @@ public final class InstallableWheelNameMatcher {
             tagSets.get(0).contains(tag.interpreter()) && tagSets.get(1).contains(tag.abi()));
   }
 
-  /// Splits a tag set such as `py2.py3` into tags, and adds each tag's spelling without leading
-  /// zeros. uv reads `manylinux_2_017` as `manylinux_2_17`.
+  /// Splits a compressed wheel tag such as `py2.py3` into single tags. For a tag with leading
+  /// zeros, such as `manylinux_2_017`, also returns `manylinux_2_17`, because uv treats the two as
+  /// equal.
   private static Set<String> expandTagSet(String tagSet) {
     return Stream.of(tagSet.split("\\."))
         .flatMap(tag -> Stream.of(tag, PADDED_NUMBER_PATTERN.matcher(tag).replaceAll("$1")))
         .collect(Collectors.toSet());
   }
 
-  /// Splits a wheel's file name at the dashes into lowercase parts. Decodes any remaining percent
-  /// escapes first, because older pip decodes file names twice.
+  /// Splits a wheel's file name at the dashes into lowercase parts, with percent escapes decoded.
   private static List<String> splitFileName(String filename) {
+    // The name was already decoded once from its URL. Decode it again, because older pip does.
     String escapedName =
         (filename.contains("%") ? filename.replaceAll("%(?!\\p{XDigit}{2})", "%25") : filename)
             .replace("+", "%2B");

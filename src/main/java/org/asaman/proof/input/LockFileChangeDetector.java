@@ -15,13 +15,15 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
 
-/// Decides which dependencies are unchanged since the baseline, the earlier lock file that
-/// `--since` names. A requirement without hashes is compared by version.
+/// Decides which dependencies `verify --since` can skip because they are unchanged from an earlier
+/// lock file, the baseline. A requirement without hashes is compared by version.
 ///
-/// @param baselineDependencies the baseline's dependencies that no change of settings affects
+/// @param loosenedSettings the verification settings that have become less strict since the
+///   baseline
+/// @param baselineDependencies the baseline's dependencies that may be skipped if unchanged
 /// @param baselineLines all requirements of the baseline
-/// @param baselineDirectLines the baseline's requirements that no change of settings affects, used
-///   to compare git and URL dependencies
+/// @param baselineDirectLines the baseline's requirements against which Git and URL dependencies
+///   are compared
 public record LockFileChangeDetector(
     SettingsLoosenedSinceBaseline loosenedSettings,
     List<DependencyToVerify> baselineDependencies,
@@ -42,9 +44,11 @@ public record LockFileChangeDetector(
                     && oldLine.hashes().equals(currentLine.hashes()));
   }
 
-  /// Returns the dependency in the baseline lock file that `currentRelease` replaces. Picks the
-  /// project's highest version up to the current one or, after a downgrade, its lowest version.
+  /// Returns the entry in the earlier lock file that was upgraded or downgraded to
+  /// `currentRelease`, or empty if the package is new.
   public Optional<DependencyToVerify> findReplacedDependency(Release currentRelease) {
+    // The earlier lock file may hold several versions. Pick the highest one up to the current
+    // version or, after a downgrade, the lowest one.
     List<DependencyToVerify> sortedCandidates =
         baselineLines.stream()
             .flatMap(line -> DependencyToVerify.of(line).stream())

@@ -15,12 +15,10 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.VerificationScope;
 
-/// Checks that each locked hash of a dependency belongs to a file on the index, under the locked
-/// file name. Otherwise an installer could accept bytes that were never verified.
+/// The result of checking that each of a dependency's locked hashes belongs to a file on the index.
+/// An unmatched hash would let an installer accept a file that was never verified.
 ///
-/// A file that the index lacks is reported as unverified and not as a mismatch, because mirrors may
-/// be incomplete.
-///
+/// @param unavailableFiles the locked files that should be verified but that the index lacks
 /// @param otherPlatformWheels the locked wheels for other platforms that the index lacks
 /// @param surplusHashes the locked hashes that are left over after every installable wheel on the
 ///   index was matched
@@ -28,11 +26,11 @@ record LockFileHashCheck(
     List<UnavailableDistributionFile> unavailableFiles,
     List<String> otherPlatformWheels,
     List<Hash> surplusHashes) {
-  /// Compares the locked hashes of a dependency with the index's `files`, and throws if they
-  /// contradict each other.
+  /// Compares a dependency's locked hashes with the `files` on the index. Throws on a
+  /// contradiction, such as a file whose hash differs from the locked one.
   ///
-  /// @param unconfiguredIndex the index that the lock file names, if the user has not configured
-  ///   it; that index may serve different files under the same names
+  /// @param unconfiguredIndex present if the lock file names an index other than the configured
+  ///   ones. A different hash is then no contradiction, because `files` come from another index.
   static LockFileHashCheck check(
       DependencyToVerify dependency,
       List<DistributionFile> files,
@@ -61,6 +59,8 @@ record LockFileHashCheck(
       if (isForOtherPlatform) {
         otherPlatformWheels.add(name);
       } else {
+        // Report a missing file as unverified and not as a mismatch, because mirrors may be
+        // incomplete.
         unavailableFiles.add(
             new UnavailableDistributionFile(name, lockedHashes, unconfiguredIndex));
       }
@@ -83,12 +83,13 @@ record LockFileHashCheck(
     return new LockFileHashCheck(unavailableFiles, otherPlatformWheels, List.of());
   }
 
-  /// Returns true if the index has installable wheels, and the locked hashes cover all of them and
-  /// an sdist, if there is one. A file that is not covered may have replaced a locked file.
+  /// Returns true if the lock file has a hash for every installable wheel on the index, and for the
+  /// sdist if there is one. Returns false if no wheel is installable.
   private static boolean locksAllInstallableFiles(
       DependencyToVerify dependency,
       List<DistributionFile> files,
       InstallableWheelNameMatcher nameMatcher) {
+    // A file on the index whose hash is not locked may have replaced a locked file.
     List<DistributionFile> wheels = files.stream().filter(nameMatcher::isInstallable).toList();
     return !wheels.isEmpty()
         && wheels.stream().allMatch(wheel -> wheel.hasAnyHash(dependency.hashes()))
@@ -107,7 +108,8 @@ record LockFileHashCheck(
                     VerificationScope.SkipReason.HASH, release.displayName() + " " + hash)));
   }
 
-  /// Returns the locked hashes that have no file name in the lock file and match none of `files`.
+  /// Returns the dependency's locked hashes that match none of `files`. Considers only hashes that
+  /// are locked without a file name, as in `requirements.txt`.
   static List<Hash> findUnmatchedHashes(
       DependencyToVerify dependency, List<DistributionFile> files) {
     Set<Hash> matchedHashes = new HashSet<>();

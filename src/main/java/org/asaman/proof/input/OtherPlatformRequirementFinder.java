@@ -52,11 +52,12 @@ final class OtherPlatformRequirementFinder {
         DependencyToVerify.of(line).map(DependencyToVerify::release));
   }
 
-  /// Returns one pinned copy of `line` for each constraint that pins its version, because each
-  /// platform may have its own constraint. Returns `line` itself if there is no such constraint.
+  /// Returns one copy of the requirement for each version that the file's constraints pin, or the
+  /// original requirement if none is pinned.
   private static Stream<RequirementLine> applyEachConstraint(
       RequirementLine line, RequirementsFile file) {
     List<RequirementLine> pinnedLines = new ArrayList<>();
+    // Apply the constraints one at a time, because each platform may pin a different version.
     for (RequirementLine constraint : file.constraints()) {
       if (constraint.target().name().equals(line.target().name())) {
         RequirementsFile singleConstraintFile =

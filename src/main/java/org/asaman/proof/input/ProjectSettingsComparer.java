@@ -92,8 +92,8 @@ final class ProjectSettingsComparer {
             .equals(findFileSelectionOptions(currentConfig).toList());
   }
 
-  /// Returns true if the release must be verified again: its repository or build settings changed,
-  /// or a finding for it is no longer allowed.
+  /// Returns true if a settings change for this package, such as a new repository URL, means that
+  /// the release must be verified again.
   boolean affects(Release release) {
     return hasLostExemption(release.name())
         || !toWorkingTreePaths
@@ -105,8 +105,8 @@ final class ProjectSettingsComparer {
             .equals(currentConfig.forPackage(release.name(), release.version()).lockLines());
   }
 
-  /// Returns true if the baseline settings had an allow entry or an accepted finding for the
-  /// package that the current settings no longer cover.
+  /// Returns true if the old settings tolerated a verification failure of this package that the
+  /// current settings do not.
   boolean hasLostExemption(ProjectName name) {
     return findUncoveredAllowEntries(baselineConfig.verify(), currentConfig.verify())
             .anyMatch(removedEntry -> removedEntry.name().equals(name))
@@ -175,8 +175,8 @@ final class ProjectSettingsComparer {
         .forEach(flag -> recordLoosenedSetting(Kind.ofDisabledOption(flag), "", "", ""));
   }
 
-  /// Returns the allow entries in `settings` that permit something that `otherSettings` does not
-  /// permit.
+  /// Returns the entries of the `allow` list in `settings` that tolerate a verification failure
+  /// that `otherSettings` does not.
   private static Stream<VerificationConfig.AllowEntry> findUncoveredAllowEntries(
       VerificationConfig settings, VerificationConfig otherSettings) {
     return settings.allow().stream()

@@ -74,8 +74,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .max(Comparator.naturalOrder());
   }
 
-  /// Looks up the target wheel and the sdist of its release. The result has no wheel if the target
-  /// is a local file that the index does not list.
+  /// Looks up a wheel and the sdist of its release. For a local wheel that the index does not list,
+  /// the result may hold only the sdist.
   public WheelAndSdist findWheelAndSdist(WheelToVerify target) {
     return switch (target) {
       case WheelToVerify.Published published -> findByHashes(published);
@@ -92,8 +92,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     };
   }
 
-  /// Returns the sdist of the target wheel, or the published wheel itself if its release has no
-  /// sdist.
+  /// Returns the sdist of the given wheel's release, or the published wheel itself if the release
+  /// has no sdist.
   public DistributionFile findSdistOrWheel(WheelToVerify target) {
     if (target instanceof WheelToVerify.Published wheel && wheel.source().isEmpty()) {
       return findWheelFile(wheel);
@@ -149,8 +149,10 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         wheel.filename());
   }
 
-  /// Returns the file that has `hash`, or throws if there is none. If the index lists several files
-  /// without hashes, downloads them to find the match.
+  /// Returns the file that has `hash`, or throws if there is none. May download files whose hashes
+  /// the index does not list.
+  ///
+  /// @param fileDescription names the file in the error message
   private DistributionFile findFileWithHash(
       List<DistributionFile> files, Hash hash, String fileDescription) {
     return files.stream()
@@ -247,7 +249,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     }
   }
 
-  /// Returns the wheel and the sdist that a rebuild recipe names, after checking that the index
+  /// Returns the wheel and the sdist named in a `.recipe.json` file, after checking that the index
   /// lists both.
   private WheelAndSdist findByRecipe(RebuildRecipe recipe) {
     List<DistributionFile> indexFiles = fetchProjectPage(ProjectName.of(recipe.name())).files();
@@ -257,10 +259,12 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         false);
   }
 
-  /// Converts a file named in a rebuild recipe to a downloadable file. Throws unless the index
-  /// lists the same name and hash, because nothing else shows that the file belongs to the project.
+  /// Returns `file` as a downloadable file, or throws if the index does not list the same name and
+  /// hash.
   private static DistributionFile requireOnIndex(
       RebuildRecipe.PublishedFile file, List<DistributionFile> indexFiles) {
+    // A `.recipe.json` file can name any URL. Only the index shows that a file belongs to the
+    // project.
     Hash hash = Hash.sha256(file.sha256());
     if (indexFiles.stream()
         .noneMatch(indexFile ->
@@ -300,7 +304,6 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     return wheels;
   }
 
-  /// Parses the file's name as a wheel name. Returns empty if the name is not a valid wheel name.
   private static Optional<WheelName> parseWheelName(DistributionFile file) {
     return WheelName.tryParse(file.filename());
   }

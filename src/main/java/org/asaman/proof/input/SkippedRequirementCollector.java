@@ -32,7 +32,8 @@ public record SkippedRequirementCollector(
     PythonInterpreter python,
     PublishedDistributionFetcher fetcher,
     ProgressListener listener) {
-  /// Throws if all inputs are empty requirements files, such as a failed `uv export` leaves behind.
+  /// Throws if all inputs are empty requirements files. A failed `uv export`, for example, leaves
+  /// an empty file.
   static void requireNonEmptyInputs(List<InterpreterFilteredRequirements> inputs) {
     if (areUnexpectedlyEmpty(inputs)) {
       throw AsamanException.badFile(
@@ -42,10 +43,10 @@ public record SkippedRequirementCollector(
     }
   }
 
-  /// Returns true if every input is a requirements file that lists no packages. Lock files and
-  /// files with a resolver's header do not count, because they can validly describe a project
-  /// without dependencies.
+  /// Returns true if every input is a requirements file that seems to be empty by mistake.
   private static boolean areUnexpectedlyEmpty(List<InterpreterFilteredRequirements> inputs) {
+    // A lock file, or a file with the header of a resolver such as pip-compile, is legitimately
+    // empty if the project has no dependencies.
     return !inputs.isEmpty()
         && inputs.stream()
             .allMatch(input ->

@@ -4,12 +4,11 @@ import java.util.List;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// The results of inspecting the output directories of `asaman sync`, as `asaman verify wheels`
-/// does.
+/// The results of inspecting the files that `asaman sync` wrote.
 ///
-/// @param wheels the wheels that still have to be checked against the verification policy
-/// @param fileFailures a failed result for each generated file that is missing, outdated or
-///   unexpected
+/// @param wheels the wheels that were found, which are verified next
+/// @param fileFailures a failure for each output file that is missing, outdated or unexpected
+/// @param coverage lists the packages and files that were skipped
 public record SyncOutputCheckResults(
     List<SyncedWheelsToVerify> wheels,
     List<WheelVerificationResult> fileFailures,

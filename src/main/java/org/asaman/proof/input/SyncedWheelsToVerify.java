@@ -11,8 +11,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.stress.WheelReproducibilityResult;
 
-/// The locally built and the published wheels that `asaman sync` provides for one lock or
-/// requirements file.
+/// The wheels that `asaman sync` built or downloaded for one lock or requirements file.
 ///
 /// @param input the parsed file, which also names the package indexes to use
 public record SyncedWheelsToVerify(

@@ -35,8 +35,7 @@ record UnpublishedSdistFinder(PackageIndexClient index, DiskCacheStore store) {
         .orElse(wheel);
   }
 
-  /// Adds a local file to the cache, and returns an index-style entry with its name, URL, hash and
-  /// size.
+  /// Adds a local file to the cache, and returns the file's name, URL, hash and size.
   static DistributionFile importLocalFile(Path file, DiskCacheStore store) {
     Digest digest = store.putFile(file);
     store.indexBySha256(digest);

@@ -25,9 +25,7 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// The files, packages and environments that the user asked to verify. [VerifyTargetsParser]
-/// creates the targets from the command line, and [VerifyTargetsResolver] adds the packages that
-/// the files list.
+/// The files, packages and virtual environments that the user asked to verify.
 ///
 /// @param dependencyFiles the lock and requirements files
 /// @param pipedFiles the files whose content came from a pipe
@@ -35,9 +33,11 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param unversionedProjects the projects named without a version, whose newest release is
 ///   verified
 /// @param dependencies the releases to look up on an index
-/// @param wheelsAndRecipes the wheel files and rebuild recipes
-/// @param unverifiableResults the results for packages that no index publishes
-/// @param skippedPackages unchanged packages, and the user's own projects in virtual environments
+/// @param wheelsAndRecipes the wheel files, and the `.recipe.json` files that describe how to
+///   rebuild a wheel
+/// @param unverifiableResults the results for inputs that cannot be verified, such as unpinned
+///   requirements
+/// @param skippedPackages the packages that need no verification, such as the user's own projects
 public record VerifyTargets(
     List<Path> dependencyFiles,
     List<Path> pipedFiles,
@@ -97,7 +97,7 @@ public record VerifyTargets(
     skippedPackages = List.copyOf(skippedPackages);
   }
 
-  /// Returns true if any target must be looked up on a package index.
+  /// Returns true if verifying these files and packages requires a package index.
   public boolean needsIndex() {
     return !Stream.of(
             dependencyFiles, unversionedProjects, dependencies, wheelsAndRecipes, environments)
@@ -162,11 +162,10 @@ public record VerifyTargets(
         resolvedInputs);
   }
 
-  /// Returns a predicate that tests whether a package may be listed in one of the project's
-  /// dependency files that this run did not read. Call only on targets returned by
-  /// [VerifyTargetsResolver].
+  /// Returns a test for whether a package name may appear in a lock or requirements file that this
+  /// run did not read. [VerifyTargetsResolver] must have run first.
   ///
-  /// @param settingsLookupPath any path in the directory that holds the project's settings
+  /// @param settingsLookupPath a file in the project directory, such as `pyproject.toml`
   public Predicate<ProjectName> mayBeListedInUnreadFiles(Path settingsLookupPath) {
     if (dependencyFiles.isEmpty() || !pipedFiles.isEmpty()) {
       return _ -> true;
@@ -190,8 +189,8 @@ public record VerifyTargets(
             .find();
   }
 
-  /// Returns true if `file`, one of [#dependencyFiles], lists the release of `wheel`. Call only on
-  /// targets returned by [VerifyTargetsResolver].
+  /// Returns true if the given lock or requirements file lists the wheel's release.
+  /// [VerifyTargetsResolver] must have read the file first.
   public boolean listsRelease(Path file, DistributionFileId wheel) {
     return Objects.requireNonNull(resolvedInputs.requirementsByFile().get(file))
         .getOrDefault(wheel.normalizedName(), List.of())
@@ -211,10 +210,11 @@ public record VerifyTargets(
     return resolvedInputs.baselineDiff();
   }
 
-  /// Returns true if the directory is named `dist`, and so is taken to hold the user's own release.
-  /// In other directories, an sdist may be a download and is not trusted as the source of the wheel
-  /// next to it.
+  /// Returns true if the directory is named `dist`, where a project's own sdist and wheels are
+  /// usually built.
   public static boolean isDistDirectory(Path directory) {
+    // An sdist in any other directory may be a download, so it is not trusted as the source of the
+    // wheel next to it.
     return directory.toAbsolutePath().normalize().endsWith("dist");
   }
 
@@ -229,8 +229,7 @@ public record VerifyTargets(
                 && file.digest().hash().equals(wheel.sha256()));
   }
 
-  /// Returns all wheels to verify that asaman built: the targets that have a build record, and the
-  /// wheels built by `asaman sync`.
+  /// Returns the wheels in this run that asaman built, including those from `asaman sync`.
   public List<WheelWithBuildRecord> locallyBuiltWheels(SyncOutputCheckResults syncResults) {
     return Stream.concat(
             wheelsWithRecords.stream(),

@@ -66,7 +66,7 @@ public final class VerifyTargetsParser {
     return parser.build();
   }
 
-  /// Returns the lock or requirements files of the project in `directory` as targets to verify.
+  /// Selects the lock or requirements files of the project in `directory` for verification.
   public static VerifyTargets parseProject(Path directory) {
     VerifyTargetsParser parser = new VerifyTargetsParser();
     parser.addProject(directory);
@@ -158,8 +158,8 @@ public final class VerifyTargetsParser {
     return !ProjectDependencyFiles.glob(directory, "*.whl").isEmpty();
   }
 
-  /// Adds the lock or requirements files in `directory` to the targets, or throws a usage error if
-  /// there are none.
+  /// Selects the lock or requirements files in `directory` for verification, or throws a usage
+  /// error if there are none.
   private void addProject(Path directory) {
     List<Path> projectFiles = DependencyFileFinder.find(directory);
     if (projectFiles.isEmpty()) {
@@ -220,8 +220,8 @@ public final class VerifyTargetsParser {
     }
   }
 
-  /// Adds a local wheel to `wheelsWithRecords` if a build record lies next to it, and otherwise to
-  /// `wheelsAndRecipes`.
+  /// Adds a local wheel to one of two lists: `wheelsWithRecords` if asaman's record of the build is
+  /// next to the wheel, and `wheelsAndRecipes` otherwise.
   ///
   /// @param isExplicitlyNamed true if the user named the wheel file itself rather than its
   ///   directory

@@ -104,10 +104,11 @@ public final class VerifyTargetsResolver {
     warnOfUnreadFiles(inputs, listener);
   }
 
-  /// Collects the projects whose wheels need no verification because of `no-binary`. A project
-  /// qualifies only if no other file or argument allows its wheels.
+  /// Collects the projects whose published wheels are never installed because of `no-binary`, and
+  /// so need no verification.
   private void collectNoBinaryProjects(
       List<InterpreterFilteredRequirements> inputs, PublishedWheelRebuilder rebuilder) {
+    // A project's wheels must still be verified if any other file or argument allows them.
     Set<ProjectName> projectsUsingWheels = new HashSet<>();
     dependencies.forEach(dependency -> projectsUsingWheels.add(dependency.release().name()));
     for (InterpreterFilteredRequirements input : inputs) {
@@ -155,8 +156,8 @@ public final class VerifyTargetsResolver {
         .forEach(otherPlatformReleases::add);
   }
 
-  /// Removes the dependencies that have not changed since the `--since` baseline, and lists them as
-  /// skipped. Must be called after [#resolve].
+  /// Skips the dependencies that are unchanged since the revision given with `--since`. Must be
+  /// called after [#resolve].
   public void skipUnchanged(
       WheelBuildService.RebuildSession session,
       GroupAndExtraSelection selection,

@@ -13,7 +13,8 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// A wheel to verify, identified by an index entry, a local file or a rebuild recipe.
+/// A wheel to verify: a wheel on an index, a local file, or a wheel named in a file of saved
+/// rebuild settings.
 public sealed interface WheelToVerify {
 
   Release release();
@@ -70,9 +71,9 @@ public sealed interface WheelToVerify {
     }
   }
 
-  /// A wheel to rebuild exactly as a saved [RebuildRecipe] describes.
+  /// A wheel to rebuild with the exact settings saved in a `.recipe.json` file.
   ///
-  /// @param file the path of the recipe file, used in messages
+  /// @param file the path of that file, used in messages
   record ByRecipe(Path file, RebuildRecipe recipe) implements WheelToVerify {
     @Override
     public Release release() {

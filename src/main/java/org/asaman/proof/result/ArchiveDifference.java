@@ -5,12 +5,11 @@ import java.util.Locale;
 
 /// One difference between two archives.
 ///
-/// @param member the path in the archive, with `!/` before a path in a nested archive; empty for
-///   the archive itself
-/// @param place a stable description of the location in the member, such as `line 12`, `section
-///   .text` or `field Requires-Dist`
-/// @param left a short printable form of the first archive's value; empty if it has none
-/// @param right a short printable form of the second archive's value; empty if it has none
+/// @param member the path of the differing file, such as `a.py` or `inner.zip!/a.py`; empty for the
+///   archive itself
+/// @param place the location in the file, such as `line 12` or `section .text`; stable across runs
+/// @param left the first archive's value, shortened for display; empty if absent
+/// @param right the second archive's value, shortened for display; empty if absent
 /// @param lines optional details, as a unified diff or the output of an external tool
 public record ArchiveDifference(
     String member, Kind kind, String place, String left, String right, List<String> lines) {

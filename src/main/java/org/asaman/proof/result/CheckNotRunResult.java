@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.Message;
 
-/// The result of a comparison (wheel to sdist, or sdist to commit) that did not run. Either the
-/// user did not request the comparison, or `causes` prevented it.
+/// The result of a verification check that did not run, because the check was not requested or not
+/// possible.
+///
+/// @param causes the reasons that prevented the check, such as a missing sdist
 public record CheckNotRunResult(
     String summary,
     List<MismatchOrFailureCause> causes,

@@ -55,8 +55,8 @@ public record DependencyToVerify(
         .map(version -> new Release(requirement.name(), version));
   }
 
-  /// Returns a key that is equal for two dependencies that allow the same files of the same release
-  /// and index.
+  /// Returns a key for removing duplicate dependencies. The key ignores where a dependency is
+  /// listed.
   public List<?> allowedFilesKey() {
     return List.of(release, Set.copyOf(hashes), files, index);
   }

@@ -59,6 +59,8 @@ public final class DiffPreviewSelector {
 
   /// Returns up to `maxLines` lines in their original order, preferring lines that execute code or
   /// access the network.
+  ///
+  /// @param rankImportsLast true to pick `import` lines only when no other lines are left
   private static Stream<String> selectRiskiestLines(
       List<String> lines, int maxLines, boolean rankImportsLast) {
     int[] ranks =
@@ -150,8 +152,8 @@ public final class DiffPreviewSelector {
         .filter(line -> !line.substring(1).isBlank());
   }
 
-  /// Returns the lines after a file's leading comments and docstring. A line that also contains
-  /// code is kept.
+  /// Returns the file's lines from the first line of code onward, skipping leading comments and
+  /// docstrings.
   private static List<String> skipFileHeader(String path, List<String> lines) {
     boolean isPython = path.endsWith(".py") || path.endsWith(".pyi");
     boolean usesCStyleComments = C_STYLE_SOURCE_PATTERN.matcher(path).matches();

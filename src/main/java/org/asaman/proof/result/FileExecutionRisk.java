@@ -48,9 +48,10 @@ public enum FileExecutionRisk {
     return STARTUP_PATH_PATTERN.matcher(path).matches();
   }
 
-  /// Returns true if Python would run the file at startup, assuming that any of the file's parent
-  /// directories may be `site-packages`.
+  /// Returns true if the path names a file that Python can run at startup, such as a `.pth` file,
+  /// in any directory.
   public static boolean mayRunAtPythonStartup(String path) {
+    // Any parent directory could end up as `site-packages`, so match at every depth.
     return path.matches("(?s)(.*/)?" + STARTUP_FILE_REGEX);
   }
 
@@ -76,8 +77,8 @@ public enum FileExecutionRisk {
     return TEST_OR_SAMPLE_PATTERN.matcher(path).find();
   }
 
-  /// Like [#isTestOrSample], but also matches less common names such as `fixtures/` and
-  /// `unit-tests/`. Use this method where overlooking a test file would be unsafe.
+  /// Returns true if the path might belong to tests or samples, including less common names such as
+  /// `fixtures/`. Use this broad match where overlooking a test file would be unsafe.
   public static boolean mayBeTestOrSample(String path) {
     return isTestOrSample(path.toLowerCase(Locale.ROOT))
         || BROAD_TEST_OR_SAMPLE_PATTERN.matcher(path).find();

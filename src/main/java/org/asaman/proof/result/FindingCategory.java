@@ -46,7 +46,8 @@ public enum FindingCategory {
     return compareTo(MORE_FILES) < 0;
   }
 
-  /// Returns the match level of a wheel whose most serious finding is in this category.
+  /// Returns the overall result, such as `DIFFERS`, for a wheel whose most serious difference is in
+  /// this category.
   public WheelMatchLevel matchLevel() {
     return switch (this) {
       case INERT, COMPRESSED, METADATA, RECORD, ARCHIVE -> WheelMatchLevel.REPACKED;

@@ -8,8 +8,8 @@ public sealed interface FindingHeadlineDetail {
   /// The first line that is in the published file but not in the expected file.
   record AddedLine(String text) implements FindingHeadlineDetail {}
 
-  /// The path of the source file that the reported file is copied or generated from. If two wheel
-  /// files install to the same location, this is the path of the second file.
+  /// The path of a file related to the reported file: its original in the source, or another file
+  /// that installs to the same location.
   record SourceFile(String text) implements FindingHeadlineDetail {}
 
   /// A requirement, entry point or setting that differs between the published package and its
@@ -23,10 +23,9 @@ public sealed interface FindingHeadlineDetail {
   /// The name of a trusted builder whose rebuild produced a different file.
   record BuilderName(String text) implements FindingHeadlineDetail {}
 
-  /// The name of the rule that explains why a file differs from its source, such as `version-file`.
+  /// The name of the rule that classifies a file's difference as harmless, such as `version-file`.
   record ExplainingRule(String text) implements FindingHeadlineDetail {}
 
-  /// Free text: either the reason why a file could not be checked, or the description of a stored
-  /// finding that has no type.
+  /// A free-text explanation, such as the reason why a file could not be checked.
   record Remark(String text) implements FindingHeadlineDetail {}
 }

@@ -38,7 +38,7 @@ public record GitRepositoryCheckResult(
     }
   }
 
-  /// The source from which the URL of a release's repository was taken.
+  /// The place where asaman found the URL of a release's Git repository.
   public enum RepositoryUrlSource {
     SETTINGS,
     ATTESTATION,
@@ -128,7 +128,7 @@ public record GitRepositoryCheckResult(
     }
   }
 
-  /// Creates the result of a check that failed before a repository was selected.
+  /// Creates the result of a check that failed before the release's Git repository was identified.
   public static GitRepositoryCheckResult ofEarlyFailure(ProblemReason reason, String detail) {
     return new GitRepositoryCheckResult(
         Optional.empty(),

@@ -3,10 +3,10 @@ package org.asaman.proof.result;
 import com.fasterxml.jackson.annotation.JsonValue;
 import org.asaman.formats.config.BooleanVerificationSetting;
 
-/// A settings change that weakens verification, such as a new allow entry. The change is shown to
-/// reviewers but never fails a run.
+/// A settings change that weakens verification, such as turning off `strict`. The change is shown
+/// to reviewers but never fails a run.
 ///
-/// @param subject the affected package or trusted builder; may be empty
+/// @param subject the name of the affected package or trusted builder; may be empty
 /// @param before the old value; may be empty
 /// @param after the new value; may be empty
 public record LoosenedVerificationSetting(

@@ -2,8 +2,9 @@ package org.asaman.proof.result;
 
 import java.util.Locale;
 
-/// A reason why a published wheel differs from its rebuild or could not be verified. Causes in file
-/// contents are declared before causes in the zip format.
+/// A reason why a published wheel differs from its rebuild or could not be verified.
+///
+/// The constants about file contents come before the constants about the zip format.
 public enum MismatchOrFailureCause {
   LINE_ENDINGS("line endings differ: the wheel or the source distribution was made on Windows"),
   VERSION_FILE("a file with the version was generated from the project's repository"),

@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.config.VerificationResultLabel;
 
-/// The result of the quick check, which compares a wheel with its sdist without building.
+/// The result of comparing a wheel's files with its sdist without building, as `asaman verify
+/// --quick` does.
 ///
 /// @param findings the differences between the wheel and the sdist
 /// @param memberSources the source of each file in the wheel
-/// @param hasDynamicFileList true if build code chooses the installed files, so the file list
-///   cannot be predicted exactly
+/// @param hasDynamicFileList true if a build script decides which files go into the wheel, so the
+///   list cannot be predicted exactly
 /// @param buildHook the build script or plugin that may generate files
 public record QuickCheckResult(
     List<VerificationFinding> findings,

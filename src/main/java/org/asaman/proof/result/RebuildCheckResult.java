@@ -4,12 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.Message;
 
-/// The result of comparing a wheel with a reference wheel. The reference is a local rebuild, a
-/// trusted builder's rebuild, or a file from the index or the user's wheel directory.
+/// The result of comparing a wheel with the expected wheel, which is usually a rebuild from source.
 ///
 /// @param summary a one-line description, which is included in signed results
-/// @param passesWithNotes true if the wheel passes despite harmless differences; stored separately
-///   because server listings omit the findings
+/// @param passesWithNotes true if the wheel passes despite harmless differences. This flag cannot
+///   be derived from `findings`, which the server omits when listing results
 public record RebuildCheckResult(
     WheelMatchLevel matchLevel,
     String summary,

@@ -13,20 +13,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.TrustedBuildersConfig;
 
-/// The rebuild results that trusted builders reported for one wheel.
+/// The results of independent rebuilds of one wheel, reported by builders that the user trusts.
 ///
 /// @param quorum the number of builders that must confirm the wheel
-/// @param require the worst match level that counts as a confirmation
+/// @param require how closely a rebuild must match to confirm the wheel
+/// @param votes the result of each builder
 public record TrustedBuilderResults(
     int quorum, WheelMatchLevel require, List<BuilderResult> votes) {
   /// The rebuild result that one trusted builder reported for a wheel.
   ///
-  /// @param result the match level of the builder's rebuild; empty without a valid attestation
+  /// @param result how closely the builder's rebuild matched; empty without a valid attestation
   /// @param what a description of the difference, or the reason for rejecting the attestation
   /// @param statement the attestation that the builder signed
   /// @param other the builder's wheel, if different from the wheel being verified
-  /// @param causes caveats of the result: copied timestamps, or equivalent machine code with
-  ///   different instructions
+  /// @param causes the minor differences that the result tolerates, such as file timestamps
   /// @param refused true if the builder's attestation was rejected
   public record BuilderResult(
       String builder,
@@ -41,8 +41,8 @@ public record TrustedBuilderResults(
   /// A file in a builder's attestation directory. The path is relative to that directory.
   public record AttestationStoreFile(String path, String sha256) {}
 
-  /// Returns a copy with one more vote for the local rebuild, which counts like the vote of any
-  /// trusted builder.
+  /// Returns a copy that includes the result of this machine's rebuild. This machine counts as one
+  /// more trusted builder.
   public TrustedBuilderResults withLocalResult(WheelMatchLevel localMatchLevel, String summary) {
     BuilderResult localResult =
         new BuilderResult(
@@ -64,7 +64,8 @@ public record TrustedBuilderResults(
         .isPresent();
   }
 
-  /// Returns the votes that confirm the wheel, with the best match level first.
+  /// Returns the results of the builders whose rebuild confirms the wheel, with the closest match
+  /// first.
   public List<BuilderResult> confirmingResults() {
     return votes.stream()
         .filter(this::confirmsWheel)
@@ -72,7 +73,7 @@ public record TrustedBuilderResults(
         .toList();
   }
 
-  /// Returns true if one of the votes comes from a rebuild on this machine.
+  /// Returns true if one of the results comes from a rebuild on this machine.
   public boolean includesLocalRebuild() {
     return votes.stream()
         .anyMatch(builderResult ->
@@ -97,8 +98,8 @@ public record TrustedBuilderResults(
     return text.toString();
   }
 
-  /// Maps each reason for not confirming the wheel to the comma-separated names of the builders
-  /// with that reason. The local rebuild is excluded.
+  /// Groups the other builders that did not confirm the wheel by their reason. Each map value is a
+  /// list of names, such as `alice, bob`.
   public SortedMap<String, String> groupDissentersByReason() {
     return groupDissentersByReason(_ -> true);
   }
@@ -122,8 +123,8 @@ public record TrustedBuilderResults(
     return confirmingResults().size() >= quorum;
   }
 
-  /// Returns true if the wheel was not rebuilt locally, and a quorum of builders signed a result of
-  /// `EQUIVALENT` or better.
+  /// Returns true if the wheel was not rebuilt locally, but enough trusted builders attest that
+  /// their rebuild is identical or equivalent.
   public boolean wasReproducedByOthers() {
     return !includesLocalRebuild()
         && votes.stream()
@@ -148,8 +149,7 @@ public record TrustedBuilderResults(
         .orElse(WheelMatchLevel.UNKNOWN);
   }
 
-  /// Converts the builders' votes into a single result for the comparison of the wheel with its
-  /// sdist.
+  /// Combines the results of all trusted builders into one result for the wheel.
   public WheelToSdistComparisonResult toComparisonResult() {
     if (quorumMatchLevel() == WheelMatchLevel.MATCH
         && hasConfirmationWithCause(MismatchOrFailureCause.CLOCK)) {

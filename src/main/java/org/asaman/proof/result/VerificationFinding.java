@@ -30,8 +30,8 @@ public record VerificationFinding(
     Optional<FileTextExcerpt> excerpt,
     Optional<MachineCodeEquivalenceReport> machineCodeReport,
     Optional<FindingFingerprint> fingerprint) {
-  /// Orders findings by worst match level, then by execution risk. Modified files come before added
-  /// files, because a changed line is easier to overlook.
+  /// Orders findings from most to least serious. Among equally risky findings, modified files come
+  /// before added files, because a changed line is easier to overlook.
   public static final Comparator<VerificationFinding> WORST_FIRST =
       Comparator.comparing((VerificationFinding finding) -> finding.category().matchLevel())
           .reversed()
@@ -99,16 +99,16 @@ public record VerificationFinding(
             : fallbackCategory);
   }
 
-  /// Converts an informational note into a regular finding if the note's type is harmless. Used
-  /// only while searching for build settings that reproduce a wheel, never for the final result.
+  /// Returns a copy that is no longer flagged as a note for the user, if the difference is harmless
+  /// (as in metadata). Use this only to rank rebuild attempts, never for the final result.
   public VerificationFinding treatNoteAsHarmless() {
     return isNote() && type.category().matchLevel() != WheelMatchLevel.DIFFERS
         ? withTypeAndCategory(type, type.category())
         : this;
   }
 
-  /// Returns a copy with the given type and that type's category. An informational note keeps its
-  /// current category.
+  /// Returns a copy with the given type and that type's severity. An informational finding stays
+  /// informational.
   public VerificationFinding withType(FindingType newType) {
     return withTypeAndCategory(newType, isNote() ? category : newType.category());
   }

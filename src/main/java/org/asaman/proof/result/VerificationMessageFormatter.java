@@ -23,8 +23,7 @@ public final class VerificationMessageFormatter {
 
   private VerificationMessageFormatter() {}
 
-  /// The summary for a rebuilt wheel that matches after the published timestamps are copied into
-  /// it.
+  /// The summary text for a wheel that differs from its rebuild only in file timestamps.
   static final String TIMESTAMPS_COPIED_SUMMARY = "except for timestamps";
 
   public static final String OTHER_COMPILER_SUMMARY =

@@ -10,8 +10,8 @@ import org.asaman.formats.requirements.ProjectName;
 ///
 /// @param pythonVersion the Python version for which the wheels were selected
 /// @param hasNoDependencies true if the input is valid but lists no packages
-/// @param wheelDirectory the directory of wheels that a virtual environment was compared with,
-///   instead of with source code
+/// @param wheelDirectory the directory of local wheels, if the run only compared a virtual
+///   environment with those wheels
 /// @param isQuickCheck true if the run compared files without building
 public record VerificationScope(
     Optional<String> pythonVersion,
@@ -74,7 +74,8 @@ public record VerificationScope(
   public enum SkipReason {
     /// A wheel that is incompatible with the target Python version or platform.
     PLATFORM,
-    /// A wheel variant, which installers select only on request.
+    /// A wheel with a variant label, such as a build for specific hardware. Installers select such
+    /// wheels only on request.
     VARIANT,
     /// A wheel that the `--wheels` option excludes.
     KIND,
@@ -98,10 +99,10 @@ public record VerificationScope(
     UNCHANGED_WHEEL,
     /// The user's own project, listed in a requirements file or installed in a virtual environment.
     OWN_PROJECT,
-    /// An additional sdist that the lock or requirements file permits, besides the sdist that the
-    /// wheels were compared with.
+    /// A second sdist of a release that the lock or requirements file allows. Wheels are compared
+    /// with only one sdist.
     SDIST,
-    /// A locked hash that has no file name and matches no file on the configured indexes.
+    /// A hash in the lock or requirements file that matches no file on the configured indexes.
     HASH,
     /// A virtual environment whose package versions were not checked, because the project has no
     /// lock file.
@@ -110,7 +111,7 @@ public record VerificationScope(
     ACTIVATION_SCRIPT,
     /// A Windows executable in `Scripts` that launches Python or an entry point.
     WINDOWS_LAUNCHER,
-    /// An installed native binary that the user's own project declares as a build output.
+    /// A native binary that is built from the user's own project.
     OWN_MACHINE_CODE,
     /// Bytecode that only pytest loads.
     PYTEST_BYTECODE,

@@ -6,12 +6,13 @@ import java.util.List;
 /// results signed by trusted builders.
 public enum VerificationStrictness {
   DEFAULT(0),
-  /// Treats informational notes as failures; used when the user requires a better match level than
-  /// the default. Results from rule versions before 8 are not trusted, because they may omit notes.
+  /// Fails on differences that are normally only noted, as with `--require match`. Requires results
+  /// from version 8 or later of the verification rules, because earlier versions may omit these
+  /// differences.
   NOTES_FAIL(8),
-  /// The `--strict` mode, which fails on informational notes and on machine code that is equivalent
-  /// but uses different instructions. Results from rule versions before 12 are not trusted, because
-  /// a release could bypass those rules.
+  /// The `--strict` mode, which fails even on differences that look harmless, such as equivalent
+  /// machine code with different instructions. Requires results from version 12 or later of the
+  /// verification rules, because a release could bypass earlier versions.
   STRICT(12);
 
   private final int minRulesVersion;
@@ -64,8 +65,8 @@ public enum VerificationStrictness {
         && comparison.causes().contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
   }
 
-  /// Returns true if results produced with the given [FindingType#RULES_VERSION] are recent enough
-  /// for this strictness.
+  /// Returns true if results from the given version of the verification rules are recent enough to
+  /// reuse in this mode.
   public boolean trustsRulesVersion(int rulesVersion) {
     return rulesVersion >= minRulesVersion;
   }

@@ -47,8 +47,8 @@ public enum WheelMatchLevel {
     return compareTo(other) <= 0;
   }
 
-  /// Downgrades `EQUIVALENT` to `COMPILED`, for runs without `--machine-code`. Other levels are
-  /// unchanged.
+  /// Returns the level to report when `--machine-code` is off: `EQUIVALENT` (binaries proven
+  /// equivalent) becomes `COMPILED` (not proven).
   public WheelMatchLevel withoutMachineCodeProof() {
     return this == EQUIVALENT ? COMPILED : this;
   }

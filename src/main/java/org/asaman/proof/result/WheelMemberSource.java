@@ -8,8 +8,8 @@ import java.util.Optional;
 /// Records where a file in a wheel comes from.
 ///
 /// @param source the path of the sdist file that the wheel file is copied or generated from
-/// @param explainedBy the name of the rule that accounts for the file, such as `version-file`;
-///   empty for an exact copy
+/// @param explainedBy the name of the rule that allows the file to differ from the sdist, such as
+///   `version-file`; empty for an exact copy
 public record WheelMemberSource(
     String path,
     Kind kind,

@@ -9,8 +9,8 @@ import org.asaman.formats.problem.Message;
 /// The result of comparing a wheel with its sdist, with or without a rebuild.
 public sealed interface WheelToSdistComparisonResult extends VerificationCheckResult
     permits RebuildCheckResult, QuickCheckResult, CheckNotRunResult {
-  /// Creates a [CheckNotRunResult] if the match level is `UNKNOWN`, and a [RebuildCheckResult]
-  /// otherwise.
+  /// Creates the result of comparing a wheel with its rebuild. A `matchLevel` of `UNKNOWN` means
+  /// that the comparison did not run.
   static WheelToSdistComparisonResult of(
       WheelMatchLevel matchLevel,
       String summary,
@@ -136,7 +136,6 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
     return false;
   }
 
-  /// Returns a copy of this result with the findings replaced.
   default WheelToSdistComparisonResult withFindings(List<VerificationFinding> newFindings) {
     return new CheckNotRunResult(summary(), causes(), remarks(), newFindings, explanation());
   }

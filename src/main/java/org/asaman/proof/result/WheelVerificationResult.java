@@ -89,8 +89,8 @@ public record WheelVerificationResult(
         : Optional.empty();
   }
 
-  /// Returns [#wheelComparison], falling back to the quick check result if the wheel could not be
-  /// rebuilt.
+  /// Returns the result of comparing the wheel with its sdist. If no rebuild was possible, falls
+  /// back to the direct comparison of their files.
   public WheelToSdistComparisonResult effectiveWheelComparison() {
     return wheelComparison instanceof CheckNotRunResult && quickCheck.isPresent()
         ? quickCheck.get()
@@ -122,8 +122,8 @@ public record WheelVerificationResult(
             .isPresent();
   }
 
-  /// Downgrades an `EQUIVALENT` result to `COMPILED`, for runs without `--machine-code`. Other
-  /// results are unchanged.
+  /// Returns the result to report when `--machine-code` is off: `EQUIVALENT` (binaries proven
+  /// equivalent) becomes `COMPILED` (not proven).
   public WheelVerificationResult withoutMachineCodeProof() {
     if (matchLevel() != WheelMatchLevel.EQUIVALENT) {
       return this;
@@ -161,7 +161,8 @@ public record WheelVerificationResult(
                 : commitComparison);
   }
 
-  /// Returns a copy with the given votes of trusted builders, plus one vote for the local rebuild.
+  /// Returns a copy that lists the rebuild results of the trusted builders together with this
+  /// machine's result.
   public WheelVerificationResult withBuilderAndLocalResults(
       TrustedBuilderResults otherBuilderResults) {
     return withBuilderResults(otherBuilderResults.withLocalResult(matchLevel(), summary()));
@@ -255,8 +256,8 @@ public record WheelVerificationResult(
         location);
   }
 
-  /// Returns true if the inputs for verifying this wheel came from the given kind of source, such
-  /// as asaman's lock file.
+  /// Returns true if the wheel has the given status in the project's lock files, such as
+  /// `NOT_IN_LOCK`.
   public boolean hasLockStatus(LocalWheelProvenance.LockStatus lockStatus) {
     return localRebuild.inputs().filter(inputs -> inputs.lockStatus() == lockStatus).isPresent();
   }
@@ -267,8 +268,8 @@ public record WheelVerificationResult(
         || localRebuild.inputs().filter(LocalWheelProvenance::isForLocallyBuiltWheel).isPresent();
   }
 
-  /// Creates the result for an output file of `asaman sync` that contradicts the project's lock
-  /// file or settings. The user cannot allow or accept this failure.
+  /// Creates the failure for an output file of `asaman sync` that contradicts the project's lock
+  /// file or settings. The user cannot waive this failure.
   public static WheelVerificationResult ofSyncOutputMismatch(
       DistributionFileId file, Message reason) {
     return of(

@@ -43,9 +43,8 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
-/// Compares a release's sdist, or its wheel if there is no sdist, with the release's Git commit.
-/// First compares the files directly; then, if builds are enabled, builds the commit and compares
-/// the resulting wheel.
+/// Checks that a release matches its Git commit. Compares the files directly and, if builds are
+/// enabled, also compares a wheel built from the commit.
 final class GitRepositoryCheckRunner {
   private final PublishedDistributionFetcher fetcher;
   private final GitRepositoryCheck repositoryCheck;
@@ -94,8 +93,11 @@ final class GitRepositoryCheckRunner {
             : session.rebuilders();
   }
 
-  /// Compares the wheel's sdist with the release's Git commit. If the release has no sdist,
-  /// compares the wheel itself.
+  /// Compares the wheel's sdist, or the wheel itself if there is no sdist, with the release's Git
+  /// commit.
+  ///
+  /// @param result the result of the wheel's earlier checks, which determines whether and how the
+  ///   commit is built
   GitRepositoryCheckResult checkWheel(WheelToVerify wheel, WheelVerificationResult result)
       throws InterruptedException {
     try {
@@ -142,8 +144,8 @@ final class GitRepositoryCheckRunner {
     }
   }
 
-  /// Compares each sdist that the dependency's locked hashes allow with its Git commit, and returns
-  /// the most severe result.
+  /// Compares the dependency's sdist with its Git commit. If the lock file allows several sdists,
+  /// returns the worst result.
   GitRepositoryCheckResult checkSdists(DependencyToVerify dependency) throws InterruptedException {
     Release release = dependency.release();
     List<Hash> hashes = dependency.hashes();

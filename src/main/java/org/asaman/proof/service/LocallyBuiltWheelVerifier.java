@@ -50,11 +50,10 @@ import org.asaman.proof.stress.NondeterminismFindingFormatter;
 import org.asaman.proof.stress.WheelReproducibilityResult;
 import org.asaman.proof.stress.WheelReproducibilityVerifier;
 
-/// Verifies wheels that asaman built by rebuilding them from the user's lock file and settings.
-/// Each wheel's build record must agree with those files.
+/// Verifies wheels that asaman built, by rebuilding them from the user's lock file and settings.
 ///
-/// @param syncedWheels the wheels of a project managed by `asaman sync`, most of which have already
-///   been rebuilt
+/// @param syncedWheels the wheels from `asaman sync`, each with its rebuild result if one already
+///   exists
 record LocallyBuiltWheelVerifier(
     WheelBuildService buildService,
     PackageIndexClient index,
@@ -134,7 +133,7 @@ record LocallyBuiltWheelVerifier(
             request.wheel().wheel());
   }
 
-  /// Returns a failure if the wheel's build record or the build lock file contradicts the user's
+  /// Returns a failure if the inputs recorded for the wheel's build contradict the user's
   /// requirements or settings.
   private Optional<WheelToSdistComparisonResult> findInputMismatch(WheelRebuildRequest request) {
     ExpectedBuildInputs expectedInputs = request.expected();
@@ -251,8 +250,8 @@ record LocallyBuiltWheelVerifier(
         listener);
   }
 
-  /// Compares the local wheel with each different wheel that a trusted builder produced, and adds
-  /// the differences to the result.
+  /// Returns the result with added findings that show how the trusted builders' wheels differ from
+  /// the local wheel.
   private WheelVerificationResult addAllBuilderDifferences(
       WheelVerificationResult result, TrustedBuilderResults builderResults, Path localWheel) {
     WheelVerificationResult updatedResult = result;

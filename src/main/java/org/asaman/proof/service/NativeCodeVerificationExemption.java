@@ -40,8 +40,8 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
   private static final Pattern STARTUP_MODULE_PATTERN =
       Pattern.compile("_virtualenv|_distutils_hack|__editable__.*");
 
-  /// Creates the exemption for a wheel. Returns empty if the wheel has no native binaries, or if
-  /// the user's own `only-binary` setting does not name the package.
+  /// Returns an exemption from verification for the wheel's native binaries. Returns empty unless
+  /// the wheel has binaries and the user listed the package in `only-binary`.
   static Optional<NativeCodeVerificationExemption> forWheel(
       SyncedWheelsToVerify.OnlyBinaryWheel wheel) {
     if (!wheel.isNamedInSettings()
@@ -93,9 +93,8 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
         .withQuickCheck(Optional.of(updatedQuickCheck));
   }
 
-  /// Returns true if the finding is about a native binary or a by-product of compilation, such as a
-  /// Cython-generated header. Returns false if the file replaces a script or is inside another
-  /// project's package.
+  /// Returns true if the finding is about normal output of compiling this project, such as an
+  /// extension module or a Cython-generated header.
   private boolean isBuildOutput(VerificationFinding finding, Set<String> packageDirectories) {
     String path = finding.path();
     boolean isAdded = ADDED_FILE_FINDING_TYPES.contains(finding.type());
@@ -103,6 +102,7 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
         || FileExecutionRisk.mayRunAtPythonStartup(path)) {
       return false;
     }
+    // A file is not exempt if it replaces a script or is inside another project's package.
     boolean isInPackage = packageDirectories.contains(findPackageDirectory(path));
     if (binaryPaths.contains(path)) {
       // Allow changed libraries too, because auditwheel and strip modify prebuilt libraries that
@@ -115,15 +115,15 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
         && (isAdded || NeverLoadedFileDetector.isStubOrCompilerInput(path));
   }
 
-  /// Returns true if a binary outside the wheel's packages still belongs to the project. Accepts
-  /// bundled libraries, programs or modules named after the project, and private modules such as
-  /// `_cffi_backend`.
+  /// Returns true if a binary outside the wheel's Python packages appears to belong to the project,
+  /// as `numpy.libs/libopenblas.so` does for numpy.
   private boolean isProjectBinaryOutsidePackages(String path, Set<String> packageDirectories) {
     String name = ArchiveMemberPaths.topLevelName(path.replaceFirst("^[^/]+\\.data/scripts/", ""));
     boolean hasProjectName = (ProjectName.normalize(name) + "-").startsWith(project.value() + "-");
     if (path.matches("[^/]+\\.(libs|dylibs|data/scripts)/[^/]+")) {
       return hasProjectName || packageDirectories.contains(name + "/");
     }
+    // A private top-level module, such as `_cffi_backend`, need not be named after the project.
     boolean isPrivate = name.startsWith("_") || name.endsWith("__mypyc");
     return !path.contains("/")
         && (hasProjectName || isPrivate)

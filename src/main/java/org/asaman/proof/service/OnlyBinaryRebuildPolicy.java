@@ -51,17 +51,16 @@ final class OnlyBinaryRebuildPolicy {
         : CheckMode.REBUILD;
   }
 
-  /// Makes the findings about a wheel's native binaries informational, if the wheel has an
-  /// [NativeCodeVerificationExemption].
+  /// Returns the result with findings about native binaries made informational, if the user trusts
+  /// those binaries through `only-binary`.
   WheelVerificationResult applyMachineCodeExemption(WheelVerificationResult quickCheckResult) {
     return Optional.ofNullable(exemptionsByFileName.get(quickCheckResult.artifact().filename()))
         .map(exemption -> exemption.downgradeBuildOutputFindings(quickCheckResult))
         .orElse(quickCheckResult);
   }
 
-  /// If the result is for an `only-binary` package, records that the wheel was downloaded and which
-  /// sdist it belongs to. The summary counts such wheels separately, and attestations name the
-  /// sdist.
+  /// Returns the result marked as downloaded rather than built, if the package is an `only-binary`
+  /// package. The summary counts such wheels separately.
   WheelVerificationResult markIfPublished(
       WheelVerificationResult result,
       List<ReleaseVerificationPlan> plans,
@@ -71,6 +70,7 @@ final class OnlyBinaryRebuildPolicy {
       return result;
     }
     String fileName = result.artifact().filename();
+    // Record the sdist too, because attestations name it.
     Optional<RebuildRecipe.PublishedFile> sdist =
         plans.stream()
             .flatMap(plan -> plan.wheels().stream())

@@ -84,7 +84,8 @@ final class PublishedWheelVerificationRunner {
                 .toString());
   }
 
-  /// Verifies all targets and returns one result per wheel.
+  /// Verifies the requested packages, wheel files and virtual environments, and returns one result
+  /// per wheel.
   ///
   /// @param findBaseInterpreter returns the Python installation that a virtual environment was
   ///   created from
@@ -189,8 +190,8 @@ final class PublishedWheelVerificationRunner {
     return targets.baselineDiff().flatMap(diff -> diff.findReplacedDependency(release));
   }
 
-  /// Adds findings for risky capabilities that an upgraded package has and its previous version
-  /// lacked. Does nothing unless `--since` was given.
+  /// Returns the results with a finding for each risky capability, such as network access, that a
+  /// package gained after the `--since` revision.
   private List<WheelVerificationResult> addNewCapabilityFindings(
       List<ReleaseVerificationPlan> plans, List<WheelVerificationResult> results)
       throws InterruptedException {
@@ -249,8 +250,8 @@ final class PublishedWheelVerificationRunner {
         : WheelVerificationPipeline.CheckMode.REBUILD;
   }
 
-  /// Wraps a listener so that a passing wheel is labeled only `read` or `rebuilt`. A package in a
-  /// virtual environment is not verified until its installed files have been compared too.
+  /// Returns a listener that shows a passing wheel as `read` or `rebuilt` rather than as verified.
+  /// Used for virtual environments, where the installed files still have to be checked.
   private ProgressListener withProvisionalSuccessLabels(ProgressListener delegate) {
     return event ->
         delegate.onEvent(
@@ -263,8 +264,8 @@ final class PublishedWheelVerificationRunner {
                 : event);
   }
 
-  /// Returns the interpreter to select wheels for: one with the Python version of `environments`,
-  /// or the session's first interpreter if the list is empty.
+  /// Returns an interpreter with the Python version of the virtual environments, or the default
+  /// interpreter if `environments` is empty.
   static PythonInterpreter selectTargetInterpreter(
       WheelBuildService.RebuildSession session, List<VirtualEnvironment> environments) {
     List<PythonInterpreter> interpreters =

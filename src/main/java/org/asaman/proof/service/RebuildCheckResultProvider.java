@@ -115,10 +115,10 @@ record RebuildCheckResultProvider(
             .withBuilderAndLocalResults(builderResults.get());
   }
 
-  /// Returns true if this machine must search for build settings that reproduce the wheel. Returns
-  /// false if a recipe file supplies the settings, or if trusted builders' results replace the
-  /// local rebuild.
+  /// Returns true if this machine must search for build settings that reproduce the wheel.
   boolean needsBuildSettingsSearch(WheelToVerify wheel) {
+    // No search is needed if a `.recipe.json` file supplies the settings, or if trusted builders'
+    // results replace the local rebuild.
     return !(wheel instanceof WheelToVerify.ByRecipe)
         && collectBuilderResults(wheel).filter(this::shouldSkipLocalRebuild).isEmpty();
   }

@@ -23,7 +23,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 
 /// The verification work for one release of a dependency.
 ///
-/// @param wheels the wheels to check, which can share rebuilds
+/// @param wheels the wheels to check; one rebuild may verify several of them
 /// @param rebuildRequest the rebuild to run for a wheel that asaman built, if any
 /// @param knownResults results that need no further checks, such as for a file missing from the
 ///   index

@@ -16,8 +16,8 @@ final class SlowestReleaseFirstScheduler {
 
   private record Job(int planIndex, boolean needsCompilation, long sdistBytes) {}
 
-  /// Runs `task` on each plan in parallel, slowest first. Returns the results in the original order
-  /// of `plans`.
+  /// Runs `task` for each release in parallel, starting with those expected to take longest.
+  /// Returns the results in the order of `plans`.
   static <R> List<R> run(
       int maxConcurrentJobs,
       List<ReleaseVerificationPlan> plans,
@@ -42,8 +42,8 @@ final class SlowestReleaseFirstScheduler {
         .toList();
   }
 
-  /// Estimates a plan's cost from its sdist size and from whether its wheels need compiling. Uses
-  /// only files already downloaded, so makes no network requests.
+  /// Estimates the cost of rebuilding a release from its sdist size and whether it needs compiling.
+  /// Makes no network requests.
   private static Job estimateJob(
       int planIndex, ReleaseVerificationPlan plan, DiskCacheStore store) {
     boolean needsCompilation = false;

@@ -52,11 +52,12 @@ final class TamperedWheelDetector {
         .withFindings(createFindings(wheel, reproducibility));
   }
 
-  /// Describes the most severe file or line that the wheel contains and two matching rebuilds lack.
-  /// Applies even if the wheel's build record names a different Python or compiler, because the
-  /// record could be forged.
+  /// Describes the most serious file or line that was added to the wheel, compared with two
+  /// identical rebuilds. Returns empty if no addition is evident.
   static Optional<String> describeAddedContent(
       WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility) {
+    // Report additions even if the wheel's build record names a different Python or compiler,
+    // because the record could be forged.
     List<VerificationFinding> additions =
         createFindings(wheel, reproducibility).stream()
             .filter(finding ->

@@ -33,8 +33,7 @@ record VenvSeedPackageDetector(VenvToPublishedWheelsComparer venvComparer) {
                         && installedRelease.compareTo(FIRST_WHEEL_REQUIRING_PACKAGING) >= 0));
   }
 
-  /// Returns each seed package, such as pip, whose installed files match a wheel bundled with
-  /// Python, mapped to that wheel's path.
+  /// Maps each unmodified preinstalled package, such as pip, to the wheel that ships with Python.
   Map<Release, Path> findUnmodifiedSeedWheels() {
     Map<Release, Path> wheels = new TreeMap<>();
     for (Release release : venvComparer.environment().releasesFromIndex()) {

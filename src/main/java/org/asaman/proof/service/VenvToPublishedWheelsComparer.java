@@ -101,12 +101,12 @@ record VenvToPublishedWheelsComparer(
     return compareWithInstalledFiles(release, wheel).differenceCount() == 0;
   }
 
-  /// Compares the installed files with their wheels, and returns `wheelResults` updated with any
-  /// modifications.
+  /// Compares the installed files with their wheels, and returns `wheelResults` with a failure for
+  /// each modified package.
   ///
-  /// @param seedWheels the wheels bundled with Python, such as pip. Each gets a result only if its
-  ///   installed files were modified
-  /// @param onSkipped receives the unmodified seed packages and the files that were not checked
+  /// @param seedWheels the wheels of preinstalled packages, such as pip
+  /// @param onSkipped receives the unmodified preinstalled packages and the files that were not
+  ///   checked
   List<WheelVerificationResult> verifyInstalledFiles(
       List<WheelVerificationResult> wheelResults,
       Map<Release, Path> seedWheels,
@@ -177,12 +177,11 @@ record VenvToPublishedWheelsComparer(
     return fileVerifier;
   }
 
-  /// Updates a wheel's result with the differences in its installed files. If the differences
-  /// suggest a local build (different metadata or binaries, or missing files), the failure says
-  /// that another wheel is installed instead of reporting tampering.
+  /// Returns the package's result, as a failure if its installed files differ from the published
+  /// wheel.
   ///
-  /// @param unownedFileFindings findings for files that belong to no package. This method removes
-  ///   those that a local build explains
+  /// @param unownedFileFindings the files that belong to no package. If this package seems to be
+  ///   built locally, its build outputs are removed from the list
   private WheelVerificationResult classifyInstalledChanges(
       WheelVerificationResult wheelResult,
       List<VerificationFinding> changes,
@@ -196,6 +195,8 @@ record VenvToPublishedWheelsComparer(
     if (installedPaths.isEmpty()) {
       return failIfModified(wheelResult, changes);
     }
+    // Different metadata, different binaries or missing files suggest a local build. In that case,
+    // report that another wheel is installed instead of reporting tampering.
     Predicate<VerificationFinding> isExplainedByLocalBuild =
         finding ->
             finding.type() == FindingType.INSTALLED_REMOVED
@@ -224,7 +225,7 @@ record VenvToPublishedWheelsComparer(
         .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 
-  /// Returns the failures that concern no dependency: problems in the user's own installed
+  /// Returns the virtual environment's failures outside its dependencies: in the user's own
   /// projects, in `pyvenv.cfg`, and in files that belong to no package.
   List<WheelVerificationResult> collectEnvironmentFailures(
       VenvFileVerifier fileVerifier, List<VerificationFinding> unownedFileFindings) {

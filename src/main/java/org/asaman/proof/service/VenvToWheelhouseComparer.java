@@ -146,10 +146,11 @@ final class VenvToWheelhouseComparer {
                 Version.tryParse(record.inputs().version()).equals(Optional.of(publicVersion)));
   }
 
-  /// Finds the wheel for a preinstalled package such as pip, which need not be in the lock file. If
-  /// the package is locked, the installed version must be the locked one or the one bundled with
-  /// Python.
+  /// Determines which wheel a preinstalled package such as pip came from, and records either that
+  /// wheel or a failure.
   private void identifySeedWheel(Release release) {
+    // A preinstalled package need not be locked. If it is, the installed version must be the locked
+    // one or the one bundled with Python.
     Optional<Path> bundledWheel =
         new VenvSeedPackageDetector(venvComparer).findMatchingBundledWheel(release);
     if (bundledWheel.isEmpty()

@@ -101,8 +101,8 @@ public record VerificationAttestationWriter(
                     attestationDirectory.copyFile(file.path(), store.verifiedPath(digest))));
   }
 
-  /// Returns true if the result is for a published wheel that sits among the user's locally built
-  /// wheels, as with `only-binary`.
+  /// Returns true if the result is for a wheel that was downloaded into the user's wheelhouse
+  /// instead of built, as with `only-binary`.
   public boolean isDownloadedWheelInWheelhouse(WheelVerificationResult wheelResult) {
     return wheelResult.hasLockStatus(LocalWheelProvenance.LockStatus.PUBLISHED)
         || wheelResult.hasLockStatus(LocalWheelProvenance.LockStatus.HASH_ONLY)

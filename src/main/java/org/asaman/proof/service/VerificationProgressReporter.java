@@ -17,7 +17,7 @@ import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 
 /// Reports the status of each release to a [ProgressListener] while verification is running.
 record VerificationProgressReporter(ProgressListener listener, VerificationPolicy policy) {
-  /// Reports the first wheel with files that its sdist does not explain. This gives the user early
+  /// Reports the first wheel whose files do not match its sdist. This gives the user early
   /// feedback, because the rebuilds that follow may take minutes.
   void reportQuickCheckFailure(Stream<WheelVerificationResult> results) {
     results
@@ -36,10 +36,10 @@ record VerificationProgressReporter(ProgressListener listener, VerificationPolic
         .ifPresent(listener::onEvent);
   }
 
-  /// Reports the most severe result for a release, and returns `results` unchanged. Reports nothing
-  /// for a wheel that asaman built, because its rebuild emits its own progress events.
+  /// Shows a release as finished with its worst result, and returns `results` unchanged.
   List<WheelVerificationResult> reportFinishedRelease(
       ReleaseVerificationPlan plan, List<WheelVerificationResult> results) {
+    // Skip wheels that asaman built, because their rebuilds emit their own progress events.
     if (plan.rebuildRequest().isEmpty()) {
       Set<VerificationResultLabel> labels = EnumSet.noneOf(VerificationResultLabel.class);
       results.forEach(result -> labels.add(result.wheelComparison().label()));

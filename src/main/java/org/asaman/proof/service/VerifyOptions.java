@@ -34,8 +34,8 @@ public record VerifyOptions(
     VerificationPolicy policy) {
   public static final int DEFAULT_MAX_BUILD_ATTEMPTS = 24;
 
-  /// Returns true if `asaman verify wheels` must compile even the packages listed in `only-binary`,
-  /// because the user asked for a non-default level of verification.
+  /// Returns true if options such as `--strict` or `--machine-code` require rebuilding even the
+  /// native packages listed in `only-binary`.
   boolean compilesOnlyBinaryPackages() {
     return checksMachineCode
         || hasExplicitRequireOption

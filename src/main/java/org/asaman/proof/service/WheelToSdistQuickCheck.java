@@ -36,7 +36,8 @@ import org.asaman.proof.service.cache.QuickCheckResultCache;
 /// Downloads wheels and compares their files with their sdists, without running a build. Implements
 /// `asaman verify --quick`.
 final class WheelToSdistQuickCheck {
-  /// Limits memory use, because each running comparison holds an sdist's entire file list.
+  /// The maximum number of parallel comparisons. The limit saves memory, because each comparison
+  /// holds an sdist's entire file list.
   private static final int MAX_CONCURRENT_COMPARISONS = 2;
 
   private final PublishedDistributionFetcher fetcher;
@@ -186,11 +187,12 @@ final class WheelToSdistQuickCheck {
         .withPublicationStatus(WheelPublicationInfo.Status.PUBLISHED);
   }
 
-  /// Returns `result` unchanged if the wheel's hash equals `publishedSha256`, and a failure
-  /// otherwise. An unpublished wheel must never pass, because this check does not inspect machine
-  /// code.
+  /// Returns `result` unchanged if the wheel's hash equals the hash on the index, and a failure
+  /// otherwise.
   private static WheelVerificationResult failUnlessPublished(
       WheelVerificationResult result, Optional<String> publishedSha256) {
+    // This check does not inspect machine code, so a local copy with tampered binaries would pass
+    // without this hash comparison.
     if (publishedSha256.equals(Optional.of(result.artifact().sha256()))) {
       return result;
     }

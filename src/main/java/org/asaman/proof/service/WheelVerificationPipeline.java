@@ -30,7 +30,7 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 
-/// Runs the verification stages in order: compares a wheel's files with its sdist, rebuilds the
+/// Runs the verification checks in order: compares a wheel's files with its sdist, rebuilds the
 /// wheel, and compares the sdist with its Git commit.
 ///
 /// @param repositoryCheckRunner runs the Git comparison; present only with `--repository`
@@ -55,8 +55,8 @@ record WheelVerificationPipeline(
     REBUILD,
     /// Rebuilds the wheel even if a rebuild result is cached.
     REBUILD_AGAIN,
-    /// Reports the wheel as `unknown`, because it targets a platform that this server cannot build
-    /// for. The server offers only wheels that were rebuilt.
+    /// Reports the wheel as `unknown`, because this machine cannot build for the wheel's platform.
+    /// Used by `asaman serve`, which counts only rebuilt wheels as verified.
     OTHER_SYSTEM;
 
     boolean needsQuickCheck() {
@@ -262,9 +262,10 @@ record WheelVerificationPipeline(
   }
 
   /// Rebuilds the wheel from its Git commit after the sdist failed to build. Returns `failedResult`
-  /// if the retry does not help, or if trusted builders must agree on the result.
+  /// if the retry is not possible or does not help.
   private WheelVerificationResult retryBuildFromCommit(
       WheelToVerify wheel, WheelVerificationResult failedResult) throws InterruptedException {
+    // There is no retry if trusted builders must agree on the result.
     Optional<SourcePackage> commit = repositoryCheckRunner.orElseThrow().findCommitSource(wheel);
     if (commit.isEmpty() || failedResult.builderResults().isPresent()) {
       return failedResult;
@@ -274,11 +275,8 @@ record WheelVerificationPipeline(
     return result.hasCause(MismatchOrFailureCause.FROM_COMMIT) ? result : failedResult;
   }
 
-  /// Combines a `--quick` result with existing rebuild results. A passing rebuild overrides a
-  /// failing quick check.
-  ///
-  /// A differing rebuild fails the wheel only if a trusted builder reported it. A difference in the
-  /// local cache only causes a warning, because other machines would not see it.
+  /// Returns the wheel's final `verify --quick` result, taking earlier rebuilds into account. For
+  /// example, a matching rebuild overrides a failed file comparison.
   private WheelVerificationResult applyExistingRebuildResult(
       WheelToVerify wheel, WheelVerificationResult quickResult) {
     if (quickResult.isAltered()) {
@@ -291,6 +289,8 @@ record WheelVerificationPipeline(
                 builderResult.matchLevel() == WheelMatchLevel.DIFFERS
                     || turnsFailureIntoPass(builderResult, quickResult))
             .orElse(quickResult);
+    // Unlike a difference that a trusted builder reports, a difference in the local cache only
+    // causes a warning, because other machines would not see it.
     Optional<WheelVerificationResult> cachedResult = rebuildProvider.findCachedLocalResult(wheel);
     cachedResult
         .filter(localResult ->

@@ -62,11 +62,13 @@ import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
 public record WheelVerificationService(
     WheelBuildService buildService, VerifyOptions options, ProgressListener listener) {
 
-  /// The results of a verification run, together with the run's targets after their requirements
-  /// were resolved to releases.
+  /// The results of a verification run, together with the files and releases that were verified.
   public record ResultWithTargets(VerificationRunResult verification, VerifyTargets targets) {}
 
-  /// Verifies all targets, and applies the user's policy to decide whether each result passes.
+  /// Verifies the requested files and packages, and returns their results with a pass or fail
+  /// decision for each.
+  ///
+  /// @param syncOutput the output of `asaman sync` to verify as well
   public ResultWithTargets verify(VerifyTargets targets, SyncOutputCheckResults syncOutput)
       throws InterruptedException {
     validateOptions(targets, syncOutput);
@@ -307,11 +309,11 @@ public record WheelVerificationService(
     }
   }
 
-  /// Looks for the environment's base interpreter among the installed Pythons and those passed with
-  /// `--python`. The default interpreter is not trusted for this, because an activated environment
-  /// controls that default.
+  /// Finds the Python installation that a virtual environment was created from.
   private VenvBaseInterpreter findBaseInterpreter(
       VirtualEnvironment environment, WheelBuildService.RebuildSession session) {
+    // Consider only installed Pythons and those passed with `--python`. The default interpreter is
+    // not trusted, because an activated environment controls that default.
     Stream<PythonInterpreter> explicitInterpreters =
         session.rebuilders().stream()
             .map(PublishedWheelRebuilder::interpreter)
@@ -322,8 +324,8 @@ public record WheelVerificationService(
         Stream.concat(explicitInterpreters, buildService.installedPythons().stream()).toList());
   }
 
-  /// Removes duplicate results for a wheel that several targets include. Different results for the
-  /// same wheel are all kept.
+  /// Removes duplicate results, as when two lock files list the same wheel. Different results for
+  /// the same wheel are all kept.
   private static List<WheelVerificationResult> deduplicateResults(
       List<WheelVerificationResult> results) {
     Map<List<?>, WheelVerificationResult> uniqueResults = new LinkedHashMap<>();

@@ -16,14 +16,14 @@ import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
-/// A wheel in the user's wheelhouse that has no build record.
-///
-/// Such a wheel is verified as a published wheel, but only if the lock file allows the published
-/// wheel. Otherwise, deleting a build record would be a way to change how a wheel is checked.
+/// A wheel in the user's wheelhouse that lacks the record that asaman writes next to each wheel it
+/// builds. Such a wheel is verified as a download from the index.
 record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs expectedInputs) {
   private static final Hint REBUILD_HINT = Hint.of("delete the wheel, and build it again");
 
   Optional<WheelVerificationResult> findLockViolation() {
+    // The lock file must allow the published wheel. Otherwise, an attacker could delete a build
+    // record to change how a wheel is checked.
     List<Hash> allowedHashes =
         expectedInputs.line().map(RequirementLine::wheelHashes).orElse(List.of());
     if (expectedInputs.lockedPins().isPresent()

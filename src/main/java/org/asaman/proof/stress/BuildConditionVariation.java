@@ -17,11 +17,9 @@ import org.asaman.proof.compare.diff.BuildDifferenceCause;
 
 /// A build condition, such as the clock or locale, that is changed in a rebuild to test whether a
 /// wheel is reproducible.
-///
-/// The conditions in [#REQUIRED_FOR_REPRODUCIBILITY] decide the result. The sandbox normally keeps
-/// the other conditions constant; varying them shows how a package would build without asaman.
 public enum BuildConditionVariation {
-  /// Moves the clock 400 days ahead, or freezes the clock at a date in 2031.
+  /// Varies the time that the build sees: 400 days ahead in the first rebuild, and a fixed date in
+  /// 2031 in the second.
   CLOCK("+400d", "2031-07-08T09:10:11Z", BuildConditionVariation::withClock),
   /// Varies the number of CPUs that the build sees.
   CPU_COUNT(
@@ -106,12 +104,11 @@ public enum BuildConditionVariation {
               .withVariable("EDITOR", "ed")
               .withVariable("SHLVL", "3"));
 
-  /// The conditions that can differ between normal sandboxed builds. A wheel counts as reproducible
-  /// only if varying these conditions leaves the wheel unchanged.
+  /// The conditions that must not affect a wheel for it to count as reproducible. The build sandbox
+  /// keeps all other conditions constant.
   public static final Set<BuildConditionVariation> REQUIRED_FOR_REPRODUCIBILITY =
       EnumSet.of(CLOCK, CPU_COUNT, JOBS, KERNEL, CALLER);
 
-  /// Every variation, including those for conditions that the sandbox normally keeps constant.
   public static final Set<BuildConditionVariation> ALL =
       EnumSet.allOf(BuildConditionVariation.class);
 
@@ -124,9 +121,9 @@ public enum BuildConditionVariation {
   @SuppressWarnings("ImmutableEnumChecker") // The function is stateless.
   private final BiFunction<BuildVariant, String, BuildVariant> applyValue;
 
-  /// Creates a variation with one test value for each of the two rounds of rebuilds.
+  /// Creates a variation with two values to try, one for the first rebuild and one for the second.
   ///
-  /// @param applyValue returns a copy of the build settings with the given test value applied
+  /// @param applyValue returns a copy of the build settings with the given value applied
   BuildConditionVariation(
       String firstRoundValue,
       String secondRoundValue,
@@ -159,9 +156,9 @@ public enum BuildConditionVariation {
         : withFrozenClock(variant, time);
   }
 
-  /// Returns a copy of `variant` with the clock frozen at `isoInstant`. Converts the instant to the
-  /// build's time zone, because libfaketime expects local time.
+  /// Returns a copy of the build settings with the clock frozen at `isoInstant`.
   static BuildVariant withFrozenClock(BuildVariant variant, String isoInstant) {
+    // Convert the instant to the build's time zone, because libfaketime expects local time.
     String zone = variant.variable("TZ").orElse("GMT+0");
     // POSIX `TZ` offsets are positive west of Greenwich: `GMT+12` is 12 hours behind UTC.
     int hoursWest = Integer.parseInt(zone.replace("GMT", ""));

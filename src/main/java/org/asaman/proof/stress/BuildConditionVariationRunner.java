@@ -9,8 +9,8 @@ import org.asaman.engine.execution.action.SandboxExecutionSettings;
 
 /// Rebuilds one wheel under different conditions, such as another clock time or locale.
 ///
-/// @param usesRandomTempFileNames true to give temporary files random names, as in a build without
-///   asaman
+/// @param usesRandomTempFileNames true to let temporary files have random names, which asaman
+///   normally makes deterministic
 record BuildConditionVariationRunner(
     VariedConditionsWheelRebuilder rebuilder,
     BuiltWheel originalWheel,
@@ -18,11 +18,11 @@ record BuildConditionVariationRunner(
   /// The time at which the clock is frozen while other build conditions are varied.
   private static final String FROZEN_CLOCK_TIME = "2027-02-03T04:05:06Z";
 
-  /// Rebuilds the wheel with the given variations applied.
+  /// Rebuilds the wheel with the given build conditions changed, and returns the result.
   ///
-  /// @param freezeClock true to freeze the clock, unless the clock is one of the variations
-  /// @param nonce a number that keeps otherwise identical rebuilds from sharing a cached result, or
-  ///   0 for none
+  /// @param round selects which of each condition's two test values to use
+  /// @param freezeClock true to build at a fixed time; ignored if the clock is being varied
+  /// @param nonce a number added to the cache key to force a separate build, or 0 for none
   RebuildResult rebuildWith(
       Collection<BuildConditionVariation> variations,
       ReproducibilityCheckRound round,

@@ -17,12 +17,8 @@ import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder.RebuildRes
 import org.asaman.proof.compare.diff.BuildDifferenceCause;
 import org.asaman.proof.result.ArchiveDifference;
 
-/// Finds out why a wheel is not reproducible, by searching for the smallest sets of build
-/// conditions that change the wheel.
-///
-/// Each rebuild is compared with a baseline rebuild in which nothing is varied and the clock is
-/// frozen, if possible. Differences between two baseline rebuilds are reported separately, and
-/// ignored during the search.
+/// Finds out why a wheel is not reproducible, by searching for the build conditions, such as the
+/// locale, that change the wheel.
 final class NondeterminismCauseFinder {
   /// A delay long enough to change ZIP timestamps, which have a resolution of two seconds.
   private static final Duration DELAY_BETWEEN_BASELINE_BUILDS = Duration.ofMillis(2100);
@@ -33,14 +29,13 @@ final class NondeterminismCauseFinder {
   final RebuildResult baseline;
   private final Map<String, ArchiveDifference> baselineDifferences;
 
-  /// The wheel members, such as binaries, that change between identical builds and cannot be
-  /// compared line by line. The search ignores all differences in these members.
+  /// The files in the wheel, typically binaries, that change even between identical builds. Their
+  /// differences are ignored, because they cannot be attributed to a build condition.
   private final Set<String> unstableMembers;
 
-  /// Runs a baseline rebuild with no conditions varied. If the result differs from `originalBuild`,
-  /// rebuilds once more to detect differences caused by randomness or file timestamps.
+  /// Rebuilds the wheel under unchanged conditions, to get a baseline for later comparisons.
   ///
-  /// @param freezeClock true to freeze the clock during rebuilds
+  /// @param freezeClock true to run rebuilds at a fixed time
   NondeterminismCauseFinder(
       BuildConditionVariationRunner variationRunner,
       WheelRebuildComparer comparer,
@@ -55,6 +50,7 @@ final class NondeterminismCauseFinder {
     if (comparer.areIdentical(originalBuild, baseline)) {
       this.baselineDifferences = Map.of();
     } else {
+      // Rebuild once more, to detect differences caused by randomness or file timestamps.
       Thread.sleep(DELAY_BETWEEN_BASELINE_BUILDS);
       this.baselineDifferences =
           comparer.findDifferences(
@@ -70,10 +66,10 @@ final class NondeterminismCauseFinder {
             .collect(Collectors.toSet());
   }
 
-  /// Returns a finding for each difference between two rebuilds under identical conditions. The
-  /// cause is either randomness or file timestamps, which the kernel sets even when the build's
-  /// clock is frozen.
+  /// Returns a finding for each difference between two rebuilds under identical conditions.
   List<NondeterminismFinding> findBaselineNondeterminism() {
+    // The cause is either randomness or file timestamps. The kernel sets file timestamps from the
+    // real time, even when the build's clock is frozen.
     return baselineDifferences.values().stream()
         .map(difference ->
             new NondeterminismFinding(
@@ -106,8 +102,8 @@ final class NondeterminismCauseFinder {
         });
   }
 
-  /// Finds the minimal subsets of `variations` that change the wheel. Returns one finding for each
-  /// variation in such a subset.
+  /// Returns a finding for each of the given build conditions that changes the wheel, alone or in
+  /// combination with others.
   List<NondeterminismFinding> findCauses(Set<BuildConditionVariation> variations)
       throws InterruptedException {
     List<NondeterminismFinding> findings = new ArrayList<>();
@@ -135,11 +131,14 @@ final class NondeterminismCauseFinder {
     return findNewDifferences(variationRunner.rebuildWith(variations, round, freezeClock, 0));
   }
 
-  /// Returns the differences caused by adding a meaningless environment variable, which reveal that
-  /// the wheel embeds its build environment. Runs only if `findings` blame the parallel job count,
-  /// because that count is also set through environment variables.
+  /// Returns the differences that appear when the wheel is rebuilt with an extra, meaningless
+  /// environment variable.
+  ///
+  /// @param findings the causes found so far, which decide whether this rebuild is needed
   Map<String, ArchiveDifference> findEnvironmentLeaks(List<NondeterminismFinding> findings)
       throws InterruptedException {
+    // The job count is varied through environment variables. A wheel that seems to depend on the
+    // job count may therefore just embed its environment.
     return findings.stream()
             .anyMatch(finding -> finding.variations().contains(BuildConditionVariation.JOBS))
         ? findNewDifferences(variationRunner.rebuildWithDummyVariable(freezeClock))
@@ -147,6 +146,8 @@ final class NondeterminismCauseFinder {
   }
 
   private Map<String, ArchiveDifference> findNewDifferences(RebuildResult rebuildResult) {
+    // Compare with the baseline rebuild, in which nothing was varied. Ignore differences that also
+    // occur between two baseline rebuilds, which are reported separately.
     Map<String, ArchiveDifference> differences =
         new LinkedHashMap<>(comparer.findDifferences(baseline, rebuildResult));
     differences.keySet().removeAll(baselineDifferences.keySet());
@@ -162,8 +163,8 @@ final class NondeterminismCauseFinder {
     };
   }
 
-  /// Bisects `variations`, which together change the wheel, and returns at least one minimal subset
-  /// that still changes the wheel.
+  /// Narrows down `variations` by bisection, and returns one or more minimal subsets that still
+  /// change the wheel.
   private List<Set<BuildConditionVariation>> findMinimalVariationSets(
       Collection<BuildConditionVariation> variations, ReproducibilityCheckRound round)
       throws InterruptedException {

@@ -42,8 +42,8 @@ public record NondeterminismFinding(
         .toList();
   }
 
-  /// Merges the findings into one per cause, in the declaration order of [BuildDifferenceCause].
-  /// Drops findings that have no differences.
+  /// Returns one merged finding per cause, sorted by cause. Findings without differences are
+  /// dropped.
   static List<NondeterminismFinding> mergeByCause(List<NondeterminismFinding> findings) {
     Map<BuildDifferenceCause, NondeterminismFinding> findingsByCause =
         new EnumMap<>(BuildDifferenceCause.class);

@@ -12,8 +12,8 @@ import org.asaman.engine.service.request.BuildRequest;
 /// Checks whether packages are reproducible by building each one and then rebuilding it under
 /// different conditions.
 ///
-/// @param checksWithoutAsaman true to also report what would change the wheel in a build without
-///   asaman (`--without-asaman`)
+/// @param checksWithoutAsaman true to also check whether the package would be reproducible with an
+///   ordinary build frontend, such as pip
 /// @param cachePolicy whether to reuse the results of earlier rebuilds
 public record ReproducibilityCheckRunner(
     Set<BuildConditionVariation> variations, boolean checksWithoutAsaman, CachePolicy cachePolicy) {

@@ -40,8 +40,8 @@ record WheelRebuildComparer(DiskCacheStore store, boolean comparesRawWheels) {
         && selectDigest(leftWheel).equals(selectDigest(rightWheel));
   }
 
-  /// Returns the differences between two rebuilds, keyed by [ArchiveDifference#locationKey].
-  /// Returns an empty map if the wheels are identical or both builds failed.
+  /// Returns the differences between two rebuilt wheels, keyed by their location in the wheel. The
+  /// map is empty if the wheels are identical or both builds failed.
   Map<String, ArchiveDifference> findDifferences(RebuildResult left, RebuildResult right) {
     if (areIdentical(left, right)
         || (left instanceof RebuildResult.Failure && right instanceof RebuildResult.Failure)) {

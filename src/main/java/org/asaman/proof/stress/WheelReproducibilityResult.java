@@ -8,15 +8,14 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.Problem;
 
-/// The result of checking whether one wheel is reproducible. `filename` and `sha256` identify the
-/// original wheel, and are empty if its build failed.
+/// The result of checking whether one wheel is reproducible.
 ///
-/// @param rebuilds the rebuilds that the verdict is based on
+/// @param filename the wheel's file name, or an empty string if the build failed
+/// @param sha256 the wheel's hash, or an empty string if the build failed
 /// @param causes the reasons why the wheel is not reproducible, or an empty list
-/// @param causesWithoutAsaman the conditions that would change the wheel in a build without asaman,
-///   if checked
-/// @param notes messages about conditions that could not be varied, and build warnings
-/// @param buildRecord the recorded inputs of the build
+/// @param causesWithoutAsaman the reasons why the wheel would not be reproducible with an ordinary
+///   build frontend such as pip, if that was checked
+/// @param notes build warnings and explanations of skipped checks
 public record WheelReproducibilityResult(
     String name,
     String version,
@@ -52,7 +51,7 @@ public record WheelReproducibilityResult(
 
   /// The conditions and outcome of one rebuild, as shown in reports.
   ///
-  /// @param variation the varied conditions, such as `clock=+400d, jobs=1`, or the text `nothing`
+  /// @param variation a description of the changed conditions, such as `clock=+400d, jobs=1`
   /// @param sha256 the hex SHA-256 of the rebuilt wheel, or an empty string if the build failed
   public record RebuildSummary(String variation, String sha256) {}
 

@@ -24,14 +24,13 @@ import org.asaman.proof.compare.diff.BuildInputDifference;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.stress.WheelReproducibilityResult.RebuildSummary;
 
-/// Checks whether each built wheel is reproducible by rebuilding it twice under different
-/// conditions. If a rebuild differs, searches for the cause.
+/// Checks whether each built wheel is reproducible by rebuilding it under different conditions. If
+/// a rebuild differs, searches for the cause.
 ///
-/// @param checksWithoutAsaman true to also report what would change the wheel in a build without
-///   asaman
+/// @param checksWithoutAsaman true to also check whether the wheel would be reproducible with an
+///   ordinary build frontend, such as pip
 /// @param isSandboxed whether builds run in a sandbox, which is required to vary most conditions
-/// @param expectedWheels existing wheels that the builds must reproduce. One matching rebuild is
-///   enough for each
+/// @param expectedWheels previously built wheels that the new builds must match
 /// @param remoteBuilders the build servers to rebuild on, or an empty list to rebuild locally
 public record WheelReproducibilityVerifier(
     VariedConditionsWheelRebuilder rebuilder,
@@ -80,8 +79,8 @@ public record WheelReproducibilityVerifier(
     return remainingVariations;
   }
 
-  /// Creates one finding for each build input that differs. If no input differs, attributes the
-  /// wheel differences to `fallbackCause`.
+  /// Returns findings that blame the differences between two wheels on the build inputs that
+  /// changed, such as the compiler. Blames `fallbackCause` if no input changed.
   private static List<NondeterminismFinding> attributeDifferences(
       List<BuildInputDifference> inputDifferences,
       BuildDifferenceCause fallbackCause,
@@ -138,9 +137,11 @@ public record WheelReproducibilityVerifier(
           : explainMismatch(expectedWheel, fileName);
     }
 
-    /// Confirms a build that matched the expected wheel. If the build came from the cache, rebuilds
-    /// once, because the cached build may be the one that produced the expected wheel.
+    /// Returns the reproducibility result for a build whose output is identical to the wheel being
+    /// verified.
     private WheelReproducibilityResult confirmExpectedWheel() throws InterruptedException {
+      // One fresh, matching build is enough. A cached build proves nothing, because it may be the
+      // very build that produced the expected wheel.
       if (!builtWheel.isBackendResultCached()) {
         rebuilder.cacheAsUnchangedRebuild(builtWheel);
       } else {
@@ -175,9 +176,11 @@ public record WheelReproducibilityVerifier(
     }
 
     /// Returns the result for a build that did not reproduce `expectedWheel`, including the likely
-    /// causes. Rebuilds once more to show whether the rebuilds agree with each other.
+    /// causes.
     private WheelReproducibilityResult explainMismatch(
         WheelWithBuildRecord expectedWheel, String fileName) throws InterruptedException {
+      // The result lists a second rebuild too, to show whether the rebuilds at least agree with
+      // each other.
       RebuildResult.Wheel expectedBuild =
           new RebuildResult.Wheel(
               fileName, rebuilder.store().putFile(expectedWheel.wheel()), builtWheel.rawDigest());
@@ -194,10 +197,10 @@ public record WheelReproducibilityVerifier(
           expectedBuild, NondeterminismFinding.mergeByCause(causes), Optional.empty());
     }
 
-    /// Rebuilds the wheel on each remote builder and compares the results. Skips the first of
-    /// several builders if that builder just produced the original wheel.
+    /// Checks reproducibility by rebuilding the wheel on the remote build servers.
     private WheelReproducibilityResult checkOnRemoteBuilders() throws InterruptedException {
       List<NondeterminismFinding> causes = new ArrayList<>();
+      // Skip the first of several servers if that server has just built the original wheel.
       boolean wasBuiltOnFirstRemote =
           remoteBuilders.size() > 1 && !builtWheel.isBackendResultCached();
       for (RemoteBuildClient remoteBuilder :
@@ -251,10 +254,11 @@ public record WheelReproducibilityVerifier(
           "building at another date was not tested: " + fakeClockUnavailableReason.get());
     }
 
-    /// Rebuilds the wheel with the requested variations that are also in `supportedVariations`.
+    /// Checks reproducibility by varying the build conditions that are both requested and
+    /// supported.
     ///
-    /// @param skippedVariationsNote a message that explains why other variations are unsupported,
-    ///   or an empty string
+    /// @param skippedVariationsNote tells the user why some conditions are unsupported; empty if
+    ///   all are supported
     private WheelReproducibilityResult checkWithVariations(
         Set<BuildConditionVariation> supportedVariations, String skippedVariationsNote)
         throws InterruptedException {
@@ -332,9 +336,8 @@ public record WheelReproducibilityVerifier(
       return causes;
     }
 
-    /// Finds the conditions that would change the wheel in a build without asaman. To simulate such
-    /// a build, allows random temporary file names and compares the backend's output before
-    /// normalization.
+    /// Returns the reasons why the wheel would not be reproducible with an ordinary build frontend,
+    /// such as pip.
     List<NondeterminismFinding> findCausesWithoutAsaman() throws InterruptedException {
       reportPhase("without protection");
       // A build cannot observe the process that starts its sandbox.
@@ -347,6 +350,8 @@ public record WheelReproducibilityVerifier(
           && variations.remove(BuildConditionVariation.TERMINAL)) {
         notes.add("building in a terminal was not tested: the Landlock sandbox has none");
       }
+      // To simulate an ordinary build, allow random temporary file names and compare the backend's
+      // output before normalization.
       BuildConditionVariationRunner variationRunner =
           new BuildConditionVariationRunner(rebuilder, builtWheel, true);
       WheelRebuildComparer rawWheelComparer = new WheelRebuildComparer(rebuilder.store(), true);

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests `asaman verify --accept` and `--since`. An accepted finding stays accepted in later
-/// releases of a package until the affected file changes.
+/// Tests `asaman verify --accept`, which records reviewed differences between a wheel and its sdist
+/// so that later runs pass.
 final class AcceptFindingsTest {
   private static final String EXTRA_MODULE_SOURCE = "first = 1\nsecond = 2\n";
   private static final String PURE_WHEEL_TAG_SUFFIX = "-py3-none-any";

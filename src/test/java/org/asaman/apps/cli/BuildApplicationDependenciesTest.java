@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests how `asaman build` handles published wheels, build tools that have only an sdist, and uv
-/// settings.
+/// Tests running `asaman build` on an application's requirements or lock file.
 final class BuildApplicationDependenciesTest {
   private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
 
@@ -36,10 +35,10 @@ final class BuildApplicationDependenciesTest {
         "tool-" + version + "-py3-none-any.whl", "tool", version, uploadDate + "T00:00:00Z");
   }
 
-  /// Publishes a `demo` wheel that contains the given paths. Each file is 100 kB, so that the first
-  /// HTTP range request cannot fetch the whole wheel.
+  /// Adds a `demo` wheel that contains the given paths to the fake index.
   private void publishDemoWheel(LockAndBuildCommandFixture fixture, String... paths)
       throws IOException {
+    // Make each file 100 kB, so that the first HTTP range request cannot fetch the whole wheel.
     byte[] content = new byte[100_000];
     new Random(1).nextBytes(content);
     Path wheel = tempDir.resolve("published.zip");

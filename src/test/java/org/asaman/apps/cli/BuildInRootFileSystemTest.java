@@ -19,8 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Tests `asaman build --root` with a small root file system assembled from the host's files.
 final class BuildInRootFileSystemTest {
-  /// Python code for the build backend that lists the directories visible to the build, and appends
-  /// the listing to `module.py`.
+  /// Python code that runs during a test build and writes the visible directory listings into the
+  /// wheel, so that tests can check what the build saw.
   private static final String RECORD_FILE_SYSTEM_SCRIPT =
       """
       import os, pathlib, platform

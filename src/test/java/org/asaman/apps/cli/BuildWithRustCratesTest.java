@@ -155,10 +155,10 @@ class BuildWithRustCratesTest {
     return fixture.build();
   }
 
-  /// The unused crate, windows-link 0.2.0, also covers file names that differ only in case: it
-  /// contains both `readme.md` and `README.md`.
   @Test
   void acceptsCargoLockWithUnusedCrates() throws Exception {
+    // The unused crate also tests file names that differ only in case: windows-link 0.2.0 contains
+    // both `readme.md` and `README.md`.
     Result result = buildWithCargoLockFrom(CARGO_TOML + "windows-link = \"=0.2.0\"\n");
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(builtWheelPath()).exists();

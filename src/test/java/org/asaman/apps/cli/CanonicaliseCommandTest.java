@@ -161,8 +161,8 @@ final class CanonicaliseCommandTest {
     assertThat(run("--check", "--sde", "2020-01-02", outputWheel.toString()).exitCode()).isOne();
   }
 
-  /// If root runs the command in another user's directory, a symlink planted by that user must not
-  /// make root overwrite the link's target.
+  /// An attacker could plant a symlink to trick a privileged user into overwriting the file that
+  /// the link points to.
   @Test
   void refusesToRewriteFileThroughSymlink() throws IOException {
     Path file = writeSdist("one", 1, false, "answer = 42\n");

@@ -26,8 +26,8 @@ class ConsoleTest {
   private final PrintStream stream = new PrintStream(out, true, UTF_8);
   private final Console console = new Console(Map.of(), stream, stream);
 
-  /// The code points include control characters, line breaks, bidirectional marks, a lone
-  /// surrogate, and zero-width or blank characters.
+  /// Checks that characters that could hide or disguise terminal output, such as control codes and
+  /// zero-width spaces, are printed as escape sequences.
   @ParameterizedTest
   @ValueSource(
       ints = {

@@ -21,8 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the warning about wheels compiled with `-march=native`, using real GCC builds.
 final class CpuSpecificBuildDetectionTest {
-  /// Python code for a build backend that compiles a library with `-march=native`. If the `%s`
-  /// placeholder is `True`, the backend logs the compiler command and omits debug information.
+  /// Python code for a build backend that compiles a library with `-march=native`. Replace `%s`
+  /// with `True` to reveal that flag in the build log, or with `False` to reveal it in the debug
+  /// information.
   private static final String MARCH_NATIVE_BACKEND_TEMPLATE =
       """
       import subprocess

@@ -37,8 +37,8 @@ class HintsTest {
   private static final String COMMANDS_THAT_BUILD =
       "sync build stress lock bundle verify evidence serve";
 
-  /// Maps a source file pattern to the space-separated commands that can print that file's
-  /// messages. The first matching pattern wins.
+  /// Says which asaman commands can print the messages in each Java source file. Each entry pairs a
+  /// file name regex with command names, such as `sync lock`; the first match wins.
   private static final List<Map.Entry<String, String>> COMMANDS_BY_FILE_PATTERN =
       List.of(
           mapFilesToCommands(

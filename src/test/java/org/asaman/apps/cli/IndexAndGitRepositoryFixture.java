@@ -90,7 +90,8 @@ final class IndexAndGitRepositoryFixture implements AutoCloseable {
     return runGit(url, "rev-parse", "HEAD");
   }
 
-  /// Publishes an sdist for each project, and one wheel that contains the last project's `tool.py`.
+  /// Adds an sdist for each of the given projects to the fake index, plus a wheel for the last
+  /// project.
   void publish(SdistBuilder... projects) throws IOException {
     List<SinglePackageIndexFixture.IndexFile> files = new ArrayList<>();
     for (SdistBuilder project : projects) {

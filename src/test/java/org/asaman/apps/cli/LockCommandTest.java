@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests `asaman lock` and builds from its lock files, using the real uv, the real sandbox and a
-/// fake local index.
+/// Tests creating lock files with `asaman lock` and building from them. The tests use the real uv,
+/// the real sandbox and a fake package index.
 final class LockCommandTest {
   private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
 

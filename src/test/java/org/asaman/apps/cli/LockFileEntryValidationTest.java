@@ -19,8 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that asaman rejects tampered entries in the build lock file, and still builds from
-/// legitimate lock files.
+/// Tests that asaman rejects tampered lock file entries and accepts legitimate ones.
 final class LockFileEntryValidationTest {
   private static final String LIB_WHEEL = "lib-2.0-py3-none-any.whl";
   private static final String BUILD_VARIABLE_SETTINGS =
@@ -95,8 +94,10 @@ final class LockFileEntryValidationTest {
         fixture.buildFixture.build(), "decides, though the settings of your installer changed");
   }
 
-  /// Edits the lock file so that the entry for the build tool `lib` has the given version and
-  /// points to another project's wheel.
+  /// Tampers with the lock file, so that the build dependency `lib` points to another project's
+  /// wheel.
+  ///
+  /// @param version the version of `lib` that the tampered entry claims
   private void replaceLockedLibWheel(String version) throws IOException {
     Path originalWheel = fixture.resolve("offered/" + LIB_WHEEL);
     Path substituteWheel =

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that verification fails when the build lock file violates the project's settings, even if
-/// the wheels match the lock file.
+/// Tests that verification fails when the lock file violates a project setting, such as
+/// `exclude-newer`.
 final class LockFileMatchesSettingsTest {
   private static final String LATE_UPLOAD_TIME = "2024-02-20T00:00:00Z";
   @TempDir Path tempDir;

@@ -113,10 +113,10 @@ final class MultiInterpreterBuildTest {
     assertThat(result.err()).contains("--python is given several times");
   }
 
-  /// The build backend writes random bytes into the sdist, so creating the sdist a second time
-  /// changes its hash.
   @Test
   void buildsAllReleaseWheelsFromSameSdist() throws IOException {
+    // The backend writes random bytes into the sdist. If asaman created the sdist twice, the hashes
+    // below would differ.
     String project =
         new SdistBuilder("demo", "1.0")
             .backend("open('stamp', 'w').write(repr(os.urandom(9)))")

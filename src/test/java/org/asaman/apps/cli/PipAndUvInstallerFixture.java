@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;
 
-/// Installs wheels from the fake index of a [SinglePackageIndexFixture] with three real installers:
-/// an old pip, the latest pip and uv.
+/// Installs wheels from a fake package index with three real installers: an old pip, the latest pip
+/// and uv.
 final class PipAndUvInstallerFixture implements AutoCloseable {
   private final SinglePackageIndexFixture releaseFixture;
   private final Path directory;
@@ -91,8 +91,8 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
     return builder;
   }
 
-  /// Installs a requirements file with every installer, or a `uv.lock` with uv only. Returns the
-  /// installation directories, keyed by installer name.
+  /// Installs the dependencies with each installer (pip or uv) that can read `dependencyFile`.
+  /// Returns the installation directories, keyed by installer name.
   private Map<String, Path> install(Path dependencyFile, List<String> groupOptions)
       throws IOException, InterruptedException {
     Map<String, Path> targets = new TreeMap<>();
@@ -140,9 +140,8 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
     return targets;
   }
 
-  /// Installs the dependencies and maps each installed path to its file mode and SHA-256 hash.
-  /// Directories and `.dist-info` files get no hash, because metadata matters only through its
-  /// effect on the installation.
+  /// Installs the dependencies, and returns a map from each installed path to its file mode and
+  /// SHA-256 hash.
   Map<String, String> installAndSnapshot(Path dependencyFile)
       throws IOException, InterruptedException {
     Map<String, String> snapshot = new TreeMap<>();
@@ -150,6 +149,8 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
       try (Stream<Path> files = Files.walk(Files.createDirectories(target))) {
         for (Path file : files.toList()) {
           String name = dependencyFile.getParent().relativize(file).toString();
+          // Do not hash `.dist-info` files. Metadata matters here only if it changes which files
+          // are installed.
           boolean shouldHash = Files.isRegularFile(file) && !name.contains(".dist-info/");
           snapshot.put(
               name,
@@ -161,7 +162,8 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
     return snapshot;
   }
 
-  /// Runs the installers and returns the names of the ones that installed the tampered `tool.py`.
+  /// Installs the dependencies with pip and uv, and returns the names of the installers that picked
+  /// the tampered test wheel.
   List<String> findInstallersOfTamperedModule(Path dependencyFile, List<String> groupOptions)
       throws IOException, InterruptedException {
     List<String> installerNames = new ArrayList<>();

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Tests the check that imports each built wheel. These wheels are built with the host's toolchain,
-/// so a failed import is only a warning.
+/// Tests the checks that asaman runs on a newly built wheel, such as importing its modules.
 final class PostBuildWheelChecksTest {
   @TempDir Path tempDir;
 
@@ -94,6 +93,8 @@ final class PostBuildWheelChecksTest {
       fixture.writeFile(
           "asaman.toml", "packages.chosen.imports = ['chosen_py']\npackages.skipped.imports = []");
       for (String buildStatus : List.of("built", "cached")) {
+        // These wheels are built with the host's compilers, for which asaman reports a failed
+        // import only as a warning.
         Commands.Result result =
             fixture.build("--no-hash", "--json", tempDir.resolve("out.json").toString());
         assertThat(result.exitCode()).as(result.err()).isZero();

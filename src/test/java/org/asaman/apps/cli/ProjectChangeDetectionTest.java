@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that `verify --since` rejects ambiguous Git revisions, and that `sync` does not reuse an
-/// outdated result of its previous run.
+/// Tests how asaman detects changes to a project, either since a Git revision (`verify --since`) or
+/// since the previous `asaman sync`.
 final class ProjectChangeDetectionTest {
   private static SyncedProjectFixture fixture;
 

@@ -111,6 +111,7 @@ final class PublishedWheelFixture implements AutoCloseable {
     String[] allArguments = new String[arguments.length + 8];
     allArguments[0] = "verify";
     System.arraycopy(arguments, 0, allArguments, 1, arguments.length);
+    // Pass a full path to `--python`, which stops asaman from searching for other interpreters.
     int nextIndex = arguments.length + 1;
     allArguments[nextIndex++] = "--python";
     allArguments[nextIndex++] = findPython();
@@ -122,8 +123,7 @@ final class PublishedWheelFixture implements AutoCloseable {
     return run(allArguments);
   }
 
-  /// Returns the path of the first `python3` on `PATH`. Passing a path to `--python` stops asaman
-  /// from searching for other interpreters.
+  /// Returns the path of the first `python3` on `PATH`.
   static String findPython() {
     for (String pathEntry : System.getenv("PATH").split(":")) {
       Path python = Path.of(pathEntry, "python3");

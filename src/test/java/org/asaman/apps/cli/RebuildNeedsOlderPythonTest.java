@@ -15,15 +15,15 @@ import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests verification of a wheel whose build tools need an older Python. For example,
+/// Tests verification of a wheel whose build dependencies need an older Python. For example,
 /// python-dateutil 2.8.2 was built with a setuptools version that cannot run on Python 3.12.
 class RebuildNeedsOlderPythonTest {
   @Test
   void suggestsOlderPythonWhenBuildDependencyCannotRun(@TempDir Path tempDir) throws IOException {
     System.setProperty("asaman.uv", Needed.uv().toString());
     try (FakeIndex index = new FakeIndex()) {
-      // Version 1 of the build tool `maker` fails to import. Version 2 runs, but generates code
-      // that differs from the published wheel.
+      // Version 1 of the build dependency `maker` fails to import. Version 2 runs, but generates
+      // code that differs from the published wheel.
       index.add(
           "maker",
           "maker-1-py3-none-any.whl",

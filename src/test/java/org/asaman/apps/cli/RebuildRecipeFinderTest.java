@@ -17,8 +17,7 @@ final class RebuildRecipeFinderTest {
   private static final Map<String, Object> UPLOAD_METADATA =
       Map.of("upload-time", "2024-03-01T00:00:00Z", "core-metadata", false);
 
-  /// Python code for a build backend that copies a prebuilt wheel out of the fake setuptools
-  /// package. The output therefore depends on which setuptools version is installed.
+  /// Python code for a fake build backend whose output depends on the installed setuptools version.
   private static final String BACKEND_SCRIPT =
       """
       import os, shutil, setuptools

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SandboxUnavailableTest {
   @TempDir Path tempDir;
 
-  /// Runs asaman in a subprocess that can neither use Landlock nor create user namespaces. The
-  /// restrictions do not affect the rest of the machine.
+  /// Runs asaman in a subprocess in which the Linux sandboxing features (Landlock and user
+  /// namespaces) are disabled. Other processes are not affected.
   private ChildProcess.ProcessResult runWithoutSandboxSupport(
       LockAndBuildCommandFixture fixture, String commandLine) throws Exception {
     List<String> command =

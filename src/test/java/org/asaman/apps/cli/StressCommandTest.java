@@ -216,10 +216,12 @@ final class StressCommandTest {
     assertThat(wheels.resolve("suspect-1.0-py3-none-any.whl")).exists();
   }
 
-  /// The backend records the Git branch, as setuptools-scm does. A release build hides the branch,
-  /// so `asaman stress` must hide it too in order to get the same hashes.
+  /// Checks that `asaman stress` tests exactly the files that `asaman build --release` would
+  /// produce.
   @Test
   void producesSameHashesAsReleaseBuild() throws Exception {
+    // This backend records the Git branch, as setuptools-scm does. A release build hides the
+    // branch, so the hashes match only if `asaman stress` hides it too.
     Path project =
         new SdistBuilder("demo", "1.0")
             .backend(

@@ -20,8 +20,8 @@ import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 
-/// A test project with three tiny dependencies, on which `asaman sync` has already run. The project
-/// and its generated files are committed to Git.
+/// A test project with three tiny dependencies, on which `asaman sync` has already run. All files,
+/// including the lock file and wheels, are committed to Git.
 final class SyncedProjectFixture implements AutoCloseable {
   static final String DEMO_WHEEL = "wheels/demo-1.0-py3-none-any.whl";
   static final String VERIFIED_REQUIREMENTS = "verified-requirements.txt";
@@ -30,11 +30,8 @@ final class SyncedProjectFixture implements AutoCloseable {
   final LockAndBuildCommandFixture buildFixture;
   final Path projectDir;
 
-  /// Creates a project that builds the packages `demo` and `other` from source, and downloads the
-  /// wheel-only package `closed`.
-  ///
-  /// The published wheels of `demo` and of its build requirement `tool` differ from their sdists.
-  /// The build of `demo` embeds `tool`'s module, so tests can tell which distributions were used.
+  /// Creates a test project with three dependencies: `demo` and `other` are built from source, and
+  /// `closed` is available only as a wheel.
   SyncedProjectFixture(Path directory) throws Exception {
     this(directory, false);
   }
@@ -49,6 +46,9 @@ final class SyncedProjectFixture implements AutoCloseable {
             "tool-1.0.tar.gz",
             LockAndBuildCommandFixture.readBytes(new SdistBuilder("tool", "1.0").write(directory)),
             Map.of("upload-time", "2024-02-01T00:00:00Z"));
+    // The published wheels of `demo` and of its build dependency `tool` differ from their sdists.
+    // The build of `demo` embeds the module of `tool`, so tests can tell which distributions were
+    // used.
     SdistBuilder demoSdist =
         new SdistBuilder("demo", "1.0")
             .backend(
@@ -145,8 +145,8 @@ final class SyncedProjectFixture implements AutoCloseable {
     runShell("rm -rf wheels; git clean -qfdx; git checkout -qfB main honest");
   }
 
-  /// Syncs the project with a tampered `demo` sdist that contains `MARKER = 1`. Saves the result
-  /// and that sdist in `../marked`, and then resets the project.
+  /// Creates a copy of the project in `../marked`, in which the `demo` wheel was built from a
+  /// tampered sdist. The injected line is `MARKER = 1`.
   void createTamperedCopy() throws Exception {
     Path sdist =
         new SdistBuilder("demo", "1.0")
@@ -162,12 +162,13 @@ final class SyncedProjectFixture implements AutoCloseable {
     reset();
   }
 
-  /// Runs a shell script that changes the settings, syncs, saves the result in `../<copyName>`, and
-  /// resets the project.
+  /// Creates a copy of the project in `../<copyName>`, with wheels that were built with different
+  /// settings.
   ///
-  /// The copy's lock file is forged to list the original installer settings, so only its locked
-  /// requirements reveal the change.
+  /// @param settingsScript a shell script that edits the settings
   void createCopyWithOtherSettings(String copyName, String settingsScript) throws Exception {
+    // Forge the copy's lock file to list the original installer settings, so that only the locked
+    // requirements reveal the change.
     Pattern settingsPattern = Pattern.compile("(?s)installer-settings = \\[\n.*?\n]\n");
     String originalSettings =
         settingsPattern
@@ -191,8 +192,8 @@ final class SyncedProjectFixture implements AutoCloseable {
     reset();
   }
 
-  /// Writes the given lock file and regenerates the wheels and `verified-requirements.txt` from it.
-  /// If the sync fails, restores all committed files except the lock file.
+  /// Replaces the project's lock file with `lockText`, and tries to rebuild the wheels from it. If
+  /// that fails, the committed wheels are restored.
   void syncFromLock(String lockText) throws Exception {
     write(LOCK_FILE, lockText);
     runShell("rm -f wheels/*.whl* " + VERIFIED_REQUIREMENTS);
@@ -211,7 +212,8 @@ final class SyncedProjectFixture implements AutoCloseable {
             .toArray(String[]::new));
   }
 
-  /// Runs a command without adding `--cache-dir`, for commands that do not accept that option.
+  /// Runs asaman without the `--cache-dir` option that this fixture normally adds. Some commands do
+  /// not accept that option.
   Commands.Result runWithoutCacheDirOption(String program, String... commandLine) {
     return new Commands(
             buildFixture.directory,
@@ -221,9 +223,8 @@ final class SyncedProjectFixture implements AutoCloseable {
         .runWithoutStore(commandLine);
   }
 
-  /// Returns a shell script that replaces the `demo` wheel with the one from [#createTamperedCopy].
-  /// The script also updates the wheel's hash in the build record and in
-  /// `verified-requirements.txt`.
+  /// Returns a shell script that swaps in a tampered `demo` wheel and updates the recorded hashes
+  /// to match. Call [#createTamperedCopy] first, to build the tampered wheel.
   String createWheelForgeryScript() throws IOException {
     String originalWheel = findDemoWheel(".");
     String tamperedWheel = "../marked/" + findDemoWheel("../marked");
@@ -236,9 +237,10 @@ final class SyncedProjectFixture implements AutoCloseable {
             VERIFIED_REQUIREMENTS);
   }
 
-  /// Returns the relative path of the `demo` wheel, whose name may include a generated build tag.
+  /// Returns the path of the `demo` wheel within a project, such as
+  /// `wheels/demo-1.0-py3-none-any.whl`.
   ///
-  /// @param project `.` for this project, or the relative path of a copy
+  /// @param project the project to search: `.` for the test project, or the relative path of a copy
   String findDemoWheel(String project) throws IOException {
     try (var wheels =
         Files.newDirectoryStream(projectDir.resolve(project).resolve("wheels"), "demo-*.whl")) {

@@ -24,8 +24,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Mutates build records and lock files at random, and checks that no mutation gets a tampered
-/// wheel accepted. Set the random seed with `-Dseed=N` and the number of cases with `-Dcases=N`.
+/// Randomly edits lock files and the `.build.json` files that describe each wheel's build, and
+/// checks that asaman never accepts a tampered wheel.
+///
+/// Set the random seed with `-Dseed=N` and the number of cases with `-Dcases=N`.
 final class TamperedBuildInputsPropertyTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int CASE_COUNT = Integer.getInteger("cases", 40);
@@ -45,8 +47,8 @@ final class TamperedBuildInputsPropertyTest {
     fixture.close();
   }
 
-  /// Returns five builds that each use one unauthorized input: an extra build tool, a forbidden
-  /// tool version, an environment variable, a config setting or a patch.
+  /// Returns builds that each use one input that the project does not allow, such as an extra build
+  /// dependency or a patch.
   private List<BuildArtifacts> createTamperedBuilds() throws IOException {
     return List.of(
         fixture.buildWithDependencies("tool", "lib", "helper"),
@@ -138,8 +140,9 @@ final class TamperedBuildInputsPropertyTest {
     assertThat(successfulBuildCount).isBetween(2, locks.size() - builds.size());
   }
 
-  /// Returns the lock file with one line mutated at random. The line may be blanked, have a value
-  /// changed, or be replaced or followed by a similar line from `candidateLines`.
+  /// Returns the lock file's text with a random edit to the line at `lineIndex`.
+  ///
+  /// @param candidateLines lines from other lock files that the edit may insert
   private String mutateLockLine(String lock, int lineIndex, List<String> candidateLines) {
     List<String> lines = new ArrayList<>(lock.lines().toList());
     String line = lines.get(lineIndex);

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that commands in a project managed by `asaman sync` trust neither build records nor wheels
-/// that `verified-requirements.txt` does not list.
+/// Tests that asaman is not misled when someone edits the output of `asaman sync`, such as the
+/// wheels or their `.build.json` files.
 final class TamperedSyncOutputTest {
   private static final String DEMO_BUILD_RECORD = DEMO_WHEEL + ".build.json";
   private static final String REMOVE_WHEEL_COMMENTS_SCRIPT =
@@ -58,8 +58,8 @@ final class TamperedSyncOutputTest {
     return fixture.read("../part.txt");
   }
 
-  /// Returns the outputs of `asaman-generate` and `asaman affected`, which both work without the
-  /// wheel files.
+  /// Runs `asaman-generate` and `asaman affected`, and returns their outputs for comparison before
+  /// and after tampering.
   private static List<String> collectCommandOutputs() throws IOException {
     Commands.Result affectedResult = runAffected("tool<2", "wheels");
     assertExitCode(1, affectedResult, "built with tool 1.0");

@@ -39,7 +39,8 @@ final class TamperedWheelTest {
     fixture.close();
   }
 
-  /// A modification of a wheel, and the finding that the report must list first.
+  /// One way to tamper with a wheel, with the file path and category that verification should
+  /// report.
   ///
   /// @param updatesRecord whether the wheel's `RECORD` file is updated to hide the modification
   record TamperingCase(
@@ -80,8 +81,9 @@ final class TamperedWheelTest {
     return new TamperingCase(name, files -> put(files, path, text), true, path, "not-in-sdist");
   }
 
-  /// Returns a tampered `tool/long.py`: every second line of the original from `firstLine` on,
-  /// followed by one malicious line.
+  /// Returns a tampered Python module that hides one malicious line behind many deleted lines.
+  ///
+  /// @param firstLine the index of the first original line to keep
   private static String dropLinesAndInjectCode(int firstLine) {
     StringBuilder text = new StringBuilder();
     for (int n = firstLine; n < 300; n += 2) {

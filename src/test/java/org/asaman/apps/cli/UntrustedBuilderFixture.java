@@ -18,17 +18,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A test fixture that simulates an untrusted party building a project's wheel with different
-/// inputs.
-///
-/// The `demo` package writes its build tools and settings into its wheel, so different inputs give
-/// different wheels.
+/// A test fixture that simulates an untrusted party who builds a project's wheel with different
+/// build dependencies or settings.
 final class UntrustedBuilderFixture implements AutoCloseable {
   static final String DEMO_WHEEL = "wheels/demo-1.0-py3-none-any.whl";
   static final String DEMO_BUILD_RECORD = DEMO_WHEEL + ".build.json";
   static final String LOCK_FILE = "requirements.build.toml";
   static final JsonMapper JSON = new JsonMapper();
 
+  /// Python code for a build backend that writes its build dependencies and settings into the
+  /// wheel, so that different inputs give different wheels.
   private static final String BACKEND_SCRIPT =
       """
       import importlib.metadata, shutil, sys
@@ -102,8 +101,8 @@ final class UntrustedBuilderFixture implements AutoCloseable {
         (ObjectNode) JSON.readTree(builderDir.resolve(DEMO_BUILD_RECORD)));
   }
 
-  /// Builds `demo` with the given build requirements. Then forges the lock file and the build
-  /// record to hide that the sdist's requirements were overridden.
+  /// Builds the `demo` package with the given build dependencies instead of the declared ones. The
+  /// returned lock file and build metadata are forged to hide the override.
   BuildArtifacts buildWithDependencies(String... buildDependencies) throws IOException {
     BuildArtifacts artifacts =
         buildWithSettings(

@@ -20,11 +20,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Tests builds with a Python interpreter whose `libpython` is outside the system's library
 /// directories.
 final class UnusualLibpythonLocationTest {
-  /// A shell script that installs a Python with a private copy of `libpython` in `real/`, and
-  /// creates symlinks, a virtual environment and a shim for that Python.
+  /// A shell script that installs a Python interpreter with its own copy of `libpython`.
   ///
-  /// `$1` is the library's version suffix, where `1.0` gives the same name as the system's library.
-  /// `$2` is an optional rpath.
+  /// The first argument is the library's version suffix (the system's library uses `1.0`). The
+  /// second is an optional rpath for the interpreter.
   private static final String INSTALL_PYTHON_SCRIPT =
       """
       v=$(python3 -c 'import sysconfig; print(sysconfig.get_python_version())')

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests that `asaman verify` compares every wheel that pip or uv could select with the locked
-/// sdist.
+/// Tests that `asaman verify` checks every wheel of a release that pip or uv might install.
 class VerifyAllInstallableWheelsTest {
   private static final String PURE_VERSION_AND_TAG = "1.0-py3-none-any";
   private static final String POSIX_MARKER = "os_name == 'posix'";
@@ -136,10 +135,10 @@ class VerifyAllInstallableWheelsTest {
         tamperedWheel);
   }
 
-  /// Returns the files of a wheel with a C extension, compiled with different options than asaman's
-  /// rebuild uses.
+  /// Compiles a C extension and returns the contents of a wheel that holds it, keyed by path.
   private static Map<String, String> compileNativeWheelFiles() throws Exception {
     Files.writeString(tempDir.resolve("_fast.c"), C_SOURCE);
+    // Use different compiler options than asaman's rebuild does.
     Process gcc =
         new ProcessBuilder("gcc", "-shared", "-O2", "-o", "_fast.so", "_fast.c")
             .directory(tempDir.toFile())

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Tests that `asaman verify` takes the inputs of a rebuild from the user's lock file and settings,
-/// even if the wheel's build record lists different inputs.
+/// Tests that `asaman verify` trusts the user's lock file and settings over a wheel's `.build.json`
+/// file, which the wheel's builder could have forged.
 final class VerifyBuildInputsTest {
   private static final String PATCH_SETTINGS =
       "[tool.asaman.packages.demo]\npatches = ['fix.patch']\n";

@@ -92,8 +92,8 @@ class VerifyChangesSinceCommitTest {
   private String wheelHash = "";
   private String lastOutput = "";
 
-  /// Publishes a wheel without an sdist. No test therefore runs a build, and every wheel that gets
-  /// checked is reported as `unknown`.
+  /// Adds a wheel to the fake index. The wheel deliberately has no sdist, so that verifying it
+  /// never starts a build.
   @BeforeEach
   void setUp() {
     System.setProperty("asaman.uv", Needed.uv().toString());

@@ -117,8 +117,9 @@ final class VerifyCommandTest {
         .contains("tool 1.0 was published by nobody that the index names, the release before by");
   }
 
-  /// An index can list a SHA-256 and a SHA-512 that belong to different files. Trusted builders
-  /// could then have signed one file while pip installs the other.
+  /// A malicious index could list the SHA-256 of a clean wheel together with the SHA-512 of a
+  /// tampered one. Verification could then approve the clean wheel while pip installs the tampered
+  /// one.
   @Test
   void rejectsWheelWhenIndexListsInconsistentHashes() throws IOException {
     String correctHash = FakeIndex.sha256(fixture.originalWheel());
@@ -147,8 +148,8 @@ final class VerifyCommandTest {
     assertThat(result.out()).contains("hash mismatch");
   }
 
-  /// A locked hash must match both the content and the file name. Otherwise the index could list
-  /// the file as a wheel for another platform, which verification skips.
+  /// Checks that the lock file and the index must agree on a wheel's file name. A malicious index
+  /// could otherwise label the wheel as being for another platform, so that verification skips it.
   @Test
   void rejectsWheelNamedDifferentlyInLockFileAndIndex() throws IOException {
     fixture.publishWheel(fixture.originalWheel());

@@ -14,8 +14,8 @@ import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests `asaman verify` on a new virtual environment. Debian patches the pip that `python -m venv`
-/// installs, so that pip matches no wheel on any index.
+/// Tests that `asaman verify` accepts the pip that `python -m venv` preinstalls. This needs special
+/// handling, because Debian's patched pip matches no published wheel.
 final class VerifyFreshVenvTest {
   @TempDir Path tempDir;
 

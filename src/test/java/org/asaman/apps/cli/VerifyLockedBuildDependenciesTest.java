@@ -11,8 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that a tampered build lock file cannot select a build tool distribution that the project's
-/// settings forbid.
+/// Tests that verification rejects a lock file whose build dependencies violate the project's
+/// settings, such as a wheel for a `no-binary` package.
 final class VerifyLockedBuildDependenciesTest {
   private static final String SET_NO_BINARY_SCRIPT =
       "echo 'no-binary-package = [\"tool\"]' > uv.toml";
@@ -30,11 +30,11 @@ final class VerifyLockedBuildDependenciesTest {
     fixture.close();
   }
 
-  /// Commits a synced project, and then replaces its lock file and wheel hashes with ones generated
-  /// from different settings.
+  /// Gives the test project a forged lock file that was generated from settings other than the
+  /// project's own.
   ///
-  /// @param settingsScript a shell script that writes the committed settings
-  /// @param tamperScript a shell script that changes the settings for the forged lock file
+  /// @param settingsScript a shell script that writes the project's real settings
+  /// @param tamperScript a shell script that turns those into the attacker's settings
   private void forgeLockFile(String settingsScript, String tamperScript) throws Exception {
     fixture.runShell(settingsScript + "; rm " + VERIFIED_REQUIREMENTS);
     assertExitCode(0, fixture.sync());

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that `asaman verify wheels` does not compile packages listed in `only-binary`, unless an
-/// option such as `--machine-code` requires a rebuild.
+/// Tests the verification of native wheels that a project downloads instead of building
+/// (`only-binary`). By default, asaman compares such wheels with their sdists without compiling
+/// them.
 final class VerifyPrebuiltNativeWheelTest {
   private static final String WHEEL_FILE_NAME = "fast-1.0-py3-none-manylinux2014_x86_64.whl";
   private static final String FAKE_ELF_CONTENT = "\177ELF" + "\0".repeat(100);
@@ -41,10 +42,12 @@ final class VerifyPrebuiltNativeWheelTest {
     fixture.close();
   }
 
-  /// Publishes a wheel with the given files added or replaced, and runs `asaman sync`. Any attempt
-  /// to rebuild the wheel fails, because the fake index has no setuptools.
+  /// Adds a wheel to the fake index, and runs `asaman sync` to download it.
+  ///
+  /// @param changedFiles the files to add or replace in the wheel, as content by path
   private void publishAndSync(Map<String, String> changedFiles) throws IOException {
     fixture = new LockAndBuildCommandFixture(tempDir);
+    // The fake index has no setuptools, so any attempt to build this sdist fails.
     SdistBuilder source =
         new SdistBuilder("fast", "1.0")
             .file("fast.py", "# " + WHEEL_FILE_NAME + "\n")

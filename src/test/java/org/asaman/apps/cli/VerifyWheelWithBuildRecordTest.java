@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Tests `asaman verify` on wheels that come with a `.build.json` build record, which may be
-/// forged.
+/// Tests `asaman verify` on wheels that come with a `.build.json` file. That file describes how the
+/// wheel was built, and an attacker could forge it.
 final class VerifyWheelWithBuildRecordTest {
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -124,8 +124,9 @@ final class VerifyWheelWithBuildRecordTest {
     assertThat(result.err()).contains("has the build record of another release");
   }
 
-  /// A forged config setting such as `--build-lib=tests` would make setuptools put the sdist's test
-  /// files into the wheel.
+  /// An attacker could record a config setting such as `--build-lib=tests`, which makes setuptools
+  /// package the test files. A rebuild that trusted the setting would reproduce the malicious
+  /// wheel.
   @Test
   void rejectsBuildRecordWithUnexpectedConfigSettings() throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));

@@ -20,16 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tampers at random with the files that `asaman sync` generates. After each change, either `asaman
-/// verify wheels` must fail, or pip must still install the original files. Set the seed with
-/// `-Dseed=N` and the number of cases with `-Dcases=N`.
+/// Randomly tampers with a project's wheels and lock files. After each change, either `asaman
+/// verify wheels` must fail, or pip must still install the original files.
 ///
-/// Cases that need conda-forge are in `test_released_platforms.py` and `test_hermetic_upgrade.py`.
-/// Cases for conflicting extras and uv's environment variables are in `test_sync_conflicts.py`.
+/// Set the seed with `-Dseed=N` and the number of cases with `-Dcases=N`.
 final class VerifyWheelsPropertyTest {
-  /// A shell script that commits the working tree on a branch, and merges the branch into `main`
-  /// with `-s ours`. The commit becomes the merge base, although `main` never contained its
-  /// changes.
+  /// A shell script that makes the current changes look already merged into `main`, although `main`
+  /// does not contain them. A diff against the merge base would miss these changes.
   static final String MISLEADING_MERGE_BASE_SCRIPT =
       """
       git checkout -qB change; git add -A; git commit -q --allow-empty -m change
@@ -57,6 +54,9 @@ final class VerifyWheelsPropertyTest {
       throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir, autoBuildTag)) {
       String wheel = fixture.findDemoWheel(".");
+      // Cases that need conda-forge are in `test_released_platforms.py` and
+      // `test_hermetic_upgrade.py`. Cases for conflicting extras and uv's environment variables are
+      // in `test_sync_conflicts.py`.
       List<String> tamperScripts = prepareTamperScripts(fixture, areWheelsInGit);
       Set<Boolean> observedOutcomes = new HashSet<>();
       for (int i = 0; i < Integer.getInteger("cases", 12); i++) {
@@ -80,8 +80,8 @@ final class VerifyWheelsPropertyTest {
     }
   }
 
-  /// Edits each lock file field in turn. Fields that exist only in lock files of hermetic builds
-  /// are covered by `test_hermetic_fields.py`.
+  /// Edits each lock file field in turn, and checks that verification rejects every edit that is
+  /// not harmless.
   @Test
   void rejectsLockFileEditsThatChangeWheels() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
@@ -90,6 +90,8 @@ final class VerifyWheelsPropertyTest {
       assertExitCode(0, fixture.verify());
       fixture.commit();
       List<String> wronglyAcceptedFields = new ArrayList<>();
+      // Fields that pin conda-forge compilers and Python (`--hermetic`) are covered by
+      // `test_hermetic_fields.py`.
       for (LockField field : LockField.all().stream().filter(field -> !field.hermetic()).toList()) {
         fixture.syncFromLock(field.change(fixture.read(LOCK_FILE)));
         if (fixture.verify().exitCode() == 0
@@ -103,8 +105,8 @@ final class VerifyWheelsPropertyTest {
     }
   }
 
-  /// Returns true if pip installs exactly the original files, and the generated requirements and
-  /// pylock files list only hashes of the original wheels.
+  /// Returns true if the tampering had no effect: pip still installs the original files, and only
+  /// the original wheels' hashes are pinned.
   private static boolean installsOnlyOriginalFiles(
       SyncedProjectFixture fixture, boolean areWheelsInGit) throws Exception {
     return fixture.tryRunShell(
@@ -113,8 +115,8 @@ final class VerifyWheelsPropertyTest {
             + "test -z \"$(cat verified-* pylock.* | grep -oE '[0-9a-f]{64}' | grep -vFf ../honest-hashes)\"");
   }
 
-  /// Sets up the original project and three altered copies. Returns shell scripts that each tamper
-  /// with the original project in one way.
+  /// Sets up the test project, and returns shell scripts that each tamper with it in a different
+  /// way.
   private static List<String> prepareTamperScripts(
       SyncedProjectFixture fixture, boolean areWheelsInGit) throws Exception {
     fixture.write("uv.toml", "no-binary-package = ['tool']\n");

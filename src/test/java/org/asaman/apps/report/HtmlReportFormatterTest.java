@@ -13,8 +13,8 @@ import org.jsoup.nodes.Document;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Tests the source of the HTML report. Rendering in a browser is tested separately by `./check
-/// report`.
+/// Tests the markup and embedded data of the HTML report. The `./check report` script separately
+/// tests rendering in a browser.
 class HtmlReportFormatterTest {
 
   @Test

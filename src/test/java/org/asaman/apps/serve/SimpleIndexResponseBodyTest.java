@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class SimpleIndexResponseBodyTest {
-  /// The cases are the `Accept` headers that pip, uv, Poetry and browsers send.
+  /// Checks content negotiation with the `Accept` headers that pip, uv, Poetry and browsers send.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -38,8 +38,8 @@ final class VerificationWorkerPoolTest {
         }
       };
 
-  /// An upstream index can list invalid wheel names, and clients can request them. Such a job must
-  /// finish instead of being retried forever.
+  /// Checks that the job for a wheel with an invalid file name is not retried forever. Such jobs
+  /// arise when an upstream index lists an invalid name.
   @Test
   void stopsRetryingWheelWithInvalidName(@TempDir Path tempDir) throws Exception {
     String sha256 = "%064x".formatted(1);

@@ -68,8 +68,8 @@ abstract class WheelVerificationDatabaseTest {
     assertThat(database.claimNext("d")).isEmpty();
   }
 
-  /// A worker can claim a job without learning of it, if the database connection breaks before the
-  /// response arrives.
+  /// If the database connection breaks just after a worker claims a job, the worker never receives
+  /// the job. Its next poll must return that job again.
   @Test
   void returnsUnfinishedJobWhenSameWorkerPollsAgain() {
     enqueueWheel(1, 0);

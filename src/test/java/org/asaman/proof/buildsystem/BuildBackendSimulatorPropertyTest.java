@@ -214,12 +214,13 @@ class BuildBackendSimulatorPropertyTest {
     return normalizedFiles;
   }
 
-  /// Returns the wheel's files with one random file added, removed, moved or replaced. ELF binaries
-  /// stay untouched, because the check under test does not compare machine code.
+  /// Returns the wheel's files with one random file added, removed, moved or replaced.
   private static Map<String, String> tamperWithWheel(
       Path wheel, Map<String, String> sdistFiles, Random random) {
     try (WheelFileTree tree = new WheelFileTree("wheel", wheel)) {
       Map<String, String> files = readAllFiles(tree);
+      // Leave ELF binaries untouched, because a comparison without a build cannot check machine
+      // code.
       List<String> paths =
           files.keySet().stream()
               .filter(path ->

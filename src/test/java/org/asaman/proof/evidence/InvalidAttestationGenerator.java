@@ -24,10 +24,11 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Generates the fixtures of [TrustedAttestationFetcherTest]: two public keys, and attestations
-/// that each have one defect, stored as `KIND/ERROR_CODE/CASE.json`.
+/// Generates test attestations that each have one defect, such as a forged signature. Also writes
+/// valid attestations and two public keys.
 ///
-/// After the attestation format changes, run this class with the fixture directory as its argument.
+/// After the attestation format changes, run this class with the fixture directory of
+/// [TrustedAttestationFetcherTest] as its argument.
 final class InvalidAttestationGenerator {
   static final String WHEEL_FILE_NAME = "tool-1.0-py3-none-any.whl";
   static final String WHEEL_SHA256 = "1".repeat(64);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests which attestations of trusted builders count toward the quorum for a wheel.
+/// Tests which signed attestations are accepted as a trusted builder's confirmation of a wheel.
 /// [InvalidAttestationGenerator] generates the fixtures.
 final class TrustedAttestationFetcherTest {
   private static final Path FIXTURE_DIRECTORY = findFixtureDirectory();
@@ -66,8 +66,9 @@ final class TrustedAttestationFetcherTest {
         SigningKey.readVerifyingKey(FIXTURE_DIRECTORY.resolve("other.pem"), () -> new char[0]);
   }
 
-  /// Returns the relative paths of all invalid attestation fixtures, in the form
-  /// `KIND/ERROR_CODE/CASE.json`.
+  /// Returns the relative paths of all invalid attestation fixtures, such as
+  /// `build/bad-signature/cut-off.json`. The two directories name the build type and the expected
+  /// error code.
   static List<String> invalidFixturePaths() throws IOException {
     try (Stream<Path> files = Files.walk(FIXTURE_DIRECTORY)) {
       return files

@@ -32,8 +32,10 @@ public final class TestWheelWriter {
     return add(fileName, name, version, "", Map.of());
   }
 
-  /// Writes a wheel with additional `METADATA` lines and additional files, given as content by
-  /// path.
+  /// Writes a wheel with extra content and returns its path.
+  ///
+  /// @param extraMetadata lines to append to `METADATA`
+  /// @param extraFiles maps the path of each additional file to its content
   public Path add(
       String fileName,
       String name,

@@ -149,7 +149,8 @@ class VerifiedFileCheckTest {
         .startsWith("r.txt:1: wheel of foo==1.0: not found in verified");
   }
 
-  /// Reading either file would hang: the named pipe has no writer, and `/dev/zero` never ends.
+  /// Tests that a named pipe or `/dev/zero` in place of the requirements file is rejected without
+  /// being read. Reading either would never finish.
   @Test
   void rejectsNamedPipeAndDeviceFileWithoutBlocking() throws Exception {
     assertThat(new ProcessBuilder("mkfifo", outputPath().toString()).start().waitFor()).isZero();

@@ -103,7 +103,8 @@ class VerifiedFileGeneratorTest {
     assertThat(generate().toText()).contains(hash(otherUsersWheel), hash(currentUsersWheel));
   }
 
-  /// Simulates another user creating `/tmp/wheels` before the current user does.
+  /// Tests that wheels are rejected if another user owns their directory, as when an attacker
+  /// creates `/tmp/wheels` first.
   @Test
   void rejectsWheelInDirectoryOwnedByAnotherUser() throws IOException {
     Path otherUsersWheel = wheelWriter.add("foo", "1.0");

@@ -42,8 +42,8 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     command.addOption(option.toBuilder().description(description).build());
   }
 
-  /// Returns the file where the search for project settings starts, such as the lock file. The
-  /// default is empty, so no settings are read.
+  /// Returns the input file, such as `uv.lock`, next to which asaman looks for the project's
+  /// settings. Returns empty if this command reads no settings.
   public Optional<Path> settingsLookupPath() {
     return Optional.empty();
   }
@@ -56,7 +56,7 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
         .orElse(List.of());
   }
 
-  /// The part of a command that needs an open build service and progress display.
+  /// A callback that does a command's work, using the given build service and progress display.
   public interface BuildServiceTask<T> {
     T run(WheelBuildService service, ProgressDisplay progress) throws InterruptedException;
   }

@@ -53,8 +53,8 @@ final class AcceptFindingsOptions {
         Hint.of("to accept every finding without a prompt, pass `--reason` with your reason"));
   }
 
-  /// Updates each project's accepted-findings file: adds the findings that the user accepts now,
-  /// and removes obsolete entries.
+  /// Records the findings that the user accepts in each project's `asaman-accepted.toml`, and
+  /// removes entries that no longer apply.
   void updateAcceptedFindings(
       MultiProjectVerificationPolicy projectPolicies,
       VerificationRunResult verification,

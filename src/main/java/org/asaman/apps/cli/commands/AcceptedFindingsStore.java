@@ -33,13 +33,13 @@ public final class AcceptedFindingsStore {
     this.policy = policy;
   }
 
-  /// Reads the accepted findings for each lock or requirements file in `targets`. Inputs that share
-  /// an accepted-findings file count as one project.
+  /// Reads the `asaman-accepted.toml` of each project that is being verified.
   ///
-  /// @param fallbackInput the file that identifies the project if `targets` has no lock or
-  ///   requirements file
+  /// @param fallbackInput a file such as `pyproject.toml` that locates the project when the user
+  ///   named no lock or requirements file
   static AcceptedFindingsStore read(
       VerifyTargets targets, Path fallbackInput, VerificationPolicy policy) {
+    // Lock and requirements files that share an `asaman-accepted.toml` count as one project.
     Map<Path, List<Path>> inputsByFindingsFile = new LinkedHashMap<>();
     for (Path input :
         targets.dependencyFiles().isEmpty() ? List.of(fallbackInput) : targets.dependencyFiles()) {
@@ -56,12 +56,11 @@ public final class AcceptedFindingsStore {
     return new AcceptedFindingsStore(projects, policy);
   }
 
-  /// Returns a policy that applies each project's accepted findings only to that project's
-  /// packages.
-  ///
-  /// @param targets the targets to verify; their package lists must already be resolved if the
-  ///   policy will judge results
+  /// Returns a verification policy that applies each project's accepted findings only to that
+  /// project's packages.
   MultiProjectVerificationPolicy createProjectPolicies(VerifyTargets targets) {
+    // The policy can evaluate results only if `targets` already holds the packages listed in each
+    // lock or requirements file.
     return new MultiProjectVerificationPolicy(
         policy,
         projects.stream()
@@ -88,13 +87,14 @@ public final class AcceptedFindingsStore {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input));
   }
 
-  /// Adds and removes entries in an accepted-findings file, following symbolic links. The file is
-  /// parsed first, so a link cannot be used to overwrite an unrelated file.
+  /// Adds and removes entries in an `asaman-accepted.toml` file.
   public static void write(
       Path file, List<AcceptedFinding> addedFindings, Set<AcceptedFinding> droppedFindings) {
     if (addedFindings.isEmpty() && droppedFindings.isEmpty()) {
       return;
     }
+    // The write follows symbolic links. If a link points to an unrelated file, parsing fails here,
+    // before that file is overwritten.
     byte[] content =
         AcceptedFindingsFile.read(file)
             .renderWithChanges(addedFindings, droppedFindings)

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// Implements `asaman affected`, which lists the wheels that were built with a given package, such
-/// as a compromised build tool.
+/// as a compromised setuptools release.
 @Command(
     name = "affected",
     customSynopsis = "asaman affected REQUIREMENT [DIR...]",

@@ -31,8 +31,8 @@ final class AttestationSigningOptions {
               + " (default: ./evidence, or next to each wheel for `asaman build`).")
   Optional<Path> directory = Optional.empty();
 
-  /// Reads the `--sign` key, if any. Call this before the builds start, because it may prompt for a
-  /// passphrase.
+  /// Reads the private key named by `--sign`, or returns empty without that option. May prompt for
+  /// a passphrase, so call this method before any long-running build.
   Optional<SigningKey> readKey(Console console) {
     throwUsageIf(
         directory.isPresent() && keyFile.isEmpty(),
@@ -48,9 +48,11 @@ final class AttestationSigningOptions {
     return AttestationAuthor.atCurrentTime(key, AsamanVersion.nameAndVersion());
   }
 
-  /// Returns the output directory for attestations. The default `evidence` directory must not be a
-  /// symbolic link, because an untrusted project could point the link anywhere.
+  /// Returns the output directory for attestations: the `--evidence` value, or `./evidence` by
+  /// default.
   Path resolveDirectory() {
+    // An untrusted project could contain a symbolic link named `evidence`, to make asaman write
+    // outside the project.
     throwUsageIf(
         directory.isEmpty() && Files.isSymbolicLink(DEFAULT_DIRECTORY),
         DEFAULT_DIRECTORY + " is a symbolic link, so signed results cannot be written to it",

@@ -151,8 +151,7 @@ public final class BuildCommand extends AbstractCliCommand {
     return exitCode;
   }
 
-  /// Writes a signed attestation for each built wheel. Attestations go into the `--evidence`
-  /// directory, or by default next to the wheel's build record.
+  /// Writes a signed attestation for each built wheel.
   private void signBuiltWheels(BuildResult result, AttestationAuthor author) {
     for (PackageBuildOutcome.Wheel wheel : PackageBuildOutcome.builtWheels(result.outcomes())) {
       BuildRecord record = readBuildRecord(wheel);

@@ -24,14 +24,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The options of `asaman build` and `asaman stress` that select the packages to build and their
-/// build tools.
+/// The command-line options that select which packages to build and how to install their build
+/// dependencies.
 public final class BuildInputOptions {
   private static final Pattern SDIST_NAME_PATTERN =
       Pattern.compile(".*\\.(tar\\.gz|tgz|tar\\.bz2|tar\\.xz|zip)");
 
-  /// The name of the running command, such as `asaman bundle`, if that command always requires a
-  /// lock file. Used in error messages.
+  /// The command to name in the error about a missing lock file, such as `asaman bundle`. Empty if
+  /// the running command can work without a lock file.
   Optional<String> commandRequiringLock = Optional.empty();
 
   final List<Path> projectDirectories = new ArrayList<>();
@@ -97,8 +97,8 @@ public final class BuildInputOptions {
 
   @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
 
-  /// Returns the name of the option or command that requires a lock file, such as `--locked`.
-  /// Returns empty if the build needs no lock file.
+  /// Returns the option or command that makes a lock file mandatory, such as `--locked`, for use in
+  /// error messages. Returns empty if a lock file is optional.
   Optional<String> findOptionRequiringLock() {
     return commandRequiringLock
         .or(() -> locked ? Optional.of("--locked") : Optional.empty())
@@ -121,8 +121,8 @@ public final class BuildInputOptions {
     return Stream.concat(sdistFiles.stream(), sdistsInDirectories).toList();
   }
 
-  /// Returns the path where the search for project settings starts: the first requirements file or
-  /// target, or `pyproject.toml` by default.
+  /// Returns the input file, such as `requirements.txt`, next to which asaman looks for the
+  /// project's settings.
   private Path findSettingsLookupPath() {
     return Stream.of(requirementsFiles, targets)
         .flatMap(List::stream)
@@ -132,11 +132,10 @@ public final class BuildInputOptions {
         .orElse(Path.of("pyproject.toml"));
   }
 
-  /// Returns the project's settings as command-line arguments. A `[tool.asaman.sync."FILE"]` table
-  /// applies only if FILE is the only target.
+  /// Returns the project's `[tool.asaman]` settings as command-line arguments.
   ///
-  /// @param preferProjectDirectory whether the default target is the current project rather than
-  ///   its lock or requirements file
+  /// @param preferProjectDirectory what to build if the user named nothing: true for the current
+  ///   project, false for its lock or requirements file
   List<String> readDefaultArguments(boolean preferProjectDirectory) {
     int targetCount =
         Stream.of(targets, requirementsFiles, sdistFiles, sdistDirectories)
@@ -146,6 +145,7 @@ public final class BuildInputOptions {
         targetCount == 0 && !preferProjectDirectory
             ? findDefaultDependencyFile().orElse(findSettingsLookupPath())
             : findSettingsLookupPath();
+    // Settings in a `[tool.asaman.sync."FILE"]` table apply only if FILE is the sole input.
     ProjectConfig settings = UnixFileOwnership.readConfigBeside(file);
     return (targetCount > 1 ? settings : settings.forInput(file)).options();
   }
@@ -159,11 +159,11 @@ public final class BuildInputOptions {
         .anyMatch(file -> Files.isRegularFile(directory.resolve(file)));
   }
 
-  /// Sorts the positional targets into requirements files, sdists and directories, and validates
-  /// them.
+  /// Classifies each positional argument as a requirements file, sdist or directory, and validates
+  /// the result.
   ///
-  /// @param preferProjectDirectory whether the default target is the current project rather than
-  ///   its lock or requirements file
+  /// @param preferProjectDirectory what to build if the user named nothing: true for the current
+  ///   project, false for its lock or requirements file
   void resolveTargets(boolean preferProjectDirectory) {
     requirementsFiles = new ArrayList<>(requirementsFiles);
     sdistFiles = new ArrayList<>(sdistFiles);
@@ -194,7 +194,7 @@ public final class BuildInputOptions {
     checkUsage();
   }
 
-  /// Returns true if the only target is one project directory, as `--release` requires.
+  /// Returns true if the input to build is exactly one project directory.
   boolean isSingleProject() {
     return projectDirectories.size() == 1
         && Stream.of(requirementsFiles, sdistFiles, sdistDirectories).allMatch(List::isEmpty);
@@ -265,8 +265,8 @@ public final class BuildInputOptions {
             : Hint.of("pass one of these files: " + String.join(", ", files)));
   }
 
-  /// Returns the project directory if `path` is a Python project's directory, `pyproject.toml` or
-  /// `setup.py`.
+  /// Returns the root directory of the Python project at `path`, or empty if there is none. The
+  /// path may name the directory, its `pyproject.toml` or its `setup.py`.
   static Optional<Path> findProjectDirectory(Path path) {
     return Optional.of(
             path.endsWith("pyproject.toml") || path.endsWith("setup.py")

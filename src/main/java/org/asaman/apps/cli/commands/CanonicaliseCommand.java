@@ -107,9 +107,11 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
     return exitCode;
   }
 
-  /// Returns the `SOURCE_DATE_EPOCH` variable in seconds, or asaman's default if unset. The
-  /// SOURCE_DATE_EPOCH specification requires tools that write timestamps to honor the variable.
+  /// Returns the value of the `SOURCE_DATE_EPOCH` environment variable in seconds, or asaman's
+  /// default timestamp if the variable is unset.
   private long readEpochFromEnvironment() {
+    // The SOURCE_DATE_EPOCH specification requires tools that write timestamps to honor this
+    // variable.
     String text = console.environment().getOrDefault("SOURCE_DATE_EPOCH", "");
     if (text.isEmpty()) {
       return BuildSettings.DEFAULT_EPOCH;
@@ -164,14 +166,15 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
     }
   }
 
-  /// Copies `file` into a private directory, so that nobody can swap the file while asaman reads
-  /// it.
+  /// Copies `file` into a private directory, where no other user can replace it, and returns the
+  /// copy's path.
   ///
-  /// @param inPlace whether `file` will be overwritten; symbolic links are then not followed, so
-  ///   another file's content cannot end up in `file`
+  /// @param inPlace true if the caller will overwrite `file`
   private static Path copyToWorkDirectory(Path file, Path workDirectory, boolean inPlace)
       throws IOException {
     Path copy = Files.createDirectory(workDirectory.resolve("given")).resolve(file.getFileName());
+    // Do not follow a symbolic link when rewriting in place. The link could point to a secret file,
+    // whose content would then be written to `file`.
     OpenOption[] options =
         inPlace ? new OpenOption[] {LinkOption.NOFOLLOW_LINKS} : new OpenOption[0];
     try (InputStream in = Files.newInputStream(file, options)) {

@@ -57,8 +57,8 @@ public final class DiffCommand extends AbstractCliCommand {
     return comparison.grade() == ArchiveSimilarityLevel.IDENTICAL ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /// Compares the build inputs listed in the build record files next to the two archives. Returns
-  /// an empty list if either record is missing.
+  /// Returns the differences in how the two archives were built, according to their `.build.json`
+  /// files. Returns an empty list if either file is missing.
   private List<BuildInputDifference> compareBuildInputs() {
     Path leftRecord = Path.of(leftArchive + BuildRecord.SUFFIX);
     Path rightRecord = Path.of(rightArchive + BuildRecord.SUFFIX);

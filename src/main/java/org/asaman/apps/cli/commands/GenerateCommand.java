@@ -140,8 +140,8 @@ public final class GenerateCommand extends AbstractCliCommand {
     return ExitCode.OK;
   }
 
-  /// Checks that every generated file is up to date, and throws one exception that lists all
-  /// problems.
+  /// Checks that the output files of an earlier `asaman-generate` run are still up to date. Throws
+  /// one exception that lists all problems.
   private void checkGeneratedFiles() throws InterruptedException {
     List<Path> inputs = requirementsFiles.stream().map(OutputFormat::inputOf).distinct().toList();
     throwUsageIf(

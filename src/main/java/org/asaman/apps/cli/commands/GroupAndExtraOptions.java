@@ -30,8 +30,7 @@ final class GroupAndExtraOptions {
 
   @Mixin AllGroupsAndExtrasOptions selectAllOptions = new AllGroupsAndExtrasOptions();
 
-  /// Returns the groups and extras selected on the command line. Naming a group or extra is a usage
-  /// error if `dependencyFiles` is empty.
+  /// Returns the dependency groups and extras selected on the command line.
   GroupAndExtraSelection toSelection(List<Path> dependencyFiles, boolean forInstall) {
     GroupAndExtraSelection selection =
         selectAllOptions.toSelection(
@@ -43,11 +42,13 @@ final class GroupAndExtraOptions {
     return selection;
   }
 
-  /// Returns `savedSelection` with the command-line options applied. Groups and extras are replaced
-  /// independently, so `--group` leaves the saved extras unchanged.
+  /// Returns the dependency groups and extras to use, preferring the command line over
+  /// `savedSelection`.
   GroupAndExtraSelection overrideSavedSelection(
       GroupAndExtraSelection savedSelection, List<Path> dependencyFiles) {
     GroupAndExtraSelection commandLineSelection = toSelection(dependencyFiles, false);
+    // Override groups and extras independently, so that `--group` leaves the saved extras
+    // unchanged.
     GroupAndExtraSelection groupSelection =
         groups.isEmpty() && !selectAllOptions.allGroups ? savedSelection : commandLineSelection;
     GroupAndExtraSelection extraSelection =

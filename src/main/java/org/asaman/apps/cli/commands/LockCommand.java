@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Implements `asaman lock`, which pins the sdists and build tools of a requirements file or
+/// Implements `asaman lock`, which pins the sdists and build dependencies of a requirements file or
 /// project in a `.build.toml` file.
 @Command(
     name = "lock",

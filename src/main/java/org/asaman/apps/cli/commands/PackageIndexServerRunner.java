@@ -80,8 +80,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
   private final VerificationPolicy policy;
   private final Set<ProgressEvent> reportedMessages = ConcurrentHashMap.newKeySet();
 
-  /// Supplies the package index, target Python and requirements for looking up wheels. No build
-  /// runs in this session.
+  /// Gives access to the upstream package index, the Python interpreter and the parsed requirements
+  /// files. Used only for lookups, never for builds.
   private final WheelBuildService.RebuildSession lookupSession;
 
   private final InstallableWheelFinder wheelFinder;
@@ -114,8 +114,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
                     BooleanVerificationSetting.STRICT,
                     options.policy == UnverifiedWheelServingPolicy.STRICT));
     options.machineCodeOption.checkEnabledIfRequired(policy);
-    // Untrusted clients trigger these builds. Use a fixed timeout, so that a build cannot keep
-    // running by printing output.
+    // Untrusted clients trigger these builds, so limit the total run time. The default idle timeout
+    // restarts whenever a build prints output.
     options.commonOptions.timeoutSeconds =
         options.commonOptions.timeoutSeconds.or(
             () -> Optional.of(BuildTimeouts.DEFAULT.idle().toSeconds()));
@@ -225,8 +225,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
         + "/";
   }
 
-  /// Returns the `--jobs` value. With a remote build server, returns the larger of `--jobs` and
-  /// `--remote-jobs`.
+  /// Returns how many verification or build jobs the server may run at once.
   private int maxConcurrentJobs() {
     return options.remoteOptions.serverUrls.isEmpty()
         ? options.commonOptions.jobs
@@ -235,12 +234,14 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
             options.remoteOptions.jobs.orElse(RemoteServerOptions.DEFAULT_JOBS));
   }
 
-  /// Queues the packages of the `-r` files for verification, waits for the results and prints a
-  /// report. Other servers that share the database may do part of the work.
+  /// Verifies the packages in the requirements files passed to `asaman serve -r`, and prints a
+  /// report.
   private void verifyStartupRequirements(PackageIndexServer server) throws InterruptedException {
     List<RequirementLine> lines =
         lookupSession.inputs().stream().flatMap(input -> input.lines().stream()).toList();
     listener.onEvent(new ProgressEvent.WorkPlanned(lines.size()));
+    // Use the database's job queue, so that other servers that share the database can do part of
+    // the work.
     List<String> hashes =
         lines.stream()
             .flatMap(line -> enqueueRequirement(server, line).stream())
@@ -310,8 +311,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
             : ProgressDisplay.createPlainText(options.console, options.commonOptions.verbose);
   }
 
-  /// Queues the files of a requirement for verification, and returns their SHA-256 hashes.
-  /// Requirements that do not come from an index, such as URLs, are skipped.
+  /// Queues the requirement's distribution files for verification, and returns their SHA-256
+  /// hashes. Returns an empty list for a requirement that does not come from an index.
   private List<String> enqueueRequirement(PackageIndexServer server, RequirementLine line) {
     if (line.target() instanceof RequirementTarget.Unbuildable unbuildableTarget) {
       listener.warn(
@@ -355,8 +356,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     return wheelFinder.listInstallableFiles(dependency);
   }
 
-  /// Verifies one wheel and writes a signed attestation. Each call uses a new verifier, because a
-  /// verifier's in-memory caches would go stale in a long-running server.
+  /// Verifies one wheel, writes a signed attestation and returns the result.
   @Override
   public WheelVerificationResult verify(WheelVerificationRow wheel) throws InterruptedException {
     try (DiskCacheStore _ = openCacheLease()) {
@@ -366,6 +366,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
                   .repositoryResult()
                   .map(GitRepositoryCheckResult::isTransientFailure)
                   .orElse(true);
+      // Create a new verifier for each wheel, because a verifier's in-memory caches would go stale
+      // in a long-running server.
       WheelVerificationResult result =
           createVerifier(servers)
               .verifyPublishedWheel(
@@ -388,8 +390,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     }
   }
 
-  /// Opens a cache handle that protects the files used from now on against cache cleanup. Closing
-  /// the handle ends the protection.
+  /// Opens a handle to the disk cache. While the handle is open, cache cleanup does not delete the
+  /// files that the current job uses.
   private DiskCacheStore openCacheLease() {
     return DiskCacheStore.open(service.store().root());
   }

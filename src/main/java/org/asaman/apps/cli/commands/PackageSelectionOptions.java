@@ -27,12 +27,12 @@ final class PackageSelectionOptions {
               + " Limit this with NAME:PLATFORM or NAME:PYTHON. May be repeated.")
   List<String> onlyBinary = List.of();
 
-  /// The project's saved groups, extras and `only-binary` packages, if the command has already
-  /// loaded them. If empty, [#resolveSelection] reads them from disk.
+  /// The dependency groups, extras and `only-binary` packages from the project's settings, or empty
+  /// if the settings have not been read yet.
   Optional<DependencySelectionOptions> savedSelection = Optional.empty();
 
-  /// Returns the project's saved groups, extras and `only-binary` packages with the command-line
-  /// options applied.
+  /// Returns the dependency groups, extras and `only-binary` packages to use, by merging the
+  /// command-line options with the project's settings.
   DependencySelectionOptions resolveSelection(List<Path> dependencyFiles) {
     DependencySelectionOptions previousSelection =
         savedSelection.orElseGet(() ->

@@ -96,11 +96,11 @@ public final class SbomCommand extends AbstractCliCommand {
         "--toolchain-mirror");
   }
 
-  /// Returns the project's settings as arguments, except `--output` and `--python`. Those two
-  /// settings configure builds, whereas in `asaman sbom` the options name the SBOM file and filter
-  /// its content.
+  /// Returns the project's settings that apply to `asaman sbom`, as command-line arguments.
   @Override
   public List<String> readDefaultArguments() {
+    // Skip the `output` and `python` settings, which are meant for builds. In this command,
+    // `--output` names the SBOM file and `--python` filters its content.
     return projectLayout.get().settings().options().stream()
         .filter(argument -> !argument.startsWith("--output=") && !argument.startsWith("--python="))
         .toList();

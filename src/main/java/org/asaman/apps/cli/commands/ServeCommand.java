@@ -145,8 +145,7 @@ public final class ServeCommand extends AbstractCliCommand {
     return Optional.of(primaryInputFile());
   }
 
-  /// Returns the first `-r` file, or `pyproject.toml` by default. The search for project settings
-  /// starts at this file.
+  /// Returns the first requirements file passed with `-r`, or `pyproject.toml` if there is none.
   Path primaryInputFile() {
     return requirementsFiles.isEmpty() ? Path.of("pyproject.toml") : requirementsFiles.getFirst();
   }

@@ -8,8 +8,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.proof.input.BaselineRevision;
 import picocli.CommandLine.Option;
 
-/// The `--since` option, which verifies only the distributions added since a git revision or an
-/// older lock file.
+/// The `--since` option, which limits verification to the packages that changed since a git
+/// revision or an older lock file.
 final class SinceGitRevisionOption {
   @Option(
       names = "--since",

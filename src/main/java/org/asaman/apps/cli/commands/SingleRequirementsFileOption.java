@@ -36,8 +36,8 @@ final class SingleRequirementsFileOption {
     return allFiles().isEmpty();
   }
 
-  /// Returns the path where the search for project settings starts: the requirements or lock file,
-  /// or else the project's `pyproject.toml`.
+  /// Returns the input file, such as `requirements.txt`, next to which asaman looks for the
+  /// project's settings.
   Path settingsLookupPath() {
     return isEmpty()
         ? findDefaultFile().orElse(Path.of("pyproject.toml"))
@@ -60,8 +60,8 @@ final class SingleRequirementsFileOption {
                 Hint.of("pass the path of a file such as uv.lock or requirements.txt")));
   }
 
-  /// Returns the project directory if the argument names a project rather than a file. Without an
-  /// argument, returns the current project only if it has no requirements or lock file.
+  /// Returns the project directory that the command works on, or empty if the command works on a
+  /// requirements or lock file.
   public Optional<Path> findProjectDirectory() {
     if (isEmpty()) {
       return findDefaultFile().isPresent()
@@ -79,8 +79,8 @@ final class SingleRequirementsFileOption {
         .or(() -> DependencyFileFinder.findLowPriorityLock(Path.of("")));
   }
 
-  /// Returns the layout of the project that the file or directory argument belongs to. The default
-  /// is the current directory.
+  /// Locates the project named on the command line, or the project in the current directory by
+  /// default.
   ProjectLayout resolveProjectLayout() {
     Path path = isEmpty() ? Path.of("") : resolveFile().normalize();
     if (Files.isDirectory(path)) {

@@ -133,9 +133,9 @@ public final class StressCommand extends AbstractCliCommand {
         .printResults(reproducibilityResults);
   }
 
-  /// Creates the build request. A single project is built as by `asaman build --release`, so that
-  /// the check covers the files that would be uploaded.
   private BuildRequest createRequest() {
+    // A single project is built the same way as with `asaman build --release`, so that the check
+    // covers the files that would be uploaded.
     RemoteServerOptions servers = remoteOptions.toServerOptions(console.environment());
     return inputOptions.isSingleProject() && !inputOptions.noIsolation
         ? commonOptions.createRequest(

@@ -138,10 +138,10 @@ public final class SyncCommand extends AbstractCliCommand {
 
   private final Supplier<ProjectLayout> projectLayout = new Lazy<>(this::findProjectLayout);
 
-  /// Returns the project's settings as arguments. Omits `--output`, because [ProjectLayout#output]
-  /// supplies the default output directory.
+  /// Returns the project's settings as command-line arguments.
   @Override
   public List<String> readDefaultArguments() {
+    // Skip `--output`, because `ProjectLayout.output()` already supplies the configured directory.
     return projectLayout.get().settings().options().stream()
         .filter(argument -> !argument.startsWith("--output="))
         .toList();
@@ -275,7 +275,7 @@ public final class SyncCommand extends AbstractCliCommand {
     return locked ? request.withSelectionAsPart() : request;
   }
 
-  /// Returns the command that the user typed, shell-quoted and with credentials redacted.
+  /// Returns the command line that the user typed, with credentials redacted.
   private List<String> redactCommandLine() {
     return Stream.concat(
             Stream.of("asaman"),
@@ -309,6 +309,7 @@ public final class SyncCommand extends AbstractCliCommand {
   /// Forwards an event to the progress display. Without `--verbose`, finished builds are only
   /// counted, because the final summary and errors list them.
   private void showProgressEvent(ProgressEvent event, ProgressDisplay progress) {
+    // Successful builds need no line of their own, because the final summary lists them.
     switch (event) {
       case ProgressEvent.Finished finishedEvent
           when commonOptions.verbose && finishedEvent.outcome() != ProgressEvent.Outcome.LOCKED ->

@@ -12,8 +12,7 @@ import picocli.CommandLine.Option;
 
 /// The `--upgrade [NAME]` option of `asaman lock` and `asaman sync`.
 final class UpgradePackagesOption {
-  /// The value of `--upgrade` without a name, which upgrades every package. The spelling comes from
-  /// pip.
+  /// The placeholder package name for a bare `--upgrade`, which upgrades every package.
   private static final String ALL_PACKAGES = ":all:";
 
   @Option(
@@ -26,8 +25,8 @@ final class UpgradePackagesOption {
               + " or bundled library. May be repeated.")
   List<String> packageNames = List.of();
 
-  /// Reinterprets `--upgrade requirements.txt` as `requirements.txt --upgrade`, because picocli
-  /// takes the file for a package name. Does nothing if the user named another input file.
+  /// Makes `--upgrade requirements.txt` mean `requirements.txt --upgrade`. The parser would
+  /// otherwise treat the file name as a package to upgrade.
   void moveFileArgumentsTo(SingleRequirementsFileOption inputFileOption) {
     if (inputFileOption.isEmpty()) {
       List<Path> files =

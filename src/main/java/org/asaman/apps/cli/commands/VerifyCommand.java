@@ -192,10 +192,12 @@ public class VerifyCommand extends AbstractCliCommand {
 
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
-  /// Creates the parser, and adapts the shared options and their help to verification. For example,
-  /// `--source-date-epoch` is removed because the timestamp is detected for each wheel.
+  /// Creates the parser for `asaman verify`, without the build options that do not apply to
+  /// verification.
   @Override
   public CommandLine createCommandLine(Console commandConsole) {
+    // For example, `--source-date-epoch` is removed, because verification detects each wheel's
+    // timestamp.
     CommandLine commandLine =
         adaptOptionsForPublishedWheels(super.createCommandLine(commandConsole));
     setOptionDescription(commandLine.getCommandSpec(), "--verbose", "Show every difference.");
@@ -217,8 +219,8 @@ public class VerifyCommand extends AbstractCliCommand {
     return commandLine;
   }
 
-  /// Maps each target argument to the project's wheel output directories. The list is empty if the
-  /// target is not such a directory.
+  /// The directories of locally built wheels that each positional argument refers to. Other
+  /// arguments, such as `uv.lock`, map to an empty list.
   private final Supplier<Map<String, List<SyncOutputFolder>>> outputDirectoriesByTarget =
       new Lazy<>(() -> {
         Map<String, List<SyncOutputFolder>> directoriesByTarget = new LinkedHashMap<>();
@@ -241,8 +243,8 @@ public class VerifyCommand extends AbstractCliCommand {
     return listOutputDirectories().stream().filter(SyncOutputFolder::isSynced);
   }
 
-  /// Returns the target arguments, except wheel directories written by `asaman sync`, which are
-  /// verified separately.
+  /// Returns the positional arguments, except for wheel directories written by `asaman sync`. Those
+  /// directories are verified separately.
   private List<String> listTargetsExceptSyncOutputs() {
     return targets.stream()
         .filter(target ->
@@ -356,7 +358,8 @@ public class VerifyCommand extends AbstractCliCommand {
   /// settings.
   ///
   /// @param localWheels the locally built wheels in the `--wheels` directory
-  /// @param projectFile the file where the search for project settings starts
+  /// @param projectFile the lock file, requirements file or `pyproject.toml` that locates the
+  ///   project's settings
   private record VerificationPlan(
       VerifyTargets targets,
       Optional<AvailableWheelInventory> localWheels,
@@ -529,8 +532,8 @@ public class VerifyCommand extends AbstractCliCommand {
             wheel.localRebuild().recipe().ifPresent(recipe -> writeRecipe(recipe, directory))));
   }
 
-  /// Lets the user accept findings, and then re-evaluates the verification result against the
-  /// updated accepted-findings files.
+  /// Lets the user accept findings, and returns an updated result in which the accepted findings no
+  /// longer count as failures.
   private VerificationRunResult acceptFindings(
       VerificationPlan plan, WheelVerificationService.ResultWithTargets result) {
     VerifyTargets resolvedTargets = result.targets();
@@ -613,8 +616,8 @@ public class VerifyCommand extends AbstractCliCommand {
                 Path.of(wheelKindOrDirectory).resolve("..").normalize(), "verified-*.txt")));
   }
 
-  /// Writes signed attestations if the user passed `--sign`. Subclasses can override this method to
-  /// export the results while `service` is still open.
+  /// Writes signed attestations if the user passed `--sign`. Subclasses override this method to
+  /// export the results in another format.
   void exportResults(
       WheelBuildService service,
       ProgressDisplay progress,

@@ -24,8 +24,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The base class of the legacy `reproduce` and `survey` commands. Both run `asaman verify` and
-/// convert its report to their legacy format.
+/// The base class of the deprecated commands `asaman reproduce` and `asaman survey`. Both run
+/// `asaman verify` and convert its report to their older output format.
 abstract class AbstractLegacyVerifyCommand extends AbstractCliCommand {
   private final LegacyCommandForwarder forwarder;
 
@@ -63,8 +63,11 @@ abstract class AbstractLegacyVerifyCommand extends AbstractCliCommand {
     return commandLine;
   }
 
-  /// Runs `asaman verify` with `arguments`, and forwards the user's options that `verify` also
-  /// supports.
+  /// Runs `asaman verify` with the user's options plus `arguments`, and returns its exit code and
+  /// JSON report.
+  ///
+  /// @param recipeDirectory the output directory for the files that record how each wheel was
+  ///   rebuilt
   VerifyOutcome runVerify(List<String> arguments, Path recipeDirectory) {
     List<String> verifyArguments =
         new ArrayList<>(
@@ -96,8 +99,7 @@ abstract class AbstractLegacyVerifyCommand extends AbstractCliCommand {
     }
   }
 
-  /// Converts an `asaman verify` JSON report to the legacy schema `asaman/reproduce/1`, which has a
-  /// `grade` field for each wheel.
+  /// Converts an `asaman verify` JSON report to the older JSON format of `asaman reproduce`.
   static String formatLegacyReport(ObjectNode report) {
     ObjectNode legacyReport = report.deepCopy().put("schema", "asaman/reproduce/1");
     legacyReport

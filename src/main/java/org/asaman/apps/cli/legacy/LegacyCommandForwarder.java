@@ -3,7 +3,8 @@ package org.asaman.apps.cli.legacy;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/// Lets legacy commands, such as `asaman reproduce`, run and list the current commands.
+/// Lets a deprecated command delegate to its replacement. For example, `asaman reproduce` runs
+/// `asaman verify`.
 public interface LegacyCommandForwarder {
   /// Runs asaman with the given arguments, and returns the exit code.
   int run(String... args);

@@ -35,16 +35,15 @@ public final class LegacyCommandTranslator {
               "debug",
               LegacyDebugCommand::new);
 
-  /// Matches the legacy `asaman verify` options that belong to `asaman stress`.
+  /// Matches the options that have moved from `asaman verify` to `asaman stress`, such as `--vary`.
   private static final String STRESS_OPTIONS_REGEX =
       "-[sd].*|--(source|directory|vary|naked|fresh|build-deps|locked|bundle|skip-build-deps"
           + "|no-isolation|repair|plat|strip|sde|as-of|no-hash|remote(-[a-z]+)?)";
 
   private LegacyCommandTranslator() {}
 
-  /// Translates legacy arguments into the command lines to run. The result is one command line,
-  /// except that a legacy `verify` of both sources and wheels becomes `stress` followed by
-  /// `verify`.
+  /// Rewrites a command line that may use deprecated syntax, and returns the equivalent command
+  /// lines to run in order.
   public static List<List<String>> translate(List<String> arguments, Console console) {
     if (arguments.equals(List.of("completion", "fish"))) {
       return List.of(List.of("debug", "fish"));
@@ -58,9 +57,10 @@ public final class LegacyCommandTranslator {
     };
   }
 
-  /// Removes the legacy `--reuse DIR` option. Reusing wheels from a directory is unsafe, because
-  /// anyone can forge their build records.
+  /// Returns the arguments without the obsolete `--reuse DIR` option.
   private static List<String> removeReuseOption(List<String> arguments, Console console) {
+    // Reusing wheels from a directory is unsafe. Anyone who can write there can forge the
+    // `.build.json` files that say how the wheels were built.
     List<String> remainingArguments = new ArrayList<>();
     for (int i = 0; i < arguments.size(); i++) {
       String argument = arguments.get(i);
@@ -115,6 +115,7 @@ public final class LegacyCommandTranslator {
         .allMatch(name -> name.endsWith(".whl") || Files.isDirectory(Path.of(name)))) {
       return List.of(arguments);
     }
+    // A legacy `verify` of both sources and wheels becomes two commands: `stress`, then `verify`.
     List<List<String>> commandLines = new ArrayList<>();
     if (Stream.of("-r", "-s", "-d").anyMatch(parseResult::hasMatchedOption)) {
       if (!parseResult.hasMatchedOption("--quiet")) {

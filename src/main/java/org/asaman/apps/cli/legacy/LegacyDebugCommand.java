@@ -21,8 +21,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 
-/// Implements the hidden legacy command `asaman debug`, which generates man pages and fish
-/// completions, or answers PEP 440 queries for tests.
+/// Implements the hidden `asaman debug` command. Packagers use it to generate man pages and fish
+/// completions, and tests use it to exercise the PEP 440 version parser.
 @Command(
     name = "debug",
     hidden = true,

@@ -10,8 +10,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Implements the hidden legacy command `asaman reproduce`, which forwards to `asaman verify
-/// --require match`.
+/// Implements the hidden legacy command `asaman reproduce`.
+///
+/// Forwards to `asaman verify --require match`.
 @Command(
     name = "reproduce",
     hidden = true,

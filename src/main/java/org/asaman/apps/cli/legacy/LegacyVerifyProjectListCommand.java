@@ -68,10 +68,12 @@ final class LegacyVerifyProjectListCommand extends AbstractLegacyVerifyCommand {
   @Option(names = "--title", paramLabel = "TEXT", description = "The title of the HTML report.")
   String title = "";
 
-  /// The releases that a survey verifies, saved as `plan.json` so that repeated runs use the same
-  /// versions.
+  /// The releases that `asaman survey` verifies, saved as `plan.json` so that repeated runs use the
+  /// same versions.
   ///
-  /// @param list the hash of the project names and the `--most` limit, used to detect changed input
+  /// @param list a hash of the requested project names and the project limit, used to detect
+  ///   changed input
+  /// @param wheels the selected releases, as `name==version`
   record SurveyPlan(String schema, String list, List<String> wheels, List<SkippedProject> skipped) {
     SurveyPlan {
       wheels = wheels.stream().map(text -> Release.parse(text).toString()).toList();

@@ -62,9 +62,10 @@ public final class AcceptFindingsPrompt {
           .toList();
     }
 
-    /// Returns a key that is equal for packages with the same types of findings, which the user can
-    /// accept together. Files that run at Python startup count as a separate type.
+    /// Returns a key for grouping packages with the same types of findings, so that the user can
+    /// accept them together.
     Set<List<?>> similarityKey() {
+      // Files that run at Python startup count as a separate type.
       return unacceptedViolations.stream()
           .<List<?>>map(violation ->
               List.of(
@@ -152,8 +153,10 @@ public final class AcceptFindingsPrompt {
         .print(packageFindings.report());
   }
 
-  /// Shows `similarPackages` and asks for a reason. If the user gives one, accepts the findings of
-  /// this package and the similar packages, and clears `unacceptedViolations`.
+  /// Asks the user for a reason to accept all violations of this package and of `similarPackages`.
+  /// Returns the entries to save, or none if the user gives no reason.
+  ///
+  /// @param unacceptedViolations this package's violations; cleared if the user accepts them
   private List<AcceptedFinding> promptAndAcceptAll(
       ProjectName name,
       List<PolicyViolation> unacceptedViolations,
@@ -171,8 +174,8 @@ public final class AcceptFindingsPrompt {
     return acceptedFindings;
   }
 
-  /// Suggests a glob based on the first finding that a glob can accept, such as `pkg/data/*.json`
-  /// for the added file `pkg/data/a.json`.
+  /// Suggests a path pattern for accepting similar files at once, such as `pkg/data/*.json` for the
+  /// added file `pkg/data/a.json`.
   private static Optional<String> suggestPathPattern(List<PolicyViolation> unacceptedViolations) {
     return unacceptedViolations.stream()
         .filter(PolicyViolation::canBeAcceptedByGlob)
@@ -189,8 +192,8 @@ public final class AcceptFindingsPrompt {
         .findFirst();
   }
 
-  /// Asks for a path glob and a reason, and returns the entries that accept the glob. Removes the
-  /// matching findings from `unacceptedViolations`.
+  /// Asks the user for a path pattern to accept and a reason, and returns the entries to save.
+  /// Removes the violations that match the pattern from `unacceptedViolations`.
   private List<AcceptedFinding> promptAndAcceptPattern(
       ProjectName name, String suggestedPattern, List<PolicyViolation> unacceptedViolations) {
     console.status("A pattern accepts ANY content at these paths, in every later release too.");

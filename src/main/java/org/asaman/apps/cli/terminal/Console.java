@@ -37,8 +37,8 @@ public final class Console {
 
   private static final Pattern NON_ASCII_CHARACTER = Pattern.compile("[^\\x00-\\x7e]");
 
-  /// The environment variables, used here for `TERM` and `NO_COLOR`. These reads bypass
-  /// [#trackedEnvironment], because display settings must not invalidate cached results.
+  /// The environment variables, for reading display settings such as `NO_COLOR`. Reads from this
+  /// map are not tracked, so changing a display setting does not invalidate cached results.
   private final Map<String, String> environment;
 
   private final TrackedEnvironmentVariables trackedEnvironment;
@@ -94,7 +94,8 @@ public final class Console {
     printDocument(JsonReportFormatter.escapeCharacters(text, NON_ASCII_CHARACTER));
   }
 
-  /// Prints a line to standard output, or to standard error after [#reserveStdout].
+  /// Prints a line of the command's result to standard output. Uses standard error instead if
+  /// standard output is reserved for a report such as JSON.
   public void printLine(String text) {
     (isStdoutReserved ? err : out).println(resultPrinter().escapeLine(text));
   }
@@ -150,8 +151,7 @@ public final class Console {
     }
   }
 
-  /// Computes column widths that fit the line. The `WHEEL` column shrinks first, because other
-  /// columns repeat the package name and version.
+  /// Returns the column widths, reduced so that the table fits in 80 characters where possible.
   private static int[] computeColumnWidths(List<List<String>> rows) {
     List<String> headings = rows.getFirst();
     int[] widths =
@@ -164,6 +164,7 @@ public final class Console {
                 - CommandHelpFormatter.MAX_LINE_WIDTH;
         excess > 0;
         excess--) {
+      // Shrink the `WHEEL` column first, because other columns repeat the package name and version.
       IntStream.range(0, widths.length - 1)
           .boxed()
           .filter(i -> widths[i] > Math.max(5, headings.get(i).length()))
@@ -184,12 +185,12 @@ public final class Console {
             + cell.substring(cell.length() - (width - 3 - prefixLength));
   }
 
-  /// Prints `text` like [#printLine], but word-wrapped if the output is a terminal.
+  /// Prints a line of the command's result, word-wrapped if the output is a terminal.
   public void printWrapped(String text) {
     resultPrinter().status(text);
   }
 
-  /// Prints a hint that belongs to the result, on the result's stream.
+  /// Prints a `hint:` line as part of the command's result, normally to standard output.
   public void printResultHint(Hint hint) {
     resultPrinter().hint(hint);
   }
@@ -199,12 +200,12 @@ public final class Console {
     return resultPrinter().toReportOutput();
   }
 
-  /// Prints a note that belongs to the result, on the result's stream.
+  /// Prints a `note:` line as part of the command's result, normally to standard output.
   void printResultNote(Message message) {
     resultPrinter().note(message);
   }
 
-  /// Prints a line without a label to standard error.
+  /// Prints a line to standard error, without a prefix such as `error:`.
   public void status(String text) {
     messagePrinter().status(text);
   }

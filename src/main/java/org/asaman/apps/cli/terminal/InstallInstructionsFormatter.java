@@ -80,8 +80,10 @@ public record InstallInstructionsFormatter(
     return lines;
   }
 
-  /// Returns the `asaman-generate` command for `file`. This step is needed because `file` has the
-  /// hashes of the published wheels, not of the locally built wheels.
+  /// Returns the `asaman-generate` command that writes a requirements file with the hashes of the
+  /// locally built wheels.
+  ///
+  /// @param file the user's lock or requirements file, whose hashes match only the published files
   private String formatGenerateCommand(Path file) {
     List<Object> arguments = new ArrayList<>(List.of("asaman-generate"));
     if (!wheelDirectory().equals(Path.of("wheels"))) {

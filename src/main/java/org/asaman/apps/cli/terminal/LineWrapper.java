@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 
 /// Wraps long lines at spaces. A width of 0, as used for files and pipes, disables wrapping.
 final class LineWrapper {
-  /// A span in backticks, or a command that a message names, to the end of its clause.
+  /// Matches text in a message that should stay on one line: text in backticks, or a command such
+  /// as `asaman sync --locked`.
   private static final Pattern EMBEDDED_COMMAND =
       Pattern.compile(
           "[^ `]*+`[^`]{1,500}+`|\\b(asaman|uv|git) [a-z]+ (?:(?![,;] )[^`]){1,500}(?<! )");
@@ -41,7 +42,8 @@ final class LineWrapper {
       }
       pieces.add(text.substring(offset, wordMatcher.end()));
     }
-    // A path that fits on no line stays beside its label.
+    // Keep a word that is too long for any line, such as a path, next to its `error:` or `hint:`
+    // prefix.
     if (pieces.size() > 1
         && LABEL.matcher(pieces.getFirst()).matches()
         && indent.length() + pieces.get(1).strip().length() > width) {

@@ -40,8 +40,8 @@ final class LiveProgressDisplay implements ProgressDisplay {
   private int plannedTaskCount;
   private String stage = "";
 
-  /// The latest successful outcome, such as `BUILT` or `LOCKED`, which labels the success count in
-  /// the totals row.
+  /// The outcome that names the successful tasks in the progress totals, such as `BUILT` in `3
+  /// built`.
   private Outcome successOutcome = Outcome.BUILT;
 
   LiveProgressDisplay(Terminal terminal, boolean useColours, boolean verbose) {
@@ -132,7 +132,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
     return terminal.getWidth() > 0 ? terminal.getWidth() : 80;
   }
 
-  /// Prints lines above the rows.
+  /// Prints permanent lines above the animated progress display.
   private void printAboveProgress(List<String> lines) {
     display.update(List.of(), 0);
     lines.forEach(terminal.writer()::println);

@@ -14,16 +14,16 @@ import org.asaman.formats.problem.ShellQuoter;
 import org.jline.utils.AttributedString;
 import picocli.CommandLine.Help.Ansi.Style;
 
-/// Prints errors, warnings, notes and hints in the layout that [Message] describes.
+/// Prints errors, warnings, notes and hints. Escapes all text, so that a malicious package cannot
+/// forge a `hint:` line.
 ///
-/// All text may be untrusted. It is escaped so that only a [Hint] can start a `hint:` line.
-///
-/// @param out receives the lines of one message at once, so that messages do not interleave
-/// @param terminalWidth supplies 0 for a file or pipe, which gets neither wrapping nor colours
+/// @param out receives all lines of a message at once, so that messages do not interleave
+/// @param terminalWidth supplies the width in columns, or 0 for a file or pipe, which disables
+///   wrapping and colours
 public record MessagePrinter(
     Consumer<List<String>> out, IntSupplier terminalWidth, boolean allowsColours) {
-  /// The format of an error with one hint, for when the JVM can load no more classes. The compiler
-  /// inlines this constant.
+  /// The format string for a fatal error with one hint. The compiler inlines this constant, so it
+  /// works even when the JVM can no longer load classes.
   public static final String FATAL_ERROR_FORMAT = "error: %s%nhint: %s%n";
 
   private static final Pattern HINT_LABEL =
@@ -31,7 +31,8 @@ public record MessagePrinter(
   private static final Pattern LEADING_HINT_LABEL =
       Pattern.compile("^[ \\p{M}]*+" + HINT_LABEL.pattern());
 
-  /// Shorter plain lines are printed without the cost of querying the terminal.
+  /// The narrowest terminal width to expect, in columns. Shorter lines need no wrapping, which
+  /// saves querying the terminal.
   private static final int MIN_TERMINAL_WIDTH = 40;
 
   private static final int MAX_REPORT_WIDTH = 100;
@@ -61,7 +62,8 @@ public record MessagePrinter(
     out.accept(formatHint(hint));
   }
 
-  /// Prints a line without a label, wrapped on a terminal.
+  /// Prints a line without a prefix such as `error:`. The line is word-wrapped if the output is a
+  /// terminal.
   void status(String text) {
     out.accept(formatProse(text));
   }
@@ -74,13 +76,15 @@ public record MessagePrinter(
     out.accept(lines);
   }
 
-  /// Escapes a line that must not be wrapped. If the terminal itself will break the line, any
-  /// `hint:` in it could start a row, so all of them are escaped.
+  /// Escapes a line of untrusted text, so that the text cannot control the terminal or pose as a
+  /// `hint:` line.
   String escapeLine(String text) {
     return escapeLine("", text);
   }
 
   private String escapeLine(String label, String text) {
+    // If the line is too long, the terminal breaks it, and any `hint:` could land at the start of a
+    // row. All of them are then escaped.
     String line = Console.sanitize(text);
     return HINT_LABEL.matcher(line).find()
             && (LEADING_HINT_LABEL.matcher(line).find() || overflows(label + line))

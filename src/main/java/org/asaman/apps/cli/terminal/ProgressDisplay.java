@@ -12,7 +12,7 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
   @Override
   default void close() {}
 
-  /// Handles an event like `onEvent`, but prints no line for a finished task or a download.
+  /// Updates the display for an event, without printing a line for a finished task or a download.
   default void onEventQuietly(ProgressEvent event) {
     if (!(event instanceof ProgressEvent.Finished || event instanceof ProgressEvent.Download)) {
       onEvent(event);
@@ -41,7 +41,8 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
     print(event, console.messagePrinter(), /* verbose= */ false);
   }
 
-  /// Prints the lines of an event that stay on the screen. An event that only moves a row has none.
+  /// Prints the message for an event, such as a warning or a finished build. Prints nothing for
+  /// events that only update the progress animation.
   static void print(ProgressEvent event, MessagePrinter printer, boolean verbose) {
     switch (event) {
       case ProgressEvent.Overview(String text) -> printer.status(text);

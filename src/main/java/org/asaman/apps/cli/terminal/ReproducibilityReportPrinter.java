@@ -86,8 +86,8 @@ public record ReproducibilityReportPrinter(
     });
   }
 
-  /// Prints a table of the conditions that change the wheel, comparing builds with and without
-  /// asaman. Prints nothing unless a build without asaman differed.
+  /// Prints a table that shows which conditions, such as the clock, change the wheel when it is
+  /// built with and without asaman.
   private void printComparisonWithoutAsaman(WheelReproducibilityResult result) {
     List<NondeterminismFinding> findingsWithoutAsaman =
         result.causesWithoutAsaman().orElse(List.of());

@@ -12,7 +12,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 
 /// Tracks the phase, progress and elapsed time of each running build or download.
 final class RunningTaskTracker {
-  /// The remaining time is extrapolated only after observing at least 1/20 of a build's steps.
+  /// A build must advance by 1/20 of its steps before its remaining time is estimated.
   private static final int MIN_PROGRESS_DIVISOR = 20;
 
   private static final Duration MIN_TIME_BEFORE_ESTIMATE = Duration.ofSeconds(20);
@@ -24,7 +24,8 @@ final class RunningTaskTracker {
     this.nanoClock = nanoClock;
   }
 
-  /// A build's step count, and the time at which that count was first reported.
+  /// The number of steps that a build has completed, and the time at which that number was first
+  /// reported.
   private record ProgressSample(ProgressEvent.BuildProgress progress, long observedAtNanos) {}
 
   final class RunningTask {

@@ -41,11 +41,11 @@ public final class SyncChangeFormatter {
 
   private SyncChangeFormatter() {}
 
-  /// Formats one section for each changed file or environment. Each package appears only in the
-  /// first section that affects it.
+  /// Returns the lines that describe what `asaman sync` changed, grouped by file or virtual
+  /// environment. Each release is listed only once.
   ///
-  /// @param syncSucceeded if false, newly locked packages are omitted, because the run that
-  ///   installs them will list them
+  /// @param syncSucceeded false to omit newly locked packages, which a later run lists when it
+  ///   installs them
   public static List<String> formatChanges(List<SyncChange> changes, boolean syncSucceeded) {
     Set<Release> alreadyListedReleases = new HashSet<>();
     Set<Release> releasesRemovedFromLock =
@@ -124,7 +124,7 @@ public final class SyncChangeFormatter {
         .toList();
   }
 
-  /// The last line of a first run.
+  /// Returns the reminder to commit the files that the first `asaman sync` created.
   public static String formatCommitReminder(SyncChange.ToCommit files) {
     return "commit these files: " + formatPaths(files.paths());
   }
@@ -205,7 +205,7 @@ public final class SyncChangeFormatter {
   }
 
   /// Returns one line for each changed bundled library or setting, followed by a single line for
-  /// all changed build tools.
+  /// all changed build dependencies.
   private static Stream<String> formatChangedPins(BuildLockDiff changes) {
     List<String> lines = new ArrayList<>();
     List<String> buildDependencyChanges = new ArrayList<>();

@@ -8,11 +8,11 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
 
-/// The package metadata declared in a project's build settings. The name, version and Python
-/// requirement are empty if build code computes them.
+/// The package metadata that a project declares in files such as `pyproject.toml` or `setup.py`. An
+/// `Optional` is empty if the value is missing or only known at build time.
 ///
-/// @param entryPoints the entry points, each formatted as `[group] name = target`
-/// @param hasDynamicExtras true if build code may add optional dependencies
+/// @param entryPoints the entry points, such as `[console_scripts] foo = foo.cli:main`
+/// @param hasDynamicExtras true if the build may add optional dependencies
 public record DeclaredProjectMetadata(
     Optional<String> name,
     Optional<String> version,
@@ -37,8 +37,10 @@ public record DeclaredProjectMetadata(
           PartiallyKnownList.unknown(),
           PartiallyKnownList.unknown());
 
-  /// Reads the `[project]` table of `pyproject.toml`. Fields listed as `backendMetadata` are taken
-  /// from `backendMetadata`.
+  /// Reads the package metadata from the `[project]` table of `pyproject.toml`.
+  ///
+  /// @param backendMetadata the metadata from backend-specific settings such as `setup.cfg`, used
+  ///   for `dynamic` fields or if the table is missing
   public static DeclaredProjectMetadata fromPyproject(
       TomlTableReader pyproject, DeclaredProjectMetadata backendMetadata) {
     if (!pyproject.has("project")) {

@@ -15,11 +15,12 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// A dependency that a project declares.
+/// A dependency that a project declares, such as `requests>=2; python_version < "3.12"`.
 ///
 /// @param text the requirement as shown in reports
-/// @param requiredPackage the name, extras and URL; the name holds the whole line if parsing failed
-/// @param versionAlternatives the version specifiers, of which at least one must match
+/// @param requiredPackage the package's name, extras and URL
+/// @param versionAlternatives the allowed version ranges; Poetry's `||` syntax can give more than
+///   one
 /// @param markers the environment markers, all of which must be true
 public record DeclaredRequirement(
     String text,
@@ -42,6 +43,7 @@ public record DeclaredRequirement(
           List.of(requirement.specifier()),
           requirement.marker().stream().map(DeclaredRequirement::normalizeMarker).toList());
     } catch (IllegalArgumentException _) {
+      // Keep an invalid requirement, with the whole line as its name and no allowed versions.
       return new DeclaredRequirement(
           text, new RequiredPackage(text, Set.of(), ""), List.of(), List.of());
     }
@@ -114,9 +116,10 @@ public record DeclaredRequirement(
     return ExceptionTranslator.tryParse(() -> VersionSpecifierSet.parse(text));
   }
 
-  /// Returns a copy of this requirement that applies only for the given extra and marker.
+  /// Returns a copy of this requirement that applies only when the given extra is requested.
   ///
-  /// @param key a setuptools extras key of the form `extra`, `:marker` or `extra:marker`
+  /// @param key a key of setuptools' `extras_require`, which may include a marker: `test`,
+  ///   `test:os_name=="nt"` or just `:os_name=="nt"`
   public DeclaredRequirement forExtra(String key) {
     String[] parts = key.split(":", 2);
     return withMarker(parts.length > 1 ? parts[1] : "")

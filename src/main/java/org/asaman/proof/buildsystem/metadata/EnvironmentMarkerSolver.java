@@ -13,11 +13,8 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.Marker.Comparison;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
-/// Decides symbolically whether the environment markers of one requirement imply the markers of
-/// other requirements.
-///
-/// Most comparisons are treated as independent Boolean conditions. Numeric comparisons of the
-/// Python version split the versions into ranges, and every range is checked.
+/// Decides whether one environment marker logically implies another. For example, `python_version
+/// > = "3.10"` implies `python_version >= "3.8"`.
 final class EnvironmentMarkerSolver {
   private static final int MAX_STEPS = 200_000;
   private static final Pattern NUMERIC_VERSION_PATTERN =
@@ -25,8 +22,8 @@ final class EnvironmentMarkerSolver {
   private static final Pattern MINOR_VERSION_LIST_PATTERN =
       Pattern.compile("(\\d\\.\\d{1,2}[ ,]*+){1,50}");
 
-  /// The marker variables that have a single value, which every installer compares as a plain
-  /// string.
+  /// The environment marker variables that installers compare as plain strings rather than as
+  /// versions.
   private static final Set<String> STRING_MARKER_VARIABLES =
       Set.of(
           "os_name",
@@ -47,8 +44,8 @@ final class EnvironmentMarkerSolver {
     return stepCount;
   }
 
-  /// Returns true if at least one of the alternatives applies in every environment where the
-  /// requirement applies. Returns false if the proof exceeds [#MAX_STEPS].
+  /// Returns true if, whenever the environment markers of `requirement` hold, the markers of at
+  /// least one alternative hold too. Returns false if the markers are too complex to decide.
   boolean implies(DeclaredRequirement requirement, List<DeclaredRequirement> alternatives) {
     try {
       List<Set<Comparison>> conclusionClauses =
@@ -56,6 +53,8 @@ final class EnvironmentMarkerSolver {
               .flatMap(alternative -> toDisjunctiveNormalForm(alternative.markers()).stream())
               .toList();
       List<Set<Comparison>> premiseClauses = toDisjunctiveNormalForm(requirement.markers());
+      // Comparisons of the Python version split the versions into ranges, so check a version from
+      // every range. Most other comparisons are treated as independent Boolean conditions.
       for (Map<String, String> pythonEnvironment :
           selectRepresentativePythons(
               Stream.concat(premiseClauses.stream(), conclusionClauses.stream())
@@ -76,8 +75,8 @@ final class EnvironmentMarkerSolver {
     }
   }
 
-  /// Converts the conjunction of the markers to disjunctive normal form. The markers are true if
-  /// all comparisons in any one returned set are true.
+  /// Joins the markers with `and`, and rewrites the result as an OR of ANDs. For example, `(a or b)
+  /// and c` becomes `[{a, c}, {b, c}]`.
   private List<Set<Comparison>> toDisjunctiveNormalForm(List<Marker> markers) {
     List<Set<Comparison>> clauses = List.of(Set.of());
     for (Marker marker : markers) {
@@ -120,8 +119,8 @@ final class EnvironmentMarkerSolver {
             || assumptions.stream().anyMatch(assumption -> followsFrom(comparison, assumption));
   }
 
-  /// Returns true if the assumed equality implies the comparison. For example, `os_name == "nt"`
-  /// implies `os_name != "posix"`, and `extra == "test"` implies `extra != ""`.
+  /// Returns true if `comparison` must hold whenever `assumption` holds. For example, `os_name !=
+  /// "posix"` follows from `os_name == "nt"`.
   private static boolean followsFrom(Comparison comparison, Comparison assumption) {
     String variable = DeclaredRequirement.variableNameOf(comparison);
     return Stream.of(comparison, assumption)
@@ -151,8 +150,10 @@ final class EnvironmentMarkerSolver {
             : !comparison.operator().equals("==="));
   }
 
-  /// Returns marker environments with at least one supported Python version from each range that
-  /// the comparisons distinguish.
+  /// Picks sample Python versions for testing the comparisons, such as versions below, at and above
+  /// 3.9 for `python_version < "3.9"`.
+  ///
+  /// @return for each sample, the values of `python_version` and `python_full_version`
   private List<Map<String, String>> selectRepresentativePythons(Stream<Comparison> comparisons) {
     String versionBounds =
         comparisons

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// A list from a project's build settings, such as the requirements, that static analysis may
-/// determine only in part.
+/// A list, such as a project's requirements, whose exact contents may be unknown without running
+/// the build.
 ///
 /// @param certainItems the items present in every build
-/// @param possibleItems the certain items, plus the items present only under some conditions
-/// @param mayHaveUnknownItems true if build code may add further items
+/// @param possibleItems all known items, including those present only in some builds
+/// @param mayHaveUnknownItems true if the build may add items beyond `possibleItems`
 public record PartiallyKnownList<T>(
     List<T> certainItems, List<T> possibleItems, boolean mayHaveUnknownItems) {
   public static <T> PartiallyKnownList<T> of(Collection<T> items) {

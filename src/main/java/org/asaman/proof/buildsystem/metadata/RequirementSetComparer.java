@@ -18,10 +18,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
-/// Compares sets of requirements by meaning rather than by text, because build backends rewrite
-/// version specifiers and markers.
-///
-/// [EnvironmentMarkerSolver] compares the markers.
+/// Compares sets of requirements by meaning rather than by text. For example, a build backend may
+/// rewrite `foo~=1.2` as the equivalent `foo>=1.2,<2`.
 public final class RequirementSetComparer {
   private static final int MAX_STEPS = 4_000_000;
   private static final int MAX_CANDIDATES_PER_PACKAGE = 200;
@@ -41,10 +39,10 @@ public final class RequirementSetComparer {
       requirementsByPackage;
   private long stepCount;
 
-  /// Creates a comparer for the requirements of one project.
+  /// Creates a comparer that checks other requirements against the given requirements of a project.
   ///
-  /// @param requiresPython the supported Python versions; a backend may drop a marker that is true
-  ///   for every supported version
+  /// @param requiresPython the project's supported Python versions; markers are compared only for
+  ///   these versions
   public RequirementSetComparer(
       Collection<DeclaredRequirement> requirements,
       ProjectName projectName,
@@ -57,7 +55,7 @@ public final class RequirementSetComparer {
             .collect(Collectors.groupingBy(DeclaredRequirement::requiredPackage));
   }
 
-  /// Returns the elements of `otherRequirements` that this comparer's requirements do not imply.
+  /// Returns the given requirements that have no equivalent among the project's own requirements.
   public List<DeclaredRequirement> findUncovered(List<DeclaredRequirement> otherRequirements) {
     return otherRequirements.stream()
         .filter(requirement ->
@@ -68,10 +66,11 @@ public final class RequirementSetComparer {
         .toList();
   }
 
-  /// Returns the published requirements that the project does not declare. Unlike [#findUncovered],
-  /// also reports an undeclared package whose marker matches no supported Python, because backends
-  /// never add such requirements.
+  /// Returns the requirements in the published metadata that the project's source does not declare.
   public List<DeclaredRequirement> findUndeclared(List<DeclaredRequirement> publishedRequirements) {
+    // `findUncovered` accepts any requirement whose marker matches no supported Python. Backends
+    // never add such a requirement, so also report every package that the project does not name at
+    // all.
     Set<DeclaredRequirement> uncoveredRequirements =
         new HashSet<>(findUncovered(publishedRequirements));
     return publishedRequirements.stream()
@@ -88,10 +87,11 @@ public final class RequirementSetComparer {
         && !requirement.mayApplyWithoutExtras();
   }
 
-  /// Returns the requirements plus the expansion of self-references such as `myproject[test]`.
-  /// hatchling replaces each self-reference with the requirements of that extra.
+  /// Returns the given requirements, plus those that they pull in through the project's own extras.
+  /// For example, `myproject[test]` adds the requirements of the `test` extra.
   private List<DeclaredRequirement> expandSelfReferences(
       List<DeclaredRequirement> declaredRequirements) {
+    // hatchling performs this expansion when it writes a wheel's metadata.
     List<DeclaredRequirement> expandedRequirements = new ArrayList<>(declaredRequirements);
     declaredRequirements.stream()
         .filter(this::isSelfReference)
@@ -135,8 +135,8 @@ public final class RequirementSetComparer {
     return expandedRequirements.stream();
   }
 
-  /// Returns true once the comparison has exceeded [#MAX_STEPS]. After that, specifiers and markers
-  /// match only if they are identical.
+  /// Returns true if the comparison has used up its work limit. Callers then fall back to a cheap
+  /// equality check.
   private boolean isStepLimitExceeded() {
     return stepCount > MAX_STEPS;
   }
@@ -214,8 +214,8 @@ public final class RequirementSetComparer {
         .anyMatch(Version::isPrerelease);
   }
 
-  /// Returns the versions found in the text, plus versions just below and above each, as sample
-  /// values for comparing specifiers.
+  /// Returns sample versions at, just below and just above each version number in the text. For
+  /// example, the samples for `>=1.2` include `1.1.999`, `1.2` and `1.3`.
   public static Stream<String> generateBoundaryVersions(String text) {
     Set<String> boundaryVersions = new TreeSet<>(Set.of("0.0.1", "99999999"));
     VERSION_PATTERN

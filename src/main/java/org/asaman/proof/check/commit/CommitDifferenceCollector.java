@@ -19,7 +19,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 
-/// Collects the findings of a comparison between a release and its Git commit.
+/// Collects the differences between a published release and its Git commit.
 final class CommitDifferenceCollector {
   private static final int MAX_LISTED_PATHS = 3;
 
@@ -29,8 +29,8 @@ final class CommitDifferenceCollector {
   private final Set<String> explainedPaths = new HashSet<>();
   private Optional<String> buildFailure = Optional.empty();
 
-  /// Marks the difference at `path` as harmless, because a known rule covers the difference or a
-  /// build reproduced it.
+  /// Records that a file's difference from the Git commit is harmless, and removes the file from
+  /// the report.
   void markExplained(String path) {
     findings.removeFinding(path);
     explainedPaths.add(path);

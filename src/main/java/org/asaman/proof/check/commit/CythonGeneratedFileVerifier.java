@@ -25,10 +25,8 @@ import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Verifies the Cython-generated files of a release by running Cython on the commit's `.pyx` files
-/// in the sandbox. A file passes if the output is byte-identical.
-///
-/// The untrusted release determines only the Cython version and which of a few fixed commands runs.
+/// Verifies the Cython-generated C and C++ files in an sdist by regenerating them from the Git
+/// commit's `.pyx` files in a sandbox. A file passes if the output is byte-identical.
 record CythonGeneratedFileVerifier(
     Release release,
     ReleaseFilesWithGitBlobIds releaseFiles,
@@ -43,8 +41,8 @@ record CythonGeneratedFileVerifier(
   private static final String BACKEND_FILE_NAME = "cython_backend.py";
 
   private record CythonJob(String outputPath, Version cythonVersion, boolean usesCythonize) {
-    /// Formats this job as a line of the `jobs` file: the output path, the Python module to run,
-    /// and the module's arguments.
+    /// Formats this Cython run as the output path followed by the command, such as `a.c cython -3
+    /// a.pyx`.
     String formatJobLine(String languageLevelOption) {
       String compiler = outputPath.endsWith(".cpp") ? "cython --cplus" : "cython";
       return String.join(
@@ -56,12 +54,15 @@ record CythonGeneratedFileVerifier(
     }
   }
 
-  /// Regenerates the release's unverified Cython output and clears the finding for each identical
-  /// file.
+  /// Runs Cython on the Git commit, and marks each published C or C++ file as verified if Cython
+  /// reproduces it exactly.
   ///
-  /// @param alreadyBuiltPaths the paths to skip, because the commit's regular build produces them
+  /// @param alreadyBuiltPaths the files to skip, because a normal build of the commit already
+  ///   produced them
   void verify(Set<String> alreadyBuiltPaths, Path workDirectory)
       throws IOException, InterruptedException {
+    // The untrusted sdist determines only the Cython version and which of a few fixed commands
+    // runs.
     List<CythonJob> jobs = findJobs(alreadyBuiltPaths);
     if (jobs.isEmpty()) {
       return;

@@ -30,11 +30,11 @@ import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Builds a Git commit in the sandbox, and clears the findings for release files that the build
-/// reproduces.
+/// Verifies published files that are generated at build time, such as `_version.py`, by building
+/// the Git commit in a sandbox and comparing the output.
 ///
-/// The untrusted release controls only two build inputs: the project version and the Cython
-/// version.
+/// The published release is untrusted, so the build takes only the project version and the Cython
+/// version from it.
 record GeneratedSourceFileVerifier(
     Release release,
     ReleaseFilesWithGitBlobIds releaseFiles,
@@ -117,10 +117,12 @@ record GeneratedSourceFileVerifier(
         .map(version -> "cython==" + version);
   }
 
-  /// Returns the configuration for building a commit. Keeps the user's build tools and environment
-  /// variables, but drops patches and extra sources, which are not part of the commit.
+  /// Returns the user's build settings for a package, adapted for building its unmodified Git
+  /// commit.
   static PackageBuildConfig createBuildConfig(
       ProjectConfig config, Release release, String projectDirectory) {
+    // Keep the user's build dependencies and environment variables. Drop patches and extra sources,
+    // which are not part of the commit.
     PackageBuildConfig packageConfig = config.forPackage(release.name(), release.version());
     return packageConfig
         .filterByStage(PackageSettingDefinition.Stage.BUILD)

@@ -6,11 +6,11 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.VerificationFinding;
 
-/// The differences already found between a release's files and its Git commit. Builds mostly copy
-/// files, so this avoids reporting the same differences again when the built wheels are compared.
+/// The files already known to differ between a release and its Git commit. The later comparison of
+/// the built wheels uses this record to avoid reporting a file twice.
 ///
-/// @param reportedFiles the files that already have a finding or note
-/// @param acceptedFiles the files found to be harmless, identified by file name and content
+/// @param reportedFiles the files whose difference was already reported
+/// @param acceptedFiles the files whose difference does not count as a mismatch
 public record KnownCommitDifferences(
     Set<FindingFingerprint> reportedFiles, Set<FindingFingerprint> acceptedFiles) {
   static FindingFingerprint toFileNameKey(FindingFingerprint file) {
@@ -18,8 +18,10 @@ public record KnownCommitDifferences(
         ArchiveMemberPaths.fileName(file.path()), file.sha256(), file.source());
   }
 
-  /// Returns true if a difference between wheels only repeats a difference already reported between
-  /// the release and its Git commit.
+  /// Returns true if a difference in a wheel's file was already reported for the source file that
+  /// it was copied from.
+  ///
+  /// @param predictedContents maps paths in the wheel to source paths
   boolean isAlreadyReported(
       VerificationFinding wheelFinding, PredictedWheelContents predictedContents) {
     return wheelFinding

@@ -11,8 +11,8 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 /// Checks whether a released file differs only in lines that also vary between two builds of the
 /// same commit, such as a timestamp.
 final class NondeterministicLineDetector {
-  /// The placeholder for a run of lines that vary between builds. No real line can equal a line
-  /// break.
+  /// The placeholder for consecutive lines that vary between builds. Lines are stored without their
+  /// line breaks, so this value cannot be confused with a real line.
   private static final String VARYING_LINES_MARKER = "\n";
 
   private NondeterministicLineDetector() {}

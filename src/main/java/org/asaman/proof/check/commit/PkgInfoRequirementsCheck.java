@@ -16,20 +16,19 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Checks that an sdist's `PKG-INFO` declares the same requirements as the wheel built from the
+/// Checks that an sdist's `PKG-INFO` lists the same requirements as a wheel built from the Git
 /// commit.
 ///
-/// Since metadata version 2.2, uv reads an sdist's requirements from `PKG-INFO` instead of from the
-/// built wheel.
+/// uv trusts the requirements in `PKG-INFO` (metadata version 2.2 or later), so a tampered file
+/// could make it install extra packages.
 final class PkgInfoRequirementsCheck {
   private static final String PKG_INFO = "PKG-INFO";
   private static final String METADATA = WheelFileTree.DIST_INFO_DIRECTORY + "METADATA";
 
   private PkgInfoRequirementsCheck() {}
 
-  /// Returns a finding if `PKG-INFO` differs from the `METADATA` of the commit's wheel. The finding
-  /// is only informational if just the formatting differs, or if `Requires-Dist` is declared
-  /// dynamic.
+  /// Compares the sdist's `PKG-INFO` with the `METADATA` of the wheel built from the Git commit,
+  /// and returns the difference, if any.
   static Optional<VerificationFinding> compare(
       WheelName wheelName,
       SdistFileTree sdist,
@@ -58,6 +57,8 @@ final class PkgInfoRequirementsCheck {
     if (!differs) {
       findings.addChangedFile(FindingType.REQUIREMENTS, fileTrees, METADATA, PKG_INFO);
     }
+    // The finding is only informational if just the formatting differs, or if `Requires-Dist` is
+    // declared dynamic.
     VerificationFinding finding =
         fileTrees.attachFingerprint(
             findings.sortedFindings().getFirst().withType(FindingType.NOT_BUILT_FROM_COMMIT),

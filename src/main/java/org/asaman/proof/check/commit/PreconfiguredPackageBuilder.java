@@ -17,10 +17,10 @@ import org.asaman.proof.result.recipe.BuildDependencyConstraints;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// Builds source packages with a fixed choice of build tools and options.
+/// Builds wheels and sdists with a fixed set of build dependencies and options.
 ///
-/// @param buildDependencies the build tool versions
-/// @param recipe the options of an earlier rebuild, or empty to build as an installer would
+/// @param recipe the build options that were used to reproduce the published wheel, or empty to
+///   build as pip would
 record PreconfiguredPackageBuilder(
     ToolSelection.Resolved buildDependencies,
     PublishedWheelRebuilder rebuilder,
@@ -28,13 +28,12 @@ record PreconfiguredPackageBuilder(
   private static final SdistFileListing EMPTY_LISTING =
       new SdistFileListing(new TreeMap<>(), Set.of());
 
-  /// Creates a builder that takes no settings from the release, and resolves build tools as of the
-  /// day after the commit.
-  ///
-  /// If the Python version was released later, its release date is used instead, because older
-  /// tools may not run on that Python.
+  /// Creates a builder with default options and the build dependency versions that were current at
+  /// the time of the commit.
   static PreconfiguredPackageBuilder createDefault(
       SourcePackage commit, PublishedWheelRebuilder rebuilder) {
+    // If this Python version was released after the commit, use its release date instead. Older
+    // build dependencies may not run on it.
     Instant dayAfterCommit = commit.sdist().uploadTime().orElseThrow().plus(Duration.ofDays(1));
     return new PreconfiguredPackageBuilder(
         new ToolSelection.Resolved(
@@ -53,7 +52,7 @@ record PreconfiguredPackageBuilder(
         recipe);
   }
 
-  /// Returns a copy of this builder that uses the newest build tools available at the cutoff date.
+  /// Returns a copy of this builder without the version pins on its build dependencies.
   PreconfiguredPackageBuilder withUnpinnedBuildDependencies() {
     return withBuildDependencies(List.of());
   }

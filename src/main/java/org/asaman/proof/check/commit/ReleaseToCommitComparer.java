@@ -31,12 +31,13 @@ public final class ReleaseToCommitComparer {
 
   private ReleaseToCommitComparer() {}
 
-  /// The result of comparing the files of a release with a commit.
+  /// The result of comparing a release's files with its Git commit.
   ///
   /// @param obstacles the reasons why the comparison is incomplete, such as a submodule that could
   ///   not be fetched
-  /// @param strayFileDetector tracks added or changed files that are harmless only if no wheel
-  ///   installs them
+  /// @param uncheckedFindings the files that could not be checked, such as compiled binaries
+  /// @param strayFileDetector checks later that added or changed sdist files that seemed unused do
+  ///   not end up in a wheel
   public record ComparisonResult(
       List<GitRepositoryCheckResult.RepositoryProblem> obstacles,
       List<VerificationFinding> findings,
@@ -45,12 +46,12 @@ public final class ReleaseToCommitComparer {
       UncommittedFileInWheelDetector strayFileDetector,
       KnownCommitDifferences knownDifferences) {}
 
-  /// Compares the release's files with the commit. If differences remain, builds the commit in the
-  /// sandbox to see whether the build generates them.
+  /// Compares a release's files with its Git commit. If some files differ, builds the commit in a
+  /// sandbox to check whether the build generates them.
   ///
   /// @param projectDirectory the project's directory in the repository; empty for the root
-  /// @param rebuilders one per Python version, in order of preference; if the list is empty, no
-  ///   package code runs
+  /// @param rebuilders the builders to try, one per Python version; pass an empty list to skip the
+  ///   build
   public static ComparisonResult compare(
       Release release,
       ReleaseFilesWithGitBlobIds releaseFiles,
@@ -94,22 +95,25 @@ public final class ReleaseToCommitComparer {
     return collector.toResult(releaseFiles.files(), commit);
   }
 
-  /// Reads the project's build configuration from the commit. Git submodules inside a Python
-  /// package are included even if the release omits them.
+  /// Analyzes the build settings in a Git commit.
+  ///
+  /// @param publishedFiles the published sdist or wheel; the commit's paths are adjusted to match
+  ///   an sdist's layout
   private static StaticallyAnalyzedProject analyzeProject(
       CommitFileTree commit, FileTree publishedFiles, Release release) {
     commit.prefetch(StaticallyAnalyzedProject.FILES_TO_PREFETCH);
     if (publishedFiles instanceof SdistFileTree sdist) {
       CommitToSdistPathMapper.remapCommitPaths(commit, sdist);
     }
+    // Git submodules inside a Python package are loaded too, even if the release omits them.
     StaticallyAnalyzedProject project = StaticallyAnalyzedProject.analyze(commit, release);
     return commit.loadSubmodules(project.predictedContents()::isSourcePathInPackage)
         ? StaticallyAnalyzedProject.analyze(commit, release)
         : project;
   }
 
-  /// Returns true if the sdist's build configuration appears to be generated: no configuration file
-  /// matches the commit, and the commit does not declare the released project.
+  /// Returns true if the sdist's build files, such as `setup.py`, appear to have been generated at
+  /// release time instead of coming from the Git commit.
   private static boolean hasGeneratedBuildConfig(
       FileTree sdist, StaticallyAnalyzedProject project) {
     FileTree commit = project.files();
@@ -125,9 +129,10 @@ public final class ReleaseToCommitComparer {
             .orElse(!commit.hasFile("setup.py"));
   }
 
-  /// Returns the reason why the project in the commit is not the released project, or empty if they
-  /// match. A repository may contain other projects, such as samples, which must never pass as the
-  /// release.
+  /// Checks that the Git commit holds the released project, rather than another version or a sample
+  /// project in the same repository.
+  ///
+  /// @return a description of the mismatch, or empty if there is none
   private static Optional<String> describeProjectMismatch(
       CommitFileTree commit, StaticallyAnalyzedProject project) {
     Release release = project.release();
@@ -185,19 +190,22 @@ public final class ReleaseToCommitComparer {
             memberSource -> findings.addUncheckedFile(memberSource.path(), "it is machine code"));
   }
 
-  /// Returns true if only metadata differs and `setup.py` mentions `version_info`. The requirements
-  /// and entry points may then depend on the publisher's Python version.
+  /// Returns true if the differences might be caused by the publisher building with another Python
+  /// version.
   private static boolean mayDependOnPythonVersion(
       CommitFileTree commit, FindingCollector findings) {
+    // A `setup.py` that reads `sys.version_info` may choose its requirements and entry points by
+    // Python version.
     return findings.sortedFindings().stream()
             .map(VerificationFinding::path)
             .allMatch(GeneratedSourceFileVerifier::isMetadata)
         && commit.readText("setup.py").contains("version_info");
   }
 
-  /// Returns true if all findings concern unverified Cython output. Another Python version may
-  /// reproduce that output, because Cython's string compression depends on the Python version.
+  /// Returns true if all remaining differences are in files that Cython appears to have generated.
   private static boolean hasOnlyCythonFindings(CommitFileTree commit, FindingCollector findings) {
+    // Another Python version may reproduce such files, because Cython compresses strings
+    // differently depending on the Python version.
     return findings.sortedFindings().stream()
         .allMatch(finding ->
             finding.type() == FindingType.NOT_CHECKED

@@ -23,10 +23,10 @@ import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingType;
 
-/// Compares an sdist with a Git commit without running a build, and checks that both would install
-/// the same files.
+/// Compares an sdist with its Git commit file by file, without running a build.
 ///
-/// Only the commit's build configuration is trusted to justify a difference.
+/// The sdist may have been tampered with, so only the commit's build settings decide which
+/// differences are harmless.
 record SdistToCommitComparer(
     SdistFileTree sdist,
     CommitFileTree commit,
@@ -176,10 +176,12 @@ record SdistToCommitComparer(
         || entry.presence() == PredictedWheelContents.ExpectedPresence.LISTED;
   }
 
-  /// Returns true if the sdist must contain this file of the commit. If a build script selects the
-  /// data files, as with Meson, the sdist is expected to contain the data files of every package.
+  /// Returns true if a file from the Git commit should also be in the sdist, because the wheel is
+  /// likely to need it.
   private boolean isExpectedInSdist(
       String installedPath, PredictedWheelContents.PredictedFile entry) {
+    // If a build script selects the data files, as with Meson, expect the data files of every
+    // package.
     return isSelectedForWheel(entry)
         || (commitProject.predictedContents().isInstalledPathInPackage(installedPath)
             && !FileExecutionRisk.isTestOrSample(installedPath)
@@ -188,8 +190,8 @@ record SdistToCommitComparer(
                     && !installedPath.contains("/."))));
   }
 
-  /// Returns true if setuptools treats the module as data, because its directory is not a package.
-  /// setuptools includes such a file only if the configuration lists it.
+  /// Returns true if setuptools treats the Python file as optional data, because the file is inside
+  /// a directory without an `__init__.py`.
   private boolean isSetuptoolsDataFile(PredictedWheelContents.PredictedFile module) {
     return commitProject.usesAnyBackend("setuptools")
         && module.presence() == PredictedWheelContents.ExpectedPresence.OPTIONAL
@@ -240,9 +242,11 @@ record SdistToCommitComparer(
         .forEach(path -> collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, path));
   }
 
-  /// Reports a finding if the sdist omits the commit's hermetic build lock file. Without that file,
-  /// a rebuild would not compare machine code byte for byte.
+  /// Reports a problem if the Git commit has a lock file that pins Python and the compilers, but
+  /// the sdist omits that file.
   private void reportMissingBuildLock() {
+    // Machine code must match byte for byte only if the sdist has this lock file, so removing the
+    // file would weaken verification.
     String path = BuildLockFile.PROJECT_LOCK_NAME;
     if (!sdist.hasFile(path)
         && commit.hasFile(path)

@@ -13,11 +13,10 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Detects wheels that install a stray file. A stray file is an sdist file that does not match the
-/// commit, but was tolerated because the build configuration does not install it.
+/// Detects wheels that contain an sdist file whose content is not in the release's Git commit. Such
+/// files are tolerated in the sdist only as long as they are not installed.
 ///
-/// @param findingsByContentHash the finding to report for each stray file; excludes copies of files
-///   that match the commit
+/// @param findingsByContentHash the finding to report for each uncommitted file
 public record UncommittedFileInWheelDetector(
     Map<String, VerificationFinding> findingsByContentHash) {
   public static final UncommittedFileInWheelDetector NONE =
@@ -51,8 +50,8 @@ public record UncommittedFileInWheelDetector(
     return new UncommittedFileInWheelDetector(findingsByHash);
   }
 
-  /// Returns a finding for each stray (uncommitted) sdist file whose content is in the wheel.
-  /// Documents in `.dist-info`, such as licenses, are allowed.
+  /// Returns a finding for each file that the wheel takes from the sdist but that was never
+  /// committed to Git. Documents in `.dist-info`, such as licenses, are not reported.
   public List<VerificationFinding> findUncommittedFiles(WheelFileTree wheel) {
     return wheel.paths().stream()
         .flatMap(path ->

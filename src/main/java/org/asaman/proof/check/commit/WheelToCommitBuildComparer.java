@@ -38,15 +38,12 @@ import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
-/// Builds a wheel from a Git commit and compares that wheel with the release's wheel. This exposes
-/// changes in an sdist that affect its build.
+/// Checks that building a release's Git commit gives the same wheel as the release itself. This
+/// detects an sdist that was modified to build differently.
 ///
-/// The release influences the build of the commit only through build tool versions and rebuild
-/// options.
-///
-/// @param fileName the name of the sdist, or of the wheel if the release has no sdist
-/// @param commitSource supplies the commit as a source package, or throws if the commit could not
-///   be read
+/// @param fileName the name of the release's sdist, or of its wheel if there is no sdist
+/// @param commitSource supplies the commit's source code
+/// @param knownDifferences the differences that were already reported
 public record WheelToCommitBuildComparer(
     Release release,
     String fileName,
@@ -55,14 +52,15 @@ public record WheelToCommitBuildComparer(
     KnownCommitDifferences knownDifferences,
     List<PublishedWheelRebuilder> rebuilders,
     ProjectConfig config) {
-  /// Reads the commit immediately, while the repository is still open. The returned supplier yields
-  /// the source package or rethrows the read error.
+  /// Reads a Git commit's source code for a later build. A read error is deferred until the
+  /// returned supplier is called.
   public static Supplier<SourcePackage> readCommitSource(
       GitCommitTree tree,
       String projectDirectory,
       Release release,
       PublishedWheelRebuilder rebuilder,
       ProjectConfig config) {
+    // Read now, because the repository may be closed by the time the supplier is called.
     try {
       SourcePackage source =
           rebuilder.readCommit(
@@ -77,11 +75,11 @@ public record WheelToCommitBuildComparer(
     }
   }
 
-  /// Returns the differences between the commit's wheel and the release's wheel. If the commit
-  /// cannot be built at all, returns only an informational note.
+  /// Builds a wheel from the Git commit and returns its differences from the release's wheel. A
+  /// commit that fails to build gives only an informational note.
   ///
-  /// @param rebuildSummary how the published wheel was rebuilt; [LocalRebuildSummary#NONE] if there
-  ///   was no rebuild
+  /// @param rebuildSummary describes an earlier build of the release's sdist, if any, whose
+  ///   settings are reused
   public List<VerificationFinding> compare(LocalRebuildSummary rebuildSummary)
       throws InterruptedException {
     try {
@@ -96,8 +94,9 @@ public record WheelToCommitBuildComparer(
         CommitBuild _ = buildWithFallback(source, List.of(defaultBuilder));
         return List.of(brokenSdistFinding);
       }
-      // Fall back to the default builder, so that a release cannot evade this check by naming build
-      // tools or options that fail.
+      // The untrusted release influences this build only through build dependency versions and
+      // build options. Fall back to the default builder, so that a release cannot evade the check
+      // by choosing values that fail.
       return compareWheels(
           releaseWheel,
           source,
@@ -139,8 +138,7 @@ public record WheelToCommitBuildComparer(
     }
   }
 
-  /// Compares the commit's wheel with the release's wheel. A non-transient error is reported as an
-  /// extra finding, so that an error cannot hide earlier findings.
+  /// Returns the differences between the wheel built from the Git commit and the release's wheel.
   private List<VerificationFinding> compareWheels(
       WheelWithBuildSettings releaseWheel, SourcePackage source, CommitBuild commitBuild)
       throws InterruptedException {
@@ -169,13 +167,17 @@ public record WheelToCommitBuildComparer(
         }
       }
     } catch (AsamanException e) {
+      // Report the error as one more finding. Throwing would hide the findings collected so far.
       findings.add(createBrokenSdistFinding(e));
     }
     return findings;
   }
 
-  /// Runs an extra build of the commit, and downgrades the findings that this build explains to
-  /// informational notes. If the build fails, the findings stay unchanged.
+  /// Downgrades reported differences to informational notes if an additional build shows that they
+  /// are harmless.
+  ///
+  /// @param extraBuild runs the build, and returns a predicate that matches the harmless
+  ///   differences
   private static void downgradeExplainedFindings(
       List<VerificationFinding> findings,
       ValueOrProblem.Step<Predicate<VerificationFinding>> extraBuild)
@@ -186,6 +188,7 @@ public record WheelToCommitBuildComparer(
         findings.replaceAll(finding -> isExplained.test(finding) ? finding.asNote() : finding);
       }
     } catch (AsamanException e) {
+      // If the extra build fails, the findings stay unchanged.
       Problem _ = rethrowIfTransient(e);
     }
   }
@@ -197,8 +200,7 @@ public record WheelToCommitBuildComparer(
                 FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(rethrowIfTransient(e)))));
   }
 
-  /// Returns an informational note saying that the commit was not built. The result then depends
-  /// only on the file-by-file comparison.
+  /// Returns a single informational note that tells the user why the Git commit was not built.
   public List<VerificationFinding> createNotBuiltNote(String reason) {
     return List.of(
         VerificationFinding.of(FindingType.NOT_CHECKED, fileName)
@@ -238,16 +240,18 @@ public record WheelToCommitBuildComparer(
             GeneratedSourceFileVerifier.createBuildConfig(config, release, ""));
   }
 
-  /// Builds an sdist from the commit and a wheel from that sdist, as most publishers do. Such a
-  /// wheel lacks the files that the sdist excludes.
+  /// Builds the commit the way most publishers do: first an sdist, then a wheel from that sdist.
   ///
-  /// @return a predicate that matches the findings that disappear with this two-step build
+  /// @return a predicate that is true for each reported difference that no longer occurs in this
+  ///   wheel
   private Predicate<VerificationFinding> explainByBuildViaSdist(
       WheelWithBuildSettings releaseWheel,
       PreconfiguredPackageBuilder builder,
       SourcePackage source,
       Supplier<StaticallyAnalyzedProject> project)
       throws InterruptedException {
+    // Unlike a wheel built directly from the commit, this wheel lacks the files that the sdist
+    // excludes.
     try (ScratchFolder workDirectory = store().createScratchFolder("commit")) {
       Path builtSdist = builder.buildSdist(source, workDirectory.path());
       Set<String> differingPaths =
@@ -325,14 +329,14 @@ public record WheelToCommitBuildComparer(
         .toList();
   }
 
-  /// Converts a content difference between the wheels to a `NOT_BUILT_FROM_COMMIT` finding.
-  ///
-  /// Findings on machine code lose their fingerprint, because the compiled bytes vary between
-  /// machines. Accepting such a finding applies to the published file instead.
+  /// Relabels a difference between two wheels so that the report says the file was not built from
+  /// the Git commit.
   private VerificationFinding toCommitFinding(VerificationFinding finding) {
     if (finding.type().isAboutArchiveStructure()) {
       return finding;
     }
+    // Drop the fingerprint of machine code, because locally compiled bytes vary between machines. A
+    // user who accepts such a finding accepts the published file instead.
     VerificationFinding commitFinding =
         finding
             .withType(FindingType.NOT_BUILT_FROM_COMMIT)

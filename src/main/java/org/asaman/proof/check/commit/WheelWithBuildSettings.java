@@ -14,11 +14,12 @@ import org.asaman.proof.result.recipe.LocalRebuildSummary;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 
-/// A wheel of a release, paired with a builder that can build the release's commit with the same
-/// tools and options.
+/// A wheel, together with a builder configured to match how that wheel was built. The builder is
+/// used to build a comparable wheel from the Git commit.
 record WheelWithBuildSettings(
     WheelName name, Digest wheelDigest, PreconfiguredPackageBuilder builder) {
-  /// Uses the published wheel directly, for a release that has no sdist.
+  /// Creates an instance for a published wheel, pinning the build backend to the version named in
+  /// the wheel's metadata.
   static WheelWithBuildSettings ofWheel(
       String fileName,
       Digest wheelDigest,
@@ -33,7 +34,7 @@ record WheelWithBuildSettings(
                 commit.buildSystem())));
   }
 
-  /// Builds a wheel from the sdist, for a release that has no published wheel.
+  /// Builds a wheel from the sdist, and returns the wheel together with the build settings used.
   static WheelWithBuildSettings ofSdist(
       SourcePackage sdist, PreconfiguredPackageBuilder defaultBuilder) throws InterruptedException {
     PublishedWheelRebuilder.RebuiltWheel builtWheel =
@@ -48,8 +49,8 @@ record WheelWithBuildSettings(
                 .toList()));
   }
 
-  /// Reuses the wheel of an earlier rebuild. Builds the wheel again if it is no longer cached or if
-  /// the compiler may have changed.
+  /// Returns the wheel and the build settings of an earlier build of the sdist. Repeats that build
+  /// if the cached wheel cannot be reused.
   static WheelWithBuildSettings ofRebuild(
       LocalRebuildSummary rebuildSummary,
       SourcePackage sdist,
@@ -64,6 +65,8 @@ record WheelWithBuildSettings(
                 candidate.interpreter().minorVersion().equals(recipe.pythonMinorVersion()))
             .findFirst()
             .orElse(rebuilders.getFirst());
+    // Reuse a compiled wheel only if its compiler was pinned. The system compiler may have changed
+    // since that build.
     Optional<Digest> cachedWheelDigest =
         rebuilder
             .store()

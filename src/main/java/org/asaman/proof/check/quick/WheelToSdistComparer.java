@@ -228,9 +228,10 @@ public final class WheelToSdistComparer {
     return paths;
   }
 
-  /// Reports the expected files that the wheel lacks. A missing file can change behaviour, for
-  /// example when an import falls back to less secure code.
+  /// Reports the files that the build configuration includes but the wheel lacks.
   private void reportMissingFiles() {
+    // Removing a file can be an attack. For example, a failed import may make the package fall back
+    // to less secure code.
     Set<String> moduleDirectories =
         publishedFiles.paths().stream()
             .filter(path -> path.endsWith(".py"))

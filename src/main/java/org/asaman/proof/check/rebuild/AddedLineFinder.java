@@ -11,8 +11,7 @@ import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Finds lines that a file has in the published wheel but not in the rebuilt wheel. Reads both
-/// files in full, because the archive diff is truncated.
+/// Finds the lines that the published version of a file adds, compared with the rebuilt version.
 record AddedLineFinder(PublishedAndRebuiltWheels wheels, String path) {
 
   /// Returns true if the rebuilt file contains every non-blank line of the published file, in the
@@ -23,8 +22,8 @@ record AddedLineFinder(PublishedAndRebuiltWheels wheels, String path) {
         && findFirstAddedLine().isEmpty();
   }
 
-  /// Returns the first line that the published file adds or moves compared with the rebuilt file,
-  /// sanitized for display.
+  /// Returns the first line of the published file that is new or out of order compared with the
+  /// rebuilt file. The line is sanitized for display.
   Optional<String> findFirstAddedLine() {
     Optional<List<String>> rebuiltContent =
         wheels.rebuilt.hasFile(path) ? readLines(wheels.rebuilt) : Optional.of(List.of());
@@ -37,6 +36,7 @@ record AddedLineFinder(PublishedAndRebuiltWheels wheels, String path) {
   }
 
   private Optional<List<String>> readLines(WheelFileTree wheel) {
+    // Read the whole file, because the diff in the report may be truncated.
     return wheel
         .readBytes(path)
         .map(FileContentClassifier::decodeLatin1)

@@ -63,8 +63,8 @@ record BuildBackendNameAndVersion(String name, String version) {
     };
   }
 
-  /// Returns true for setuptools 71 through 75.5, which use a separately installed `wheel` package,
-  /// if present, to write `METADATA`.
+  /// Returns true for setuptools 71 through 75.5. These versions let the `wheel` package write
+  /// `METADATA` if that package is installed.
   boolean usesInstalledWheelPackage() {
     return name.equals("setuptools")
         && Version.tryParse(version)

@@ -14,19 +14,24 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.sdist.SdistFileListing;
 
-/// The estimated time at which a published wheel was built. A rebuild uses the build tool versions
-/// that were available at that time.
+/// The estimated time at which a published wheel was built. A rebuild uses the versions of the
+/// build dependencies that were available at that time.
 record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
-  /// The source of a build date: an explicit value such as the upload time, the timestamps in the
-  /// archives, or nothing at all.
+  /// Where the estimate of a wheel's build date comes from.
   enum DateSource {
+    /// The build date was supplied directly, for example as the wheel's upload time on the index.
     STATED,
+    /// The build date was guessed from the sdist's upload time or from file timestamps in the wheel
+    /// and sdist.
     ARCHIVES,
+    /// No build date could be found, so today's date is used.
     NONE
   }
 
-  /// Estimates when a wheel was built. Uses `statedTime` if present, or else the later of the
-  /// sdist's upload time and one day after the newest file in the wheel or sdist.
+  /// Estimates when a wheel was built, from the sdist's upload time and the file timestamps in both
+  /// archives.
+  ///
+  /// @param statedTime a known date, such as the wheel's upload time, to use instead of an estimate
   static EstimatedWheelBuildDate estimate(
       Optional<Instant> statedTime,
       WheelArchiveProperties wheel,
@@ -49,8 +54,8 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
             () -> new EstimatedWheelBuildDate(now.truncatedTo(ChronoUnit.DAYS), DateSource.NONE));
   }
 
-  /// Returns the numbers of days to go back from the build date when retrying with older build
-  /// tools.
+  /// Returns offsets in days before the build date. If a rebuild fails or differs, it is retried
+  /// with the build dependencies that were current at each offset.
   List<Integer> lookbackDays() {
     return dateSource == DateSource.NONE
         ? List.of(150, 300, 450, 600, 750, 900, 1200, 1500, 1800)
@@ -73,11 +78,14 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
     };
   }
 
-  /// Returns the release date if the sdist and wheel appear to come from `asaman build --release`.
-  /// That command stamps every sdist file with the release date, and gives the wheel a fixed
-  /// default timestamp (rounded to an even second by ZIP).
+  /// Returns the release date that `asaman build --release` stores in an sdist's file timestamps,
+  /// or empty if the release appears to be built another way.
+  ///
+  /// @param wheelEpochSeconds the timestamp of the files in the wheel
   static Optional<Instant> findAsamanReleaseDate(
       long wheelEpochSeconds, SdistFileListing sdistListing) {
+    // That command gives all sdist files one timestamp, and gives the wheel the default timestamp.
+    // Divide by 2, because ZIP rounds down to even seconds.
     return wheelEpochSeconds / 2 == BuildSettings.DEFAULT_EPOCH / 2
             && sdistListing.modificationTimes().distinct().count() == 1
         ? ReleaseDateFinder.newestPlausibleTime(sdistListing.modificationTimes())

@@ -19,8 +19,8 @@ import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 final class HermeticBuildDetector {
   private HermeticBuildDetector() {}
 
-  /// Selects the build lock whose pinned toolchain fits the wheel's Python and platform tags. Falls
-  /// back to the first lock if none fits.
+  /// Selects the section of a multi-platform lock file that pins compilers for the wheel's Python
+  /// and platform. Returns the first section if none does.
   static BuildLock selectTargetLock(MultiTargetBuildLock lock, WheelName wheel) {
     return Stream.of(false, true)
         .flatMap(allowAnyPlatformTag ->
@@ -32,12 +32,11 @@ final class HermeticBuildDetector {
         .orElse(lock.first());
   }
 
-  /// Returns the hermetic build settings that may have produced the wheel, most likely first. The
-  /// candidates differ only in platform tag and symbol stripping. The list is empty if the lock
-  /// pins no toolchain for this wheel.
+  /// Returns the settings to try when rebuilding a wheel with the compilers pinned in `lock`, most
+  /// likely first. Returns an empty list if those compilers are for another Python or platform.
   ///
-  /// @param canonicalEpochSeconds the timestamp of all files in the wheel, if asaman wrote the
-  ///   archive
+  /// @param canonicalEpochSeconds the timestamp shared by all files in the wheel; present only if
+  ///   the wheel is in asaman's normalized ZIP format
   static List<HermeticRebuildSettings> findCandidateSettings(
       BuildLock lock,
       WheelName wheel,

@@ -37,7 +37,7 @@ record MatchingCompilerFinder(
     RecipeBuilder recipeBuilder,
     RustDependencyVersionPolicy crateCutoffs,
     ProgressListener listener) {
-  /// A callback that builds a wheel with the tools and settings of a [RebuildRecipe].
+  /// A callback that builds a wheel with the given build dependencies and settings.
   interface RecipeBuilder {
     PublishedWheelRebuilder.RebuiltWheel build(RebuildRecipe recipe, Optional<Instant> crateCutoff)
         throws InterruptedException;
@@ -48,10 +48,11 @@ record MatchingCompilerFinder(
   /// @param remark a note for the report on how much of the machine code matched
   record CompilerAttempt(RebuildRecipe recipe, RebuildComparisonResult comparison, String remark) {}
 
-  /// Tries candidate compilers until one reproduces the published machine code. If none does,
-  /// returns the better of the closest attempt and `baseline`, marked as not proven.
+  /// Tries compilers until one reproduces the published machine code. If none does, returns the
+  /// closest result, marked as not proven.
   ///
-  /// @param baseline the comparison with the initial rebuild, made before this search
+  /// @param recipe the settings of the rebuild made before this search
+  /// @param baseline the result of comparing that rebuild with the published wheel
   CompilerAttempt search(RebuildRecipe recipe, RebuildComparisonResult baseline)
       throws InterruptedException {
     PublisherCompilerGuesser compilerGuesser =
@@ -60,8 +61,8 @@ record MatchingCompilerFinder(
       return markUnproven(
           recipe, baseline, MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE, false);
     }
-    // Use the container image's compiler, unless it already failed and the recipe switched to a
-    // downloaded toolchain.
+    // // Use the container image's compiler, unless the build already failed with it and fell back
+    // to a downloaded compiler.
     boolean usesImageCompiler = recipe.root().isPresent() && recipe.compilation().isEmpty();
 
     List<CompilerAttempt> attempts = new ArrayList<>();
@@ -121,6 +122,7 @@ record MatchingCompilerFinder(
     PinnedToolchain toolchain = wheelRebuilder.toolchainProvider().resolve(spec);
     // Wheels that need the same toolchain share one download.
     var _ = wheelRebuilder.toolchainProvider().install(toolchain);
+    // A project that bundles a library needs this machine's copy of that library to compile.
     List<RebuildCompilerSettings> candidateSettings =
         compilerGuesser.guessSettingsForToolchain(toolchain, recipe.pythonMinorVersion()).stream()
             .map(settings ->
@@ -158,9 +160,10 @@ record MatchingCompilerFinder(
     }
   }
 
-  /// Returns true if another compiler cannot give a better result: each binary either matches
-  /// already, or involves an external library that was not rebuilt.
+  /// Returns true if trying another compiler cannot bring the rebuild closer to the published
+  /// wheel.
   private static boolean cannotBeImproved(CompilerAttempt attempt) {
+    // Each binary must either match already, or involve an external library that was not rebuilt.
     return machineCodeReports(attempt.comparison())
         .allMatch(report -> report.cause().isEmpty() || !report.libraries().isEmpty());
   }
@@ -215,8 +218,8 @@ record MatchingCompilerFinder(
         comparer.cache().verifiedPath(attempt.comparison().rebuiltWheel().digest()));
   }
 
-  /// Returns true if a rebuilt binary and a published binary list the same source files in a
-  /// different order.
+  /// Returns true if the rebuild appears to link the same object files as the published wheel, but
+  /// in a different order.
   private boolean hasDifferentLinkOrder(
       PublisherCompilerGuesser compilerGuesser, CompilerAttempt attempt) {
     return inspectRebuiltWheel(attempt).linkOrders().stream()
@@ -322,8 +325,8 @@ record MatchingCompilerFinder(
         .equals(Set.of(ElfEquivalenceResult.Cause.DATA));
   }
 
-  /// Returns true if the published wheel may contain a third-party native library. The project's
-  /// code then needs this machine's copy of that library to compile.
+  /// Returns true if the differences in `baseline` suggest that the published wheel bundles a
+  /// third-party native library.
   private static boolean mayBundleLibrary(RebuildComparisonResult baseline) {
     return baseline.findings().stream()
         .map(VerificationFinding::type)

@@ -18,17 +18,16 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// Checks that a rebuild with non-default settings installs the same files as the default build
-/// that pip would run. The settings are inferred from the untrusted published wheel, so they should
-/// affect only the archive format.
+/// Checks that a rebuild with custom settings installs the same files as a plain `pip wheel` build.
+/// The settings are guessed from the published wheel, so an attacker could otherwise use them to
+/// select different code.
 final class NonDefaultBuildSettingsCheck {
   private NonDefaultBuildSettingsCheck() {}
 
-  /// Builds the project with default settings, and returns a note for each installed file that
-  /// differs from `rebuild`.
+  /// Builds the project with default settings, and returns an informational finding for each
+  /// installed file that differs from `rebuild`.
   ///
-  /// @param existingFindings the differences between the published wheel and `rebuild`; compiler
-  ///   differences listed there are not reported again
+  /// @param existingFindings the findings reported so far, used to avoid duplicates
   static List<VerificationFinding> findDifferences(
       WheelRebuildContext context,
       WheelRebuildAttempt rebuild,

@@ -81,8 +81,8 @@ final class PublishedAndRebuiltWheels {
     return AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(release, directory);
   }
 
-  /// Returns the rule, if any, under which a file's difference between the published and rebuilt
-  /// wheels is harmless.
+  /// Returns the reason why a file's difference between the published and rebuilt wheels is
+  /// harmless, or empty if no such reason is known.
   Optional<HarmlessDifferenceRuleRegistry.RuleMatch> findHarmlessExplanation(String member) {
     return Optional.ofNullable(installPathsByMember.get(member))
         .flatMap(path -> HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path));
@@ -119,17 +119,18 @@ final class PublishedAndRebuiltWheels {
     return published.isSymlink(path) != rebuilt.isSymlink(path);
   }
 
-  /// Describes the features of a published binary, such as imported functions, that the rebuilt
-  /// binary does not account for.
+  /// Returns descriptions of the suspicious symbols and strings that a binary has in the published
+  /// wheel but not in the rebuilt wheel.
   List<String> findUnexplainedCapabilities(String path) {
     return AllowRebuiltBinaryDifferenceRules.findUnexplainedSymbolsAndStrings(
         fileTrees, installPathsByMember.getOrDefault(path, ""));
   }
 
-  /// Compares the instructions and data of the binary that a finding refers to, and returns the
-  /// finding updated with the result. Findings about other files are returned unchanged.
+  /// Compares the published and rebuilt machine code of the file that `finding` is about, and
+  /// returns the finding with the result attached.
   ///
-  /// @param bundledLibraries the bundled shared libraries that are reported separately
+  /// @param bundledLibraries the paths of the shared libraries that auditwheel added to the
+  ///   published wheel
   VerificationFinding compareMachineCode(
       VerificationFinding finding, List<String> bundledLibraries) {
     String path = finding.path();

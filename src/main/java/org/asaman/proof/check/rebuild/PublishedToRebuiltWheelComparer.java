@@ -34,8 +34,7 @@ record PublishedToRebuiltWheelComparer(
     return new PublishedToRebuiltWheelComparer(cache, wheel, sdist, source);
   }
 
-  /// Compares a rebuilt wheel with the published wheel. Wheels with different file names never
-  /// count as identical, because their tags may target different interpreters.
+  /// Compares a rebuilt wheel with the published wheel, without disassembling machine code.
   RebuildComparisonResult compare(PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
     return compare(rebuiltWheel, false);
   }
@@ -120,6 +119,8 @@ record PublishedToRebuiltWheelComparer(
     boolean hasSameName = rebuiltWheel.fileName().equals(publishedName);
     List<VerificationFinding> rankingFindings =
         RebuildComparisonResult.selectFindingsForRanking(findings);
+    // Wheels with different file names never count as identical, because their tags may select
+    // different interpreters.
     ByteForByteMatchStatus byteMatchStatus =
         !hasSameName || !isSameExceptTimestamps
             ? ByteForByteMatchStatus.NO

@@ -114,22 +114,24 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
     return version.toString().replaceFirst("\\..*", "");
   }
 
-  /// Guesses the glibc version of the publisher's build image. Relies mainly on the GCC version,
-  /// because a wheel tag only gives the oldest glibc that the wheel runs on.
+  /// Guesses the glibc version of the container image in which the publisher built the wheel.
   private String guessGlibcVersion(Optional<Version> gcc) {
     if (wheelName.tags().stream()
         .anyMatch(tag -> tag.platform().matches("manylinux_2_(3[4-9]|4\\d)_.*"))) {
       return "2.34";
     }
+    // The GCC version identifies the image better than the wheel tag, which only gives the oldest
+    // glibc that the wheel runs on.
     return gcc.filter(version -> version.compareTo(MIN_GCC_IN_MANYLINUX_2_28) < 0).isPresent()
         ? "2.17"
         : "2.28";
   }
 
-  /// Returns the compiler settings to try with a toolchain, most likely first. Rust is tried with
-  /// and without Cargo's `--target`, because a binary does not reveal which was used.
+  /// Returns the compiler settings to try with `toolchain`, most likely first.
   List<RebuildCompilerSettings> guessSettingsForToolchain(
       PinnedToolchain toolchain, String pythonMinor) {
+    // Try Rust with and without Cargo's `--target`, because a binary does not reveal which was
+    // used.
     return Stream.of(toolchain.spec().hasRust(), false)
         .distinct()
         .map(hasCargoTarget ->
@@ -163,8 +165,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         .toList();
   }
 
-  /// Returns the compiler settings to try with a container image's own compilers. Tries common
-  /// build directories, unless debug information reveals the publisher's directory.
+  /// Returns the compiler settings to try when rebuilding with the compilers preinstalled in a
+  /// container image.
   List<RebuildCompilerSettings> guessSettingsForImage() {
     List<List<RebuildCompilerSettings.CompilerAdjustment>> adjustmentChoices =
         findFirstValue(ElfCompilerInfo::rustVersion).isPresent()
@@ -232,9 +234,11 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         .toList();
   }
 
-  /// Returns the source file names of each multi-file binary, in symbol table order. This is
-  /// usually the link order, although some linkers list files with cold code first.
+  /// Returns the source file names of each binary, in the order in which they were probably linked.
+  /// Omits binaries with fewer than two source files.
   List<List<String>> linkOrders() {
+    // The names are in symbol table order. That is usually the link order, but some linkers list
+    // files with rarely executed code first.
     return modules.stream()
         .map(ElfCompilerInfo::sourceFileStems)
         .filter(files -> files.size() > 1)
@@ -243,8 +247,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         .toList();
   }
 
-  /// Guesses the compiler options that the publisher used for all binaries, keeping only
-  /// allowlisted options. The project's own build adds any per-module options.
+  /// Guesses the GCC options, such as `-O3`, that the publisher used for every binary in the wheel.
+  /// Returns only allowlisted options.
   List<String> guessCompilerOptions(String pythonMinor) {
     List<List<String>> recordedOptions =
         modules.stream()
@@ -259,6 +263,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         anyModuleHas(ElfCompilerInfo.BuildMarker.NOT_INLINED)
             ? List.of()
             : List.of("-O3", overflowOption);
+    // Keep only the options common to all binaries. The project's build script adds the others
+    // itself.
     List<String> options =
         new ArrayList<>(recordedOptions.isEmpty() ? defaultOptions : recordedOptions.getFirst());
     recordedOptions.forEach(options::retainAll);
@@ -278,8 +284,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
     return options;
   }
 
-  /// Returns the wheel's `.py` files that mypyc compiled, in the publisher's order. The order
-  /// determines the name of mypyc's shared library.
+  /// Returns the wheel's `.py` files that mypyc compiled, in compilation order. A rebuild needs the
+  /// same order, because mypyc derives its shared library's name from the list.
   List<String> findMypycSources(Set<String> paths) {
     Map<String, String> pathsByMangledName = new HashMap<>();
     paths.stream()
@@ -299,8 +305,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         .toList();
   }
 
-  /// Returns `name==version` requirements for the build tools, with Cython changed to the
-  /// publisher's version. Returns empty if no change is needed or that version is unknown.
+  /// Returns the build dependencies as `name==version` requirements, with Cython changed to the
+  /// version that built the published wheel. Returns empty if there is nothing to change.
   Optional<List<String>> pinPublisherCython(
       List<RebuildRecipe.BuildDependencyWheel> buildDependencies) {
     return findFirstValue(ElfCompilerInfo::cythonVersion)

@@ -26,12 +26,12 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
     };
   }
 
-  /// Guesses whether the publisher's source files had the group and world write permissions
-  /// recorded in the sdist. Ignores `.py` files, because setuptools sets their permissions from the
-  /// umask.
+  /// Guesses whether a rebuild should keep or clear the group and world write permissions of the
+  /// sdist's files, to match the published wheel.
   SourceFileAttributes guessSourcePermissions() {
     Map<String, Integer> writableModes = findGroupOrWorldWritableModes();
     int matchesMinusMismatches = 0;
+    // Ignore `.py` files, because setuptools sets their permissions from the umask.
     for (Map.Entry<String, Integer> file : wheel.modesByPath().entrySet()) {
       Integer sdistMode = writableModes.get(wheel.sha256(file.getKey()));
       if (sdistMode != null && !file.getKey().endsWith(".py")) {
@@ -43,8 +43,8 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
         : SourceFileAttributes.FILTERED;
   }
 
-  /// Returns variants of `settings` with each umask and source permission choice that could explain
-  /// the wheel's file permissions.
+  /// Returns copies of `settings` with different umasks and source file permissions, to try when a
+  /// rebuilt wheel has the wrong permissions.
   List<PublisherBuildSettings> listAlternativeSettings(PublisherBuildSettings settings) {
     boolean hasWritableFiles = !findGroupOrWorldWritableModes().isEmpty();
     return Stream.concat(

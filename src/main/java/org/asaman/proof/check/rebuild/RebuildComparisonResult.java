@@ -17,8 +17,8 @@ import org.asaman.proof.result.WheelMatchLevel;
 /// The result of comparing one rebuilt wheel with the published wheel.
 ///
 /// @param hasSameName whether both wheels have the same file name
-/// @param differsWithAnyBuildDependencies whether the published wheel has a change that no build
-///   tool version could explain, such as an added file
+/// @param differsWithAnyBuildDependencies whether the wheels would still differ with other versions
+///   of the build dependencies, as when a file was added
 record RebuildComparisonResult(
     RebuildSimilarityLevel similarity,
     ByteForByteMatchStatus byteMatchStatus,
@@ -38,9 +38,10 @@ record RebuildComparisonResult(
     return WheelMatchLevel.ofRebuild(byteMatchStatus, findings);
   }
 
-  /// Returns the findings that are used to rank rebuild attempts. Omits findings about permissions
-  /// and directories, which already count as archive differences.
+  /// Selects the findings that count when deciding which rebuild is closest to the published wheel.
   static List<VerificationFinding> selectFindingsForRanking(List<VerificationFinding> findings) {
+    // Skip permissions and directories, which a general finding about the ZIP archive already
+    // covers.
     return findings.stream()
         .filter(finding -> !finding.type().isAboutArchiveStructure())
         .map(VerificationFinding::treatNoteAsHarmless)
@@ -55,8 +56,8 @@ record RebuildComparisonResult(
         .sum();
   }
 
-  /// Returns true if machine code differs, and all other differences are harmless or typical of
-  /// `auditwheel repair`. Different Python build tools cannot fix such a mismatch.
+  /// Returns true if machine code is the only significant difference between the wheels. Ignores
+  /// the usual changes made by `auditwheel repair`.
   boolean differsOnlyInMachineCode() {
     return findings.stream()
             .map(VerificationFinding::category)
@@ -70,8 +71,8 @@ record RebuildComparisonResult(
                 });
   }
 
-  /// Returns true if the wheels differ only by extra files in the published wheel that are neither
-  /// in the sdist nor typical build output.
+  /// Returns true if the only difference is that the published wheel has extra files that no build
+  /// would produce.
   boolean differsOnlyByExtraFiles() {
     return selectFindingsForRanking(findings).stream()
         .allMatch(finding ->
@@ -102,10 +103,10 @@ record RebuildComparisonResult(
             });
   }
 
-  /// Returns true if further rebuild attempts are pointless: every differing file is in
-  /// `unexplainedPaths`, and is independent of the tool and Python versions.
+  /// Returns true if the rebuild differs only in `unexplainedPaths`, and different build settings
+  /// would not change that.
   ///
-  /// @param unexplainedPaths the wheel's files that an earlier check could not trace to the sdist
+  /// @param unexplainedPaths the wheel's files that are already known to have no match in the sdist
   boolean confirmsUnexplainedFiles(Set<String> unexplainedPaths) {
     return hasSameName
         && differsWithAnyBuildDependencies
@@ -122,8 +123,8 @@ record RebuildComparisonResult(
         || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
   }
 
-  /// Returns a copy in which machine code differences fail, instead of being attributed to a
-  /// different compiler. Used when the project pins its toolchain or declares no native code.
+  /// Returns a copy in which differing machine code is a failure. Use this when a different
+  /// compiler cannot be the cause, as when the project pins its compiler.
   RebuildComparisonResult rejectUnverifiedMachineCode() {
     return withFindings(
         findings.stream()

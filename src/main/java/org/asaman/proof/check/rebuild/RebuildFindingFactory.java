@@ -22,8 +22,8 @@ import org.asaman.proof.result.FindingHeadlineDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Turns the mismatches between a published wheel and its rebuild into findings for the report.
-/// Mismatches known to be harmless become notes, and machine code is classified separately.
+/// Converts the differences between a published wheel and its rebuild into findings for the
+/// verification report.
 ///
 /// @param sourceRoots the sdist directories from which the build copies files, such as `src/`
 record RebuildFindingFactory(
@@ -82,11 +82,12 @@ record RebuildFindingFactory(
     return FindingExcerptLoader.attachExcerptsFromArchive(findings, wheels.published);
   }
 
-  /// Creates findings for differing executable bits and empty directories. If machine code already
-  /// has a finding, skips the side effects of auditwheel: changed library permissions and an empty
-  /// `.libs` directory.
+  /// Creates findings for executable bits and empty directories that differ between the published
+  /// and rebuilt wheels.
   private List<VerificationFinding> createModeAndDirectoryFindings(
       List<VerificationFinding> contentFindings) {
+    // If a native library is already reported, skip the side effects of auditwheel: the library's
+    // changed permissions and an empty `.libs` directory.
     Set<String> nativeLibraries =
         contentFindings.stream()
             .filter(VerificationFinding::isUnprovenMachineCode)
@@ -205,9 +206,11 @@ record RebuildFindingFactory(
     return hasOnlyRemovedLines ? FindingType.MISSING_CONTENT : FindingType.CHANGED_FILE;
   }
 
-  /// Returns true if the sdist has the published file's content at the corresponding source path.
-  /// The same content elsewhere does not count, because it could be test data.
+  /// Returns true if the sdist has an identical file at the matching source path, such as
+  /// `src/a/b.py` for the wheel's `a/b.py`.
   private boolean isInSdist(String path) {
+    // The same content at another path does not count, because it could be test data that was never
+    // meant to be installed.
     return wheels
         .sdist
         .findSourceRoots(publishedProperties.sha256(path), stripDataPrefix(path))

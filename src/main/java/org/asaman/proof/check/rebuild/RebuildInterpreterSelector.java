@@ -80,11 +80,8 @@ public final class RebuildInterpreterSelector {
     return new AsamanException(new Problem.BadInterpreter(subject, message, hints));
   }
 
-  /// Returns the installed Python versions that may have built the wheel, most likely first.
-  ///
-  /// A version-specific tag such as `cp312-cp312` selects that version. Otherwise, versions
-  /// released before `buildTime` come first, starting with the preferred version and then the
-  /// newest.
+  /// Returns the installed Python versions that may have built the wheel, most likely first. For a
+  /// version-specific tag such as `cp312-cp312`, returns only that version.
   List<String> rankPythonVersions(
       Instant buildTime, Optional<String> requiresPython, WheelName wheel) {
     List<String> rankedVersions = rankPythonVersions(buildTime, requiresPython);
@@ -100,6 +97,8 @@ public final class RebuildInterpreterSelector {
   }
 
   private List<String> rankPythonVersions(Instant buildTime, Optional<String> requiresPython) {
+    // Versions that existed at the build time come first: the preferred version, and then newest to
+    // oldest.
     List<String> candidates = new ArrayList<>();
     List<String> newerVersions = new ArrayList<>();
     for (PublishedWheelRebuilder rebuilder : rebuildersByVersion.values()) {

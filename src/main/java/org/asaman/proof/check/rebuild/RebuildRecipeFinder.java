@@ -37,10 +37,10 @@ import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildCompilerSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// Searches for the recipe (Python version, build tools and settings) that best reproduces a
-/// published wheel.
+/// Searches for the Python version, build dependencies and settings that best reproduce a published
+/// wheel.
 ///
-/// @param unexplainedPaths the wheel's files that an earlier check could not trace to the sdist
+/// @param unexplainedPaths the wheel's files that are already known to have no match in the sdist
 record RebuildRecipeFinder(
     WheelRebuildContext context,
     RebuildResultCollector resultCollector,
@@ -54,8 +54,8 @@ record RebuildRecipeFinder(
   /// wheel.
   private static final int MAX_ATTEMPTS_WITHOUT_PROGRESS = 12;
 
-  /// Builds once with the settings in the user's recipe file, and compares the result with the
-  /// published wheel.
+  /// Rebuilds a wheel once with the build settings from a user-supplied file, and compares the
+  /// result with the published wheel.
   WheelRebuildAttempt buildFromRecipe(WheelToVerify.ByRecipe request) throws InterruptedException {
     RebuildRecipe recipe = request.recipe();
     resultCollector.attemptCount = 1;
@@ -102,8 +102,8 @@ record RebuildRecipeFinder(
             wheel.file(), wheel.file().resolveSibling("canonical"));
     NativeDependencyScanner sourceScanner =
         new NativeDependencyScanner(context.source(), context.comparer().cache());
-    // For Python build tools, use only the lock's cutoff date and constraints, so that a lock
-    // inside the sdist cannot add a tool.
+    // // Use only the lock's cutoff date and version constraints for Python packages, so that a
+    // lock inside the sdist cannot add a build dependency.
     Optional<BuildLock> lock =
         sourceScanner
             .readProjectLock()
@@ -204,8 +204,8 @@ record RebuildRecipeFinder(
     return pythonVersions;
   }
 
-  /// Searches for the closest rebuild using this machine's compiler. If the build fails and machine
-  /// code checks are on, searches again with the publisher's compiler version.
+  /// Returns the rebuild closest to the published wheel, built with this machine's compiler. With
+  /// `--machine-code`, falls back to the publisher's compiler version if the build fails.
   private WheelRebuildAttempt searchWithCompilerFallback(
       InspectedPublishedWheel wheel, RebuildRecipeGuesser guesser, List<String> pythonVersions)
       throws InterruptedException {
@@ -237,8 +237,8 @@ record RebuildRecipeFinder(
     }
   }
 
-  /// Builds with each candidate's pinned toolchain until a rebuild is identical to the published
-  /// wheel. Returns the closest rebuild.
+  /// Rebuilds the wheel with each of the candidate settings, and returns the rebuild closest to the
+  /// published wheel. Stops early on an exact match.
   private WheelRebuildAttempt searchHermeticBuilds(
       List<HermeticRebuildSettings> candidates, SourcePackage source, Instant dependencyCutoff)
       throws InterruptedException {
@@ -280,9 +280,8 @@ record RebuildRecipeFinder(
             WheelRebuildAttempt::comparison, RebuildComparisonResult.CLOSEST_FIRST));
   }
 
-  /// Rebuilds with the publisher's Cython version, because each version generates different C code.
-  /// Returns `closestRebuild` if that version was already used, or if the project cannot be built
-  /// with it.
+  /// Rebuilds the wheel with the publisher's Cython version, because each version generates
+  /// different C code. Returns `closestRebuild` unchanged if the new build is unnecessary or fails.
   private WheelRebuildAttempt rebuildWithPublisherCython(WheelRebuildAttempt closestRebuild)
       throws InterruptedException {
     RebuildRecipe recipe = closestRebuild.recipe();
@@ -316,8 +315,8 @@ record RebuildRecipeFinder(
     }
   }
 
-  /// Returns a cached rebuild of the same sdist, if it already matches the published wheel as
-  /// closely as a new search could.
+  /// Returns an earlier rebuild of the same sdist that matches the published wheel well enough to
+  /// skip building again.
   private Optional<WheelRebuildAttempt> findReusableRebuild(List<String> pythonVersions) {
     return releaseCache.rebuilds.stream()
         .filter(cachedRebuild ->

@@ -27,15 +27,14 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings.FrontEnd;
 
-/// Guesses the tools and settings that a published wheel was built with. The first guess comes from
-/// the wheel's metadata, and later guesses from how earlier rebuilds differed.
+/// Guesses the build dependencies and settings that produced a published wheel.
 ///
 /// @param pythonVersions the candidate Python versions, most likely first
 /// @param extensionFlags the environment variables that make the project build optional extension
 ///   modules
 /// @param mypycSources the `.py` files that the publisher compiled with mypyc
-/// @param canonicalEpochSeconds the timestamp of all files in the wheel, if asaman wrote the
-///   archive
+/// @param canonicalEpochSeconds the timestamp shared by all files in the wheel; present only if the
+///   wheel is in asaman's normalized ZIP format
 record RebuildRecipeGuesser(
     WheelName wheelName,
     WheelArchiveProperties wheel,
@@ -50,8 +49,9 @@ record RebuildRecipeGuesser(
     Optional<Long> canonicalEpochSeconds,
     Function<Instant, Optional<Version>> newestSetuptoolsAt) {
 
-  /// Versions of the `wheel` package that each format `METADATA` differently. They matter because
-  /// setuptools may prefer an installed `wheel` to its vendored copy.
+  /// The old versions of the `wheel` package to try when a rebuilt `METADATA` file differs. Some
+  /// setuptools versions let the installed `wheel` write that file, and each of these formats it
+  /// differently.
   private static final List<String> OLD_WHEEL_PACKAGE_REQUIREMENTS =
       List.of("wheel==0.37.1", "wheel==0.34.2", "wheel==0.30.0", "wheel==0.43.0");
 
@@ -60,7 +60,7 @@ record RebuildRecipeGuesser(
   private static final Set<Long> BACKEND_DEFAULT_TIMESTAMPS =
       Set.of(315532800L, 1451606400L, 1580601600L);
 
-  /// One combination of Python version, build tools and settings that may have produced the
+  /// One combination of Python version, build dependencies and settings that may have produced the
   /// published wheel.
   record RecipeGuess(
       String pythonVersion,
@@ -126,9 +126,10 @@ record RebuildRecipeGuesser(
             Optional.empty()));
   }
 
-  /// Returns a guess that uses the setuptools or `wheel` version suggested by the formatting of
-  /// `METADATA`. Returns empty for native wheels, where a wrong guess would waste a compilation.
+  /// Guesses the publisher's setuptools or `wheel` version from the formatting of `METADATA`, and
+  /// returns build settings that use that version.
   Optional<RecipeGuess> guessFromMetadataStyle() {
+    // Make no such guess for a native wheel, where each wrong guess costs a full compilation.
     RecipeGuess baseGuess = createInitialGuess();
     List<String> requirements = baseGuess.buildDependencies().pins();
     return wheel
@@ -139,8 +140,8 @@ record RebuildRecipeGuesser(
                 List.of(requirements.getFirst(), style.buildRequirement)));
   }
 
-  /// Returns true if other build tool versions cannot bring the rebuild closer to the published
-  /// wheel.
+  /// Returns true if the rebuild is so close to the published wheel that other versions of the
+  /// build dependencies need not be tried.
   boolean hasRightBuildDependencies(RebuildComparisonResult comparison) {
     // With an old setuptools, tolerate reordered requirements. Debian's patched setuptools sorted
     // them, and that version is on no index.
@@ -174,8 +175,8 @@ record RebuildRecipeGuesser(
         });
   }
 
-  /// Returns true for the pure-Python fallback wheel of a setuptools release that also has native
-  /// wheels. Rebuilding such a wheel needs no compilation.
+  /// Returns true if the wheel is the pure-Python variant of a setuptools project that also
+  /// publishes native wheels.
   private boolean isBuiltWithoutExtensions() {
     return releaseHasNativeWheels
         && usesSetuptools()
@@ -189,7 +190,8 @@ record RebuildRecipeGuesser(
     if (guess.publisherSettings().platform().isPresent()) {
       nextGuesses.add(guess.withSettings(guess.publisherSettings().withoutRepair()));
     }
-    // Build tools released before this Python version may not run on it, so try newer tools.
+    // // Build dependencies released before this Python version may not run on it, so try newer
+    // ones.
     PythonReleaseDates.releaseDate(guess.pythonVersion())
         .filter(guess.buildDependencies().cutoff()::isBefore)
         .map(guess::withDependencyCutoff)
@@ -213,8 +215,8 @@ record RebuildRecipeGuesser(
     return nextGuesses;
   }
 
-  /// Returns the build tool requirements that the published wheel's metadata implies, but that
-  /// `guess` omits.
+  /// Returns the build requirements that were inferred from the published wheel, such as
+  /// `hatchling==1.25.0`, but are missing from `guess`.
   List<String> findOmittedRequirements(RecipeGuess guess) {
     Set<ProjectName> pinnedProjects = parseProjectNames(guess.buildDependencies().pins());
     return createInitialGuess().buildDependencies().pins().stream()
@@ -234,8 +236,7 @@ record RebuildRecipeGuesser(
         .map(guess::withPython);
   }
 
-  /// Returns `guess` with setuptools pinned to the version that was newest `days` days before the
-  /// guess's cutoff date.
+  /// Returns a copy of `guess` that uses the setuptools release from `days` days earlier.
   private RecipeGuess withOlderSetuptools(RecipeGuess guess, int days) {
     List<String> requirements = new ArrayList<>(guess.buildDependencies().pins());
     requirements.removeIf(requirement -> requirement.startsWith("setuptools"));
@@ -360,9 +361,11 @@ record RebuildRecipeGuesser(
                 : extensionSettings);
   }
 
-  /// Returns `guess` changed to compile with setuptools and mypyc, or empty if the wheel has no
-  /// mypyc modules. Some projects enable mypyc only in their release workflow.
+  /// Returns a copy of `guess` that compiles with mypyc, or empty if the published wheel has no
+  /// mypyc modules.
   private Optional<RecipeGuess> withMypyc(RecipeGuess guess) {
+    // Some projects enable mypyc only in their release workflow, so the sdist does not declare
+    // these requirements.
     List<String> requirements = new ArrayList<>(guess.buildDependencies().pins());
     requirements.addAll(List.of("setuptools", "mypy"));
     return Optional.of(mypycSources.get())

@@ -18,8 +18,8 @@ import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// Validates an untrusted recipe file, which lists the tools and settings for a rebuild. A recipe
-/// may only use tools and settings that asaman itself could have chosen for the same sdist.
+/// Validates the build settings in an untrusted file before they are used to rebuild a wheel.
+/// Rejects build dependencies and options that asaman would never choose for the sdist.
 record RebuildRecipeValidator(
     SourcePackage source, SdistFileListing sdistListing, InspectedPublishedWheel wheel) {
   void validate(WheelToVerify.ByRecipe request, PublishedWheelRebuilder rebuilder)

@@ -21,8 +21,8 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 
-/// Collects information while one wheel is being rebuilt, so that the verification result includes
-/// it even if a later step fails.
+/// Collects details such as the build date and attempt count while a wheel is rebuilt, so that they
+/// can be reported even if the rebuild fails.
 final class RebuildResultCollector {
   final WheelToVerify wheelToVerify;
   final PublishedDistributionFetcher fetcher;
@@ -35,8 +35,8 @@ final class RebuildResultCollector {
   Optional<String> unstableRustNote = Optional.empty();
   Optional<String> suggestedImage = Optional.empty();
 
-  /// The Python version to suggest installing, if the wheel's original build tools failed and all
-  /// installed interpreters are newer than the wheel.
+  /// The older Python version to suggest installing, if the build may have failed because the
+  /// installed interpreters are too new.
   Optional<String> suggestedOlderPython = Optional.empty();
 
   RebuildResultCollector(WheelToVerify wheelToVerify, PublishedDistributionFetcher fetcher) {

@@ -25,20 +25,18 @@ import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 import org.asaman.proof.result.recipe.RebuildCompilerSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// Produces a wheel's final verification result from the rebuild that matched the wheel best.
-/// Optionally verifies machine code, and checks that non-default build settings did not change the
-/// installed files.
+/// Runs the final checks on the rebuild that best matches a published wheel, and creates the
+/// verification result.
 record RebuildResultFinalizer(
     WheelRebuildContext context,
     RebuildResultCollector resultCollector,
     RebuildInterpreterSelector interpreters,
     boolean checksMachineCode,
     ProgressListener listener) {
-  /// Returns the verification result for `wheel`, based on the rebuild that matched best.
+  /// Returns the verification result for `wheel`, given the best-matching rebuild.
   ///
-  /// @param publishedWheel the index's copy of the wheel, if there is one
-  /// @param wheel the wheel that the user asked about, which may be a local file with different
-  ///   content
+  /// @param publishedWheel the wheel of the same name on the package index, if there is one
+  /// @param wheel the wheel to verify: either `publishedWheel` or a local file
   WheelVerificationResult verify(
       Optional<InspectedPublishedWheel> publishedWheel,
       InspectedPublishedWheel wheel,
@@ -146,9 +144,8 @@ record RebuildResultFinalizer(
         .ifPresent(remarks::add);
   }
 
-  /// Makes unverified machine code fail if the project's build lock pins a toolchain for this
-  /// wheel. Looks up the toolchain by the rebuilt wheel's tags, because an uploader could retag the
-  /// published wheel to evade the check.
+  /// Treats differing machine code as a failure if the project pins its compilers for this wheel's
+  /// Python and platform. With the same compilers, the rebuild should have produced the same code.
   private RebuildComparisonResult enforcePinnedCompilers(
       RebuildComparisonResult comparison, List<String> remarks) {
     Optional<VerificationFinding> machineCodeFinding =
@@ -168,6 +165,8 @@ record RebuildResultFinalizer(
     if (!LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
       return comparison;
     }
+    // Use the rebuilt wheel's tags, because an uploader could retag the published wheel to evade
+    // this check.
     WheelName rebuiltName = WheelName.parse(comparison.rebuiltWheel().fileName());
     return lock.get().locks().stream()
             .allMatch(targetLock ->

@@ -12,8 +12,8 @@ public enum RebuildSimilarityLevel {
   /// Only `.dist-info` metadata differs between the wheels. Dependencies and entry points are the
   /// same.
   METADATA_ONLY,
-  /// Both wheels install the same paths, but a few files other than native libraries differ in
-  /// content.
+  /// Both wheels have the same file paths, but a few files differ in content. None of the differing
+  /// files is a native library.
   SOURCE_ONLY_DIFFERS_IN,
   /// The wheels differ in installed files, dependencies or entry points.
   DIFFERENT,

@@ -51,7 +51,7 @@ public record RebuildingWheelVerifier(
 
   /// Rebuilds a wheel from its sdist, and compares the rebuild with the original wheel.
   ///
-  /// @param unexplainedPaths the wheel's files that an earlier check could not trace to the sdist
+  /// @param unexplainedPaths the wheel's files that are already known to have no match in the sdist
   public WheelVerificationResult reproduce(
       WheelToVerify wheelToVerify,
       PerReleaseRebuildCache releaseCache,
@@ -60,10 +60,11 @@ public record RebuildingWheelVerifier(
     return reproduce(wheelToVerify, releaseCache, unexplainedPaths, Optional.empty());
   }
 
-  /// Rebuilds a wheel from a Git commit, and compares the rebuild with the original wheel. The
-  /// result has no [RebuildRecipe], because a recipe can only refer to an sdist.
+  /// Rebuilds a wheel from a Git commit, and compares the rebuild with the original wheel.
   public WheelVerificationResult reproduce(WheelToVerify wheelToVerify, SourcePackage commit)
       throws InterruptedException {
+    // The result omits the saved build settings (the recipe), because their format can only name an
+    // sdist as the source.
     WheelVerificationResult result =
         reproduce(wheelToVerify, new PerReleaseRebuildCache(), Set.of(), Optional.of(commit));
     return result.withLocalRebuild(result.localRebuild().withoutRecipe());
@@ -207,8 +208,9 @@ public record RebuildingWheelVerifier(
         source.sdist().fileName(), cache.verifiedPath(source.sdist().digest()), cache);
   }
 
-  /// Changes a `differs` result to "not compared" if the original build tools need an older Python
-  /// than is installed, and using newer tools may have caused the difference.
+  /// Changes a mismatch to an inconclusive result if the installed Python was too new to run the
+  /// wheel's original build dependencies. The newer dependencies used instead may have caused the
+  /// mismatch.
   private static WheelVerificationResult markInconclusiveIfPythonTooNew(
       RebuildResultCollector resultCollector,
       WheelRebuildAttempt closestRebuild,

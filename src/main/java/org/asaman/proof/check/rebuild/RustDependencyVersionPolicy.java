@@ -16,25 +16,27 @@ import org.asaman.proof.result.FindingHeadlineDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Selects the cutoff date for resolving Rust crates when a project has no `Cargo.lock`. Versions
-/// are never taken from the published binary, because a publisher could then bring in an old
-/// release of their own crate.
+/// Chooses Rust crate versions by date for a project without a `Cargo.lock`. The versions named in
+/// the published binary are not trusted, because the publisher could have picked an old, malicious
+/// release.
 ///
-/// @param uploadTime the wheel's upload time or the user's cutoff; empty to use the newest crates
+/// @param uploadTime the time after which crate releases are ignored, usually the wheel's upload
+///   time; empty for no limit
 record RustDependencyVersionPolicy(CargoFilePaths cargoFiles, Optional<Instant> uploadTime) {
   private static final int MAX_REPORTED_CRATES = 5;
 
-  /// Returns a cutoff one day before the upload, in case a crate was released between the
-  /// publisher's build and the upload.
+  /// Returns the time one day before the wheel's upload. Resolving crates as of that time skips
+  /// versions released between the publisher's build and the upload.
   Optional<Instant> dayBeforeUpload() {
     return uploadTime.map(time -> time.minus(Duration.ofDays(1)));
   }
 
-  /// Returns the crates in the published binaries for which Cargo resolved a different version.
-  /// Ignores versions that the rebuilt binaries also contain, because Rust's standard library
-  /// brings its own crates.
+  /// Returns the crates whose version in the published binaries differs from the version that Cargo
+  /// resolved for the rebuild.
   static List<String> findMismatchedCrates(
       List<String> publishedCrates, List<String> rebuiltCrates, List<String> resolvedCrates) {
+    // A version found in the rebuilt binaries is no mismatch, even if Cargo did not resolve it:
+    // Rust's standard library includes crates of its own.
     Set<String> resolvedNames =
         resolvedCrates.stream()
             .map(RustDependencyVersionPolicy::parseCrateName)
@@ -51,8 +53,8 @@ record RustDependencyVersionPolicy(CargoFilePaths cargoFiles, Optional<Instant> 
     return crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1");
   }
 
-  /// Returns `comparison` with a crate version finding for each unverified binary that contains one
-  /// of `mismatchedCrates`.
+  /// Returns a copy of `comparison` that reports a wrong crate version for each differing binary
+  /// that contains one of `mismatchedCrates`.
   static RebuildComparisonResult flagMismatchedCrates(
       RebuildComparisonResult comparison,
       List<String> mismatchedCrates,

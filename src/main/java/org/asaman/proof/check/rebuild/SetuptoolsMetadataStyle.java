@@ -7,7 +7,7 @@ import java.util.Set;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 
 /// A formatting style of `METADATA` that reveals which version of setuptools or the `wheel` package
-/// wrote the file. The `WHEEL` file names only one of these two tools.
+/// wrote the file. A rebuild needs both versions, but a wheel records only one of them.
 enum SetuptoolsMetadataStyle {
   /// The style of setuptools before 57: the wheel has a licence file, but `METADATA` has no
   /// `License-File` field.
@@ -15,10 +15,11 @@ enum SetuptoolsMetadataStyle {
   /// The style of setuptools before 62.2: `UNKNOWN` for missing fields, or two blank lines after
   /// the description.
   PLACEHOLDERS("setuptools<62.2"),
-  /// Version specifiers are in parentheses, as in `Requires-Dist: a (>=1)`.
+  /// The `METADATA` style of `wheel` 0.37.1, with version specifiers in parentheses:
+  /// `Requires-Dist: a (>=1)`.
   PARENTHESES("wheel==0.37.1"),
-  /// No space precedes a version specifier, as in `Requires-Dist: a>=1`. The `wheel` package
-  /// vendored in setuptools would write a space.
+  /// The `METADATA` style of `wheel` 0.44.0, with no space before a version specifier:
+  /// `Requires-Dist: a>=1`. The copy of `wheel` vendored in setuptools writes a space.
   COMPACT("wheel==0.44.0");
 
   /// The build requirement that reproduces this `METADATA` style, such as `setuptools<57`.
@@ -28,8 +29,8 @@ enum SetuptoolsMetadataStyle {
     this.buildRequirement = buildRequirement;
   }
 
-  /// Detects the formatting style of a `METADATA` file. Returns empty if the formatting suggests no
-  /// particular tool version.
+  /// Detects the formatting style of a `METADATA` file. Returns empty if the formatting points to
+  /// no particular version of setuptools or `wheel`.
   static Optional<SetuptoolsMetadataStyle> detect(
       BuildBackendNameAndVersion generator, String metadata, Set<String> paths) {
     PackageMetadataHeaders headers =

@@ -73,8 +73,8 @@ record ClaimedGitRepository(
         .toList();
   }
 
-  /// Returns the repository URL in a package description whose name matches the project's name.
-  /// Returns empty unless exactly one repository matches.
+  /// Searches a package's description for a link to a repository named after the project. Returns
+  /// empty unless there is exactly one such repository.
   static Optional<String> findInDescription(
       String description, ProjectName project, GitHostAllowlist allowedHosts) {
     List<String> matchingUrls =
@@ -92,8 +92,8 @@ record ClaimedGitRepository(
         .filter(firstUrl -> matchingUrls.stream().allMatch(firstUrl::equalsIgnoreCase));
   }
 
-  /// Returns the first `Project-URL` with a label such as `Source` or `Repository`, even if its
-  /// host is not allowed.
+  /// Returns the first `Project-URL` with a label such as `Source` or `Repository`. Does not check
+  /// the URL against the allowlist of Git hosts.
   static Optional<String> findSourceUrl(PackageMetadataHeaders metadata) {
     return findUrlsWithLabel(metadata, URL_LABEL_PATTERNS.getFirst()).findFirst();
   }

@@ -28,10 +28,11 @@ final class CommitSimilarityScorer {
   /// path alone scores 1.
   private static final int IDENTICAL_FILE_POINTS = 3;
 
-  /// The similarity of a commit to a release. More points are better, and fewer extra entries break
-  /// a tie.
+  /// The similarity of a commit to a release.
   ///
-  /// @param extraEntryCount the number of files and subdirectories that only the commit has
+  /// @param points higher when more files match
+  /// @param extraEntryCount the number of files and directories that only the commit has; the lower
+  ///   count wins a tie
   record Score(int points, int extraEntryCount) {
     static final Score NONE = new Score(0, 0);
     static final Comparator<Score> BEST_FIRST =
@@ -42,8 +43,8 @@ final class CommitSimilarityScorer {
     }
   }
 
-  /// A directory in the release. Caches its score against each Git tree, because commits share most
-  /// of their trees.
+  /// A directory in the release archive, with its cached similarity to each Git tree object. Most
+  /// directories are unchanged between commits, so scores are often reused.
   private static final class ReleaseDirectory {
     final Map<String, List<String>> blobIdsByName = new HashMap<>();
     final Map<String, ReleaseDirectory> subdirectories = new HashMap<>();
@@ -128,12 +129,12 @@ final class CommitSimilarityScorer {
     return Collections.max(pointsByDirectory.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 
-  /// Returns true if the commit may contain the project: it declares the project's name, has one of
-  /// the release's `.py` paths, or has a `setup.py` (which could compute any name). Generic files
-  /// such as a README do not count.
+  /// Returns true if the commit may contain the source code of the released project.
   boolean mayContainProject(GitCommit commit) {
     GitCommitTree tree = gitClone.openTree(commit, Optional.empty());
     String directory = ArchiveMemberPaths.toDirectoryPath(findReleaseRoot(commit));
+    // Any `setup.py` counts, because it could compute the project's name. Generic files such as a
+    // README do not count.
     List<String> paths = new ArrayList<>();
     tree.walk("", entry -> paths.add(entry.path()));
     return !projectFinder.findProjectDirectories(tree).isEmpty()
@@ -142,10 +143,13 @@ final class CommitSimilarityScorer {
             .anyMatch(path -> path.endsWith(".py") && tree.findEntry(directory + path).isPresent());
   }
 
-  /// Returns true if `rootPath` in the repository could be the root of the release archive. The
-  /// root must be in a project directory, or above one whose `Cargo.toml` the release includes. Any
-  /// root is plausible if no project directory is known.
+  /// Returns true if the release archive could have been created from the repository directory
+  /// `rootPath`.
+  ///
+  /// @param projectDirectories the directories whose build configuration declares the project's
+  ///   name
   private boolean isPlausibleReleaseRoot(List<String> projectDirectories, String rootPath) {
+    // The root must be within a project directory. For a Cargo workspace, it may also be above one.
     String rootPrefix = ArchiveMemberPaths.toDirectoryPath(rootPath);
     return projectDirectories.isEmpty()
         || projectDirectories.stream()
@@ -157,9 +161,10 @@ final class CommitSimilarityScorer {
                             directory.substring(rootPrefix.length()) + "Cargo.toml")));
   }
 
-  /// Returns the directory in the commit that declares the project's name. Falls back to the
-  /// nearest directory at or above `rootPath` that has a build configuration, and then to
-  /// `rootPath`.
+  /// Returns the directory in the commit from which to build the project.
+  ///
+  /// @param rootPath the directory in the commit that corresponds to the root of the release
+  ///   archive
   String findProjectDirectory(GitCommit commit, String rootPath) {
     Optional<String> declaringDirectory =
         projectFinder.findProjectDirectories(gitClone.openTree(commit, Optional.empty())).stream()
@@ -170,6 +175,7 @@ final class CommitSimilarityScorer {
     if (declaringDirectory.isPresent()) {
       return declaringDirectory.get();
     }
+    // No directory declares the project's name, so search upwards for any build configuration.
     for (String directory = rootPath;
         ;
         directory = directory.substring(0, Math.max(0, directory.lastIndexOf('/')))) {

@@ -16,8 +16,8 @@ import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Finds the directories in a Git commit whose build configuration, such as `pyproject.toml`,
-/// declares a release's project name.
+/// Locates a Python project within a Git commit, by looking for the project's name in files such as
+/// `pyproject.toml`.
 final class GitProjectDirectoryFinder {
 
   private static final int MAX_DIRECTORIES = 500;
@@ -31,8 +31,8 @@ final class GitProjectDirectoryFinder {
     this.releaseFiles = releaseFiles;
   }
 
-  /// Returns the directories whose build configuration declares the project's name; a name computed
-  /// by code is not found. Test and example directories are returned only if nothing else matches.
+  /// Returns the directories whose build configuration statically declares the project's name. Test
+  /// and example directories are returned only if nothing else matches.
   List<String> findProjectDirectories(GitCommitTree tree) {
     return directoriesByCommit.computeIfAbsent(tree.commit(), _ -> search(tree));
   }

@@ -150,9 +150,11 @@ public final class GitRepositoryCheck {
     return result;
   }
 
-  /// Returns a file of the release that has an attestation, defaulting to `file`. This stops an
-  /// uploader from bypassing the wheels' attestation by uploading an sdist without one.
+  /// Returns `file` if it has an attestation, or else another file of the same release that has
+  /// one. Falls back to `file` if none does.
   private DistributionFile findAttestedFile(Release release, DistributionFile file) {
+    // Consider the other files too, so that an uploader cannot bypass the wheels' attestation by
+    // uploading an sdist without one.
     if (file.provenance().isPresent() || PackageIndexClient.publicUrl(file.url()).isEmpty()) {
       return file;
     }
@@ -313,8 +315,10 @@ public final class GitRepositoryCheck {
         request.uploadTime());
   }
 
-  /// Compares the release with the commit that its attestation names. Returns empty if that commit
-  /// is not found, or is the tagged commit, which is compared separately.
+  /// Compares the release with the commit that its attestation names. Returns empty if there is no
+  /// such commit.
+  ///
+  /// @param taggedCommit a commit to skip, because the caller compares it separately
   private static Optional<ComparedCommit> compareWithAttestedCommit(
       ClaimedGitRepository claim,
       CheckRequest request,

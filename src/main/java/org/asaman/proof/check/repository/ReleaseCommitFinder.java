@@ -34,7 +34,7 @@ record ReleaseCommitFinder(
 
   static final int MAX_COMMITS_ON_ALL_BRANCHES = 2000;
 
-  /// How long after a release's upload a commit may still be its source. Some maintainers upload
+  /// How much later than a release's upload its source commit may be dated. Some maintainers upload
   /// first and commit afterwards.
   private static final Duration LATE_COMMIT_TOLERANCE = Duration.ofDays(2);
 
@@ -108,8 +108,9 @@ record ReleaseCommitFinder(
         .map(best -> best.withBranch(findBranchOfTag(best)));
   }
 
-  /// Returns a branch that contains the tagged commit. Throws if none does and the user's clone is
-  /// shallow, because missing history is no evidence against the release.
+  /// Returns a branch that contains the tagged commit, if there is one.
+  ///
+  /// @throws AsamanException if the user's clone is too shallow to tell
   private Optional<Ref> findBranchOfTag(CandidateCommit taggedCommit) {
     Optional<Ref> branch = findBranchContaining(taggedCommit.commit());
     if (branch.isEmpty() && gitClone.remote().fromUser() && gitClone.isShallow(refs.branches())) {
@@ -122,9 +123,11 @@ record ReleaseCommitFinder(
     return branch;
   }
 
-  /// Looks up the commit that an attestation names. Searches only the repository's branches,
-  /// because Git hosts also serve commits from forks by ID.
+  /// Finds the commit that an attestation names, provided that it is on one of the repository's
+  /// branches.
   Optional<CandidateCommit> findAttestedCommit(String commitId) {
+    // Do not fetch the commit by ID, because Git hosts would also serve a commit that exists only
+    // in someone's fork.
     return searchHistory(commit -> commit.id().equals(commitId))
         .map(commitAndBranch ->
             createCandidate(
@@ -191,8 +194,8 @@ record ReleaseCommitFinder(
     return Optional.ofNullable(matches.firstEntry());
   }
 
-  /// Returns the commit most similar to the release, among the main branches' last commits around
-  /// the upload time.
+  /// Searches the main branches around the time of the upload, and returns the commit most similar
+  /// to the release.
   Optional<CandidateCommit> findClosestOnMainBranches() {
     return findClosest(refs.mainBranches(), MAX_COMMITS_ON_MAIN).map(this::clampToPreviousRelease);
   }
@@ -204,10 +207,10 @@ record ReleaseCommitFinder(
         .map(this::clampToPreviousRelease);
   }
 
-  /// Returns a main-branch commit to try when the tagged commit does not match the release.
-  /// Ancestors of the project's tag are excluded, because they could lack a fix that the tag
-  /// includes.
+  /// Returns another commit to try when the tagged commit does not match the release.
   Optional<CandidateCommit> findAlternativeToTag(CandidateCommit taggedCommit) {
+    // Exclude ancestors of the project's tag. A release built from an ancestor could lack a fix
+    // that reviewers see at the tag.
     int minPoints = taggedCommit.score().points() + (taggedCommit.branch().isPresent() ? 1 : 0);
     return findClosestOnMainBranches()
         .filter(candidate -> candidate.score().points() >= minPoints)
@@ -252,8 +255,9 @@ record ReleaseCommitFinder(
                     .or(() -> Optional.ofNullable(branchesByCommit.get(best.commit())))));
   }
 
-  /// Replaces a candidate that predates the previous release with that release's commit. Otherwise,
-  /// a release that silently reverts fixes could pass by matching an old commit.
+  /// Returns the previous release's commit if `candidate` is older than that commit, or else
+  /// `candidate`. This stops a release that secretly reverts fixes from passing as a match for an
+  /// old commit.
   private CandidateCommit clampToPreviousRelease(CandidateCommit candidate) {
     Optional<Ref> previousReleaseTag =
         tagMatcher.findPreviousReleaseTag(refs.tags(), findProjectDirectory(candidate).isEmpty());

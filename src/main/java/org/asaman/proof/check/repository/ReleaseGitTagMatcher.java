@@ -41,10 +41,10 @@ record ReleaseGitTagMatcher(Release release) {
         .toList();
   }
 
-  /// Returns the project's tag with the highest version below this release's version.
+  /// Returns the Git tag of the project's previous version.
   ///
-  /// @param isRootProject whether the project is at the repository root, so that tags without a
-  ///   project name count
+  /// @param isRootProject true if the project is at the repository root, in which case plain tags
+  ///   such as `v1.2` belong to it
   Optional<Ref> findPreviousReleaseTag(List<Ref> tags, boolean isRootProject) {
     NavigableMap<Version, Ref> tagsByVersion = new TreeMap<>();
     String projectName = normalizePrefix(release.name().value());
@@ -62,8 +62,8 @@ record ReleaseGitTagMatcher(Release release) {
         .map(Map.Entry::getValue);
   }
 
-  /// Returns the tag if it has at most 200 visible ASCII characters, or else an empty string. This
-  /// excludes lookalike tags, such as ones with invisible characters.
+  /// Returns the tag unchanged if it consists of 1 to 200 visible ASCII characters, or else an
+  /// empty string. Other characters could make a fake tag look like the real one.
   private static String printableAsciiOrEmpty(String tag) {
     return tag.matches("[!-~]{1,200}") ? tag : "";
   }

@@ -38,10 +38,6 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
 /// Detects a release that names a different Git repository than earlier releases did, which can
 /// indicate an account takeover.
-///
-/// An attacker may publish several releases, so this checks both the previous release and one at
-/// least 30 days older. If none is that old, the first release is used; without upload dates, the
-/// fifth previous one.
 record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache cloneCache) {
   private static final Duration TRUSTED_RELEASE_AGE = Duration.ofDays(30);
   private static final int UNDATED_LOOKBACK_RELEASES = 5;
@@ -141,11 +137,12 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
     }
   }
 
-  /// Returns the repository most recently named by an earlier release, as a fallback for a release
-  /// that names none. Only releases at least 30 days older count, so that one account takeover is
-  /// unlikely to cover both.
+  /// Finds a repository for a release whose metadata names none, by looking at the project's
+  /// earlier releases.
   Optional<ClaimedGitRepository> findRepositoryOfEarlierRelease(
       Release release, Optional<Instant> uploadTime) {
+    // Skip releases from shortly before this one, which an attacker with the same stolen account
+    // could have published.
     Instant trustCutoff =
         uploadTime.map(time -> time.minus(TRUSTED_RELEASE_AGE)).orElse(Instant.MIN);
     for (DistributionFile file :
@@ -200,6 +197,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
 
   private List<DistributionFile> selectReferenceReleases(
       Release release, Optional<Instant> uploadTime) {
+    // An attacker may publish several releases in a row, so select both the previous release and a
+    // much older one.
     List<DistributionFile> files = listEarlierReleases(release, uploadTime);
     if (files.isEmpty()) {
       return files;
@@ -219,8 +218,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
         .toList();
   }
 
-  /// Returns the URL fields of a distribution's metadata, using a cache. If the fields name no
-  /// repository, a repository link from the description is added as `Home-page`.
+  /// Returns a distribution's `Project-URL`, `Home-page` and `Download-URL` metadata fields. The
+  /// result is cached.
   private PackageMetadataHeaders loadUrlFields(ProjectName project, DistributionFile file) {
     Optional<Digest> cacheKey =
         file.sha256().map(hash -> Digest.ofUtf8("links of a release 3 " + hash));
@@ -230,6 +229,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
             .orElseGet(() -> {
               byte[] content = fetchMetadata(project, file);
               PackageMetadataHeaders headers = PackageMetadataHeaders.parse(content);
+              // If the fields name no repository, treat a repository link in the description as the
+              // home page.
               String homePageFromDescription =
                   ClaimedGitRepository.findInDescription(
                           new String(content, UTF_8), project, cloneCache.allowedHosts())

@@ -12,9 +12,8 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Accepts an extra file in a wheel that is a copy of a source file, if a build script such as
-/// `setup.py` chooses which files to install. The copy must be in one of the project's own
-/// directories, and must not replace or shadow another file.
+/// Accepts an extra wheel file that a build script, such as `setup.py`, could have copied from the
+/// project's source.
 final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
   private static final Pattern PACKAGING_FILE_PATTERN =
       Pattern.compile("(?i)-info/|^(\\.|(build|dist)/)|(^|/)(PKG-INFO|setup\\.(py|cfg))$");
@@ -53,8 +52,8 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
         .findFirst();
   }
 
-  /// Returns true if copying `sourcePath` to `path` cannot turn a text file into code. A script
-  /// must keep its base name, and any other file must keep its extension.
+  /// Returns true if renaming `sourcePath` to `path` keeps the file's purpose. For example,
+  /// renaming `notes.txt` to `notes.py` is unsafe, because it turns text into code.
   private static boolean isSafeRename(String sourcePath, String path) {
     return path.startsWith(".data/scripts/")
         ? ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(sourcePath))
@@ -63,17 +62,19 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
             && FilenameUtils.getExtension(sourcePath).equals(FilenameUtils.getExtension(path));
   }
 
-  /// Returns true unless the file is a test, a sample, or a packaging file that the publisher may
-  /// have generated, such as `PKG-INFO`.
+  /// Returns true if a source file is a plausible original for an installed file. Tests, examples
+  /// and packaging files such as `PKG-INFO` are not.
   static boolean isEligibleSourceFile(String sourcePath) {
+    // Packaging files are excluded because the publisher may have generated them.
     return !FileExecutionRisk.mayBeTestOrSample(sourcePath)
         && !PACKAGING_FILE_PATTERN.matcher(sourcePath).find();
   }
 
-  /// Returns true if a build script could plausibly install the source file. A file inside a
-  /// package that the build settings do not select counts as deliberately excluded.
+  /// Returns true if a build script could plausibly copy the source file into the wheel.
   private static boolean isInstallableSourceFile(
       PublishedAndExpectedFileTrees trees, String sourcePath) {
+    // If the build configuration leaves out a file that is inside a package, assume that this is
+    // deliberate.
     return isEligibleSourceFile(sourcePath)
         && (trees.isPredictedToBeInstalled(sourcePath)
             || !trees.project().predictedContents().isSourcePathInPackage(sourcePath));
@@ -95,10 +96,14 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
             && buildScripts.referencesPathSegment(path.split("/", 2)[0]));
   }
 
-  /// Returns false if `path` belongs to a copied package in which a module is missing or changed. A
-  /// missing module could make an import fall back to less secure code.
+  /// Checks that the other modules of a package were copied into the wheel unchanged along with
+  /// `sourcePath`. Returns true if they were, or if no package was copied.
+  ///
+  /// @param path the location of the copy in the wheel
   private static boolean isCompletePackageCopy(
       PublishedAndExpectedFileTrees trees, String sourcePath, String path) {
+    // A partial copy is unsafe: if a module is missing, a failed import may make the package fall
+    // back to less secure code.
     String sourceDirectory = ArchiveMemberPaths.parentDirectory(sourcePath);
     String wheelDirectory = ArchiveMemberPaths.parentDirectory(path);
     FileTree sourceFiles = trees.project().files();

@@ -16,8 +16,8 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Accepts a native binary in a wheel if the project's build configuration declares a matching
-/// compile target. The machine code itself is not checked.
+/// Accepts a native binary in a wheel if the project is configured to build it, for example through
+/// `ext_modules` in `setup.py`. The machine code itself is not checked.
 public final class AllowDeclaredNativeBinaryRule implements HarmlessDifferenceRule {
   private static final Pattern BINARY_PATH_PATTERN =
       Pattern.compile(

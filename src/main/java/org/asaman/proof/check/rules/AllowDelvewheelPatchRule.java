@@ -13,15 +13,14 @@ final class AllowDelvewheelPatchRule implements HarmlessDifferenceRule {
   private static final String PATCH_START_MARKER = "# start delvewheel patch\n";
   private static final String PATCH_END_MARKER = "# end delvewheel patch\n";
 
-  /// Matches the text allowed before a delvewheel patch: whitespace, comments, docstrings and
-  /// `__future__` imports. At any other position, quotes in the patch could close a string literal
-  /// of the original module.
+  /// Matches the text that may precede the code that delvewheel inserts into a module: whitespace,
+  /// comments, docstrings and `__future__` imports.
   private static final Pattern MODULE_PREAMBLE_PATTERN =
       Pattern.compile(
           "(?s)\\G(?:\\s+|#[^\n\r]*|[ru]?(\"{3}|'{3}).*?(?<!\\\\)\\1|from __future__ import [\\w, ]+)");
 
-  /// The SHA-256 hashes of the patches that known delvewheel versions insert, computed after
-  /// [#normalizePatch].
+  /// The SHA-256 hashes of the DLL-loading code that known delvewheel versions insert into a
+  /// module. Project-specific names and version numbers are removed before hashing.
   private static final Set<String> KNOWN_PATCH_HASHES =
       Set.of(
           // delvewheel 1.1.4, 1.2.0
@@ -92,6 +91,8 @@ final class AllowDelvewheelPatchRule implements HarmlessDifferenceRule {
                 .hash())) {
       return false;
     }
+    // The patch must be at the top of the module. If it were inside a string literal, its quotes
+    // could end the literal and turn the remaining text into code.
     String textBeforePatch =
         moduleText.substring(0, patchStart).replaceFirst("(?m)^\"{6} {0,2}\\z", "");
     String textAfterPatch = moduleText.substring(patchEnd + PATCH_END_MARKER.length()).strip();

@@ -7,8 +7,8 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Accepts a document in `.dist-info`, such as a license, that is either a copy of a source file or
-/// missing from the published wheel.
+/// Accepts a document in `.dist-info`, such as a license, that was copied from the project's
+/// source. Also accepts a wheel that omits such a document.
 final class AllowDistInfoDocumentRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {

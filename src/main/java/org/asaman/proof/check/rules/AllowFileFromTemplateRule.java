@@ -13,9 +13,9 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Accepts a file that the build generates from a source template, such as `__config__.py.in`. To
-/// prevent code injection, each substituted value must be a literal in a Python file, or a single
-/// word in a data file.
+/// Accepts a file that the build generates from a template, such as `__config__.py` from
+/// `__config__.py.in`. Placeholders may be replaced only with simple values, so that they cannot
+/// inject code.
 final class AllowFileFromTemplateRule implements HarmlessDifferenceRule {
   private static final int MAX_FILE_BYTES = 256 << 10;
   private static final int MAX_TEMPLATE_CANDIDATES = 5;
@@ -134,9 +134,8 @@ final class AllowFileFromTemplateRule implements HarmlessDifferenceRule {
             && !CODE_EXECUTION_IDENTIFIERS.contains(templateToken.text());
   }
 
-  /// Returns true if `text` equals the template with each placeholder replaced by a match of
-  /// `valuePattern`. Does not backtrack: a value ends at the first occurrence of the literal text
-  /// that follows its placeholder.
+  /// Returns true if `text` equals the template with each placeholder replaced by a value that
+  /// matches `valuePattern`.
   private static boolean matchesTemplate(String template, String text, Pattern valuePattern) {
     String[] literalSegments = PLACEHOLDER_PATTERN.split(template, -1);
     int offset = literalSegments[0].length();
@@ -144,6 +143,8 @@ final class AllowFileFromTemplateRule implements HarmlessDifferenceRule {
       return false;
     }
     for (int i = 1; i < literalSegments.length; i++) {
+      // Do not backtrack: a value ends at the first occurrence of the text that follows its
+      // placeholder.
       int valueEnd =
           i == literalSegments.length - 1
               ? text.length() - literalSegments[i].length()

@@ -26,8 +26,8 @@ final class AllowGeneratedMetadataRules {
 
   private AllowGeneratedMetadataRules() {}
 
-  /// Returns a metadata file's path relative to `.dist-info` or `.egg-info`, such as `RECORD`, or
-  /// `PKG-INFO` for an sdist's top-level metadata. Returns an empty string for any other file.
+  /// Returns the short name of a metadata file, such as `RECORD` for `.dist-info/RECORD`. Returns
+  /// an empty string if `path` is not a metadata file.
   static String toMetadataFileName(PublishedAndExpectedFileTrees trees, String path) {
     if (trees.comparisonKind != FileTreeComparisonKind.SOURCE) {
       return path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY)
@@ -67,9 +67,8 @@ final class AllowGeneratedMetadataRules {
         || (!directory.isEmpty() && !recordedPath.endsWith("/..") && wheel.hasDirectory(directory));
   }
 
-  /// Returns true if `path` is a WHEEL file with only standard fields. If the wheel has files in
-  /// `.data/purelib` or `.data/platlib`, `Root-Is-Purelib` must also match the rebuilt wheel, when
-  /// there is one.
+  /// Returns true if `path` is a `WHEEL` file that has only standard fields and does not change
+  /// where files are installed.
   static boolean isStandardWheelMetadata(PublishedAndExpectedFileTrees trees, String path) {
     if (!toMetadataFileName(trees, path).equals("WHEEL")) {
       return false;
@@ -144,9 +143,11 @@ final class AllowGeneratedMetadataRules {
     };
   }
 
-  /// Returns true if `path` is a harmless generated file in an sdist's `.egg-info`. `SOURCES.txt`
-  /// may contain only normalized paths, because setuptools installs the files listed there.
+  /// Returns true if `path` is a generated file in an sdist's `.egg-info` directory and has the
+  /// expected format.
   static boolean isHarmlessEggInfoFile(PublishedAndExpectedFileTrees trees, String path) {
+    // setuptools may install the files listed in `SOURCES.txt`, so reject disguised paths such as
+    // `pkg/../other`.
     return toMetadataFileName(trees, path).equals("SOURCES.txt")
         ? trees.publishedContentMatches(
             path,

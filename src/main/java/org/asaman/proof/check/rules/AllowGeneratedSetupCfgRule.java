@@ -76,9 +76,9 @@ final class AllowGeneratedSetupCfgRule implements HarmlessDifferenceRule {
         .collect(Collectors.toSet());
   }
 
-  /// Returns the option values keyed by `[section, name]`. Names are lowercased, as older
-  /// setuptools versions do, except in `options.*` sections, where they can be case-sensitive
-  /// package names.
+  /// Returns the values in a `setup.cfg`, keyed by `[section, option name]`.
+  ///
+  /// @param ignoredTagOptions the `[egg_info]` options to leave out, such as `tag_build`
   private static Map<List<String>, String> flattenOptions(
       IniFile config, Set<String> ignoredTagOptions) {
     Map<List<String>, String> valuesBySectionAndName = new HashMap<>();
@@ -87,6 +87,8 @@ final class AllowGeneratedSetupCfgRule implements HarmlessDifferenceRule {
         .forEach((section, options) ->
             options.forEach((name, value) -> {
               if (!(section.equals("egg_info") && ignoredTagOptions.contains(name))) {
+                // Lowercase the names, as older setuptools versions do. Keep the case in
+                // `options.*` sections, whose keys can be package names.
                 valuesBySectionAndName.merge(
                     List.of(
                         section,

@@ -19,8 +19,7 @@ import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// Accepts the `setup.py` that older Poetry and flit versions add to an sdist, if the script only
-/// passes literals to `setup()`. Neither backend runs this file unless the project has a custom
-/// build script.
+/// passes literals to `setup()`.
 final class AllowGeneratedSetupPyRule implements HarmlessDifferenceRule {
   private static final Pattern ALLOWED_KEYWORD_PATTERN =
       Pattern.compile(
@@ -30,6 +29,7 @@ final class AllowGeneratedSetupPyRule implements HarmlessDifferenceRule {
 
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    // Neither backend runs this file, unless the project has a custom build script.
     if (!path.equals("setup.py")
         || !trees.isAdded(path)
         || trees.isInstalled(path)

@@ -63,14 +63,14 @@ final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRule {
   private static final Pattern CODE_LIKE_TEXT_PATTERN =
       Pattern.compile("[=;]|\\((?!\\d+\\.[\\d.]+\\))|\\w\\(|(?m:^\\W*(from \\S+ )?import )");
 
-  /// Matches characters other than printable ASCII, and encoding declarations other than UTF-8. An
-  /// encoding such as UTF-7 can turn a comment into code.
+  /// Matches text that could hide code in a Python file: characters other than printable ASCII, or
+  /// a non-UTF-8 `coding:` declaration. In UTF-7, for example, `+AAo-` is a line break that ends a
+  /// comment.
   private static final Pattern UNSAFE_ENCODING_PATTERN =
       Pattern.compile("[^ -~\n]|coding[:=](?! ?utf-8\\s)");
 
-  /// Returns true if the build configuration names `path` as a version file, and the file only
-  /// states the release version and shadows no module. The file must be Python or plain text, and
-  /// only a Python file may contain `#` comments.
+  /// Returns true if `path` is the project's configured version file and does nothing but state the
+  /// release's version.
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     if (SetuptoolsScmTemplateMatcher.matchesRenderedTemplate(trees, path)) {

@@ -51,8 +51,8 @@ final class AllowMissingUnusedFileRules {
     }
   }
 
-  /// Returns true if the missing file is a test, or part of a build helper package such as
-  /// `_build_utils`, and no other module imports the file.
+  /// Returns true if `path` is a test or build helper that the wheel can safely omit, because no
+  /// other module imports it.
   static boolean isMissingTestOrBuildHelper(PublishedAndExpectedFileTrees trees, String path) {
     if (!trees.isMissing(path)
         || path.startsWith(".")

@@ -9,8 +9,8 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Classifies differences between a published wheel and the native binaries that a rebuild
-/// compiled.
+/// Recognizes native binaries that differ from a rebuild for an ordinary reason: the publisher used
+/// another compiler, or published a pure-Python wheel.
 public final class AllowRebuiltBinaryDifferenceRules {
   public static final int MAX_BINARY_BYTES = 256 << 20;
 
@@ -36,8 +36,8 @@ public final class AllowRebuiltBinaryDifferenceRules {
                 AllowDeclaredNativeBinaryRule.isMachineCode(trees.published, otherPath));
   }
 
-  /// Returns true if the rebuilt binary accounts for all symbols and strings in the published
-  /// binary. This suggests, but does not prove, that only the compiler differs.
+  /// Returns true if the published binary has no suspicious symbols or strings beyond those in the
+  /// rebuilt binary. This suggests, but does not prove, that only the compiler differs.
   static boolean mayDifferOnlyByCompiler(PublishedAndExpectedFileTrees trees, String path) {
     return isCompiledElfInBothWheels(trees, path)
         && findUnexplainedSymbolsAndStrings(trees, path).isEmpty();
@@ -66,8 +66,8 @@ public final class AllowRebuiltBinaryDifferenceRules {
         && tree.fingerprint(path).size() <= MAX_BINARY_BYTES;
   }
 
-  /// Describes the symbols and strings in the published binary that the rebuilt binary does not
-  /// account for.
+  /// Returns descriptions of the suspicious symbols and strings that the published binary has and
+  /// the rebuilt binary lacks.
   public static List<String> findUnexplainedSymbolsAndStrings(
       PublishedAndExpectedFileTrees trees, String path) {
     return ElfSymbolAndStringComparer.findAdditions(

@@ -17,9 +17,8 @@ import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Accepts a generated Python module that only assigns literals and declares the release version,
-/// such as `__version__ = "1.2"`. The project's build configuration or code must indicate that the
-/// module is expected.
+/// Accepts a version module that the project's build generates, if the module only defines
+/// constants such as `__version__ = "1.2"`.
 final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
   private static final int MAX_FILE_BYTES = 8192;
 
@@ -95,9 +94,8 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
                 .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate()));
   }
 
-  /// Returns true if the published version module may replace the expected one. Only build
-  /// information, such as the version, may change, and names that other modules import must remain
-  /// defined.
+  /// Returns true if the published version module is a safe replacement for the source's version
+  /// module. Only values such as the version or commit hash may change.
   private static boolean isAllowedReplacement(
       PublishedAndExpectedFileTrees trees,
       String path,

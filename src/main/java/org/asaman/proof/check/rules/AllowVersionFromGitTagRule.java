@@ -12,9 +12,8 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 
-/// Accepts a file in which a release workflow replaced the committed version with the version from
-/// the Git tag, and changed nothing else. [AllowRewrittenTomlManifestRule] handles `pyproject.toml`
-/// and `Cargo.toml`.
+/// Accepts a file whose only change is that the release workflow replaced the committed version
+/// number with the version from the Git tag.
 public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule {
   private static final Pattern PLACEHOLDER_VERSION_PATTERN =
       Pattern.compile(
@@ -36,14 +35,14 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
       Pattern.compile(
           "((?:__version_(?:tuple|info)__|VERSION) = \\()((?:(?:\\d++|\"[\\w.+]++\")(?:, ?)?){1,9})(\\).*+)");
 
-  /// Returns true if the commit's release tag takes precedence over the version declared in the
+  /// Returns true if the release may take its version from the Git tag instead of from the
   /// committed files.
   ///
-  /// For a project in a subdirectory, the tag could belong to a sibling project. In that case, the
-  /// tag must start with the project name, or `declaredVersion` must be a placeholder such as
-  /// `0.0.0`.
+  /// @param declaredVersion the version in the committed files, such as `0.0.0`
   public static boolean tagOverridesVersion(
       StaticallyAnalyzedProject project, String declaredVersion) {
+    // For a project in a subdirectory, the tag could belong to a sibling project. So the tag must
+    // name this project, or the declared version must be a placeholder.
     return project.files() instanceof CommitFileTree commit
         && commit.commit().tag().isPresent()
         && (commit.projectDirectory().isEmpty()
@@ -55,6 +54,7 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
 
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    // `pyproject.toml` and `Cargo.toml` are handled by AllowRewrittenTomlManifestRule.
     if (!path.matches("(?is)(.*/)?(_*+version(\\.txt)?|package\\.json|(Cargo|uv)\\.lock|.*\\.py)")
         || !trees.expected.hasFile(path)
         || trees
@@ -107,9 +107,8 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
         && lines.get(lineIndex + 1).matches("source = (\"|\\{ (registry|git|url)).*");
   }
 
-  /// Returns true if the line's only change replaces the project's old version with the release
-  /// version. The old value is checked too, because a variable named `version` could hold something
-  /// else, such as a protocol version.
+  /// Returns true if the two lines differ only in that the project's old version was replaced with
+  /// the release's version.
   private static boolean isVersionAssignmentUpdate(
       PublishedAndExpectedFileTrees trees,
       String path,
@@ -123,6 +122,8 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
             < committedMatcher.group("head").length() + committedMatcher.group("tail").length()) {
       return false;
     }
+    // Check the old value too, because a variable named `version` could hold something else, such
+    // as a protocol version.
     String oldVersion = committedMatcher.group("value");
     boolean isPythonModule = path.endsWith(".py") && !path.equals("setup.py");
     boolean isDunderVersion = committedMatcher.group("name").startsWith("__");

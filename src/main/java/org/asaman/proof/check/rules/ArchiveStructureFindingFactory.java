@@ -59,10 +59,7 @@ public final class ArchiveStructureFindingFactory {
   }
 
   /// Returns a finding for each pair of wheel members that install to the same path, most severe
-  /// first. A pair with identical content is only informational.
-  ///
-  /// Each finding names the later member in the archive, so a user who accepts the finding does not
-  /// also accept the reverse order.
+  /// first.
   public static List<VerificationFinding> findInstallPathCollisions(WheelFileTree wheel) {
     return WheelInstallPathCollision.findAll(wheel).stream()
         .map(collision -> createCollisionFinding(wheel, collision))
@@ -73,6 +70,8 @@ public final class ArchiveStructureFindingFactory {
   private static VerificationFinding createCollisionFinding(
       WheelFileTree wheel, WheelInstallPathCollision collision) {
     FileContentFingerprint earlierFingerprint = wheel.fingerprint(collision.earlierMember());
+    // Report the later member, which overwrites the earlier one. Swapping the two then gives a
+    // different finding, which the user has not accepted.
     VerificationFinding finding =
         VerificationFinding.of(FindingType.SHARED_DESTINATION, collision.laterMember())
             .withHeadlineDetail(
@@ -86,8 +85,8 @@ public final class ArchiveStructureFindingFactory {
         Optional.of(earlierFingerprint));
   }
 
-  /// Returns true if an installed script or binary is executable in the published archive but is
-  /// not expected to be. Files in `.data/scripts/` are exempt.
+  /// Returns true if the published archive unexpectedly sets the executable bit on a script or
+  /// binary that gets installed.
   public static boolean becameExecutable(PublishedAndExpectedFileTrees trees, String path) {
     return trees.published.hasFile(path)
         && trees.expected.hasFile(path)

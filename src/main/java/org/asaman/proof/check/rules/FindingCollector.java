@@ -87,15 +87,18 @@ public final class FindingCollector {
             NeverLoadedFileDetector.isNeverLoaded(trees, path) ? finding.asNote() : finding);
   }
 
-  /// Applies `fingerprinter` to each finding that does not have a [FindingFingerprint] yet.
+  /// Attaches content hashes to each finding that has none yet.
+  ///
+  /// @param fingerprinter returns a copy of a finding with the hashes of the affected file
   public void attachMissingFingerprints(UnaryOperator<VerificationFinding> fingerprinter) {
     findingsByPath.replaceAll(
         (_, finding) -> finding.fingerprint().isPresent() ? finding : fingerprinter.apply(finding));
   }
 
-  /// Returns a copy of the finding with the hashes of the published file and its source file. If
-  /// the problem is not the file's content (a symlink, for example), the published hash also covers
-  /// the finding's type and detail.
+  /// Returns a copy of the finding with the hashes of the published file and its source file. The
+  /// hashes let a user accept exactly this difference.
+  ///
+  /// @param path the file path to store with the hashes
   public static VerificationFinding attachFingerprint(
       VerificationFinding finding,
       FileTree publishedFiles,
@@ -105,6 +108,8 @@ public final class FindingCollector {
         publishedFiles.hasFile(finding.path())
             ? publishedFiles.fingerprint(finding.path()).sha256()
             : "";
+    // A content hash cannot identify a problem such as a symlink, so hash the finding's type and
+    // detail as well in those cases.
     boolean isAboutContent =
         !finding.type().isAboutArchiveStructure()
             && !Set.of(FindingType.LINK, FindingType.FILE_TYPE, FindingType.NOT_DECLARED_IN_COMMIT)
@@ -122,8 +127,8 @@ public final class FindingCollector {
             sourceFingerprint.map(FileContentFingerprint::sha256).orElse("")));
   }
 
-  /// Returns a copy of the finding with the hashes of the affected file, which has the same path in
-  /// `publishedFiles` and `sourceFiles`.
+  /// Returns a copy of the finding with the hashes of the affected file's published and source
+  /// versions.
   public static VerificationFinding attachFingerprint(
       VerificationFinding finding, FileTree publishedFiles, FileTree sourceFiles) {
     return attachFingerprint(
@@ -141,8 +146,8 @@ public final class FindingCollector {
   /// Adds a finding for a file whose published content differs from the expected content. Only the
   /// first [#MAX_FILES_WITH_DIFF] files get a line diff.
   ///
-  /// @param path the file's path in `trees`
-  /// @param archivePath the file's path in the published archive
+  /// @param path the normalized path used for comparison, such as `.data/scripts/run`
+  /// @param archivePath the path to report, such as `demo-1.0.data/scripts/run`
   public void addChangedFile(
       FindingType findingType,
       PublishedAndExpectedFileTrees trees,

@@ -11,9 +11,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree;
 
-/// Checks the text that `git archive` substitutes for `$Format:...$` placeholders. Most values are
-/// computed from the commit. Values that depend on the publisher's tags and branches may contain
-/// only ref names.
+/// Checks that a file's `$Format:...$` placeholders were expanded the way `git archive` would
+/// expand them for the given commit.
 record GitExportSubstMatcher(GitCommitTree commit) {
   private static final int MAX_PLACEHOLDERS = 50;
   private static final Pattern FORMAT_DIRECTIVE_PATTERN =
@@ -101,10 +100,11 @@ record GitExportSubstMatcher(GitCommitTree commit) {
         .collect(Collectors.joining("", "(?:(?!)", ")"));
   }
 
-  /// Builds a regex for Git's ref list, such as `HEAD -> main, tag: v1.0`. Tags must belong to the
-  /// commit, because build tools derive the version from them. Any branch name is allowed, because
-  /// branches move after a release.
+  /// Builds a regex for the list of refs that Git could print for this commit, such as `HEAD ->
+  /// main, tag: v1.0`.
   private String buildRefListRegex() {
+    // Allow only the commit's real tags, because build backends derive the version from them. Allow
+    // any branch name, because branches move after a release.
     String refRegex =
         "(?>tag: " + buildTagRegex() + "|(?!tag: )(?:HEAD -> )?+" + REF_NAME_REGEX + ")";
     return refRegex + "(?:, " + refRegex + "){0,50}+";

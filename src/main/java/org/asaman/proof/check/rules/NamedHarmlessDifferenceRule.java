@@ -6,8 +6,8 @@ import org.asaman.proof.result.FindingType;
 /// A [HarmlessDifferenceRule] together with the name that identifies the rule in reports.
 ///
 /// @param name a unique, stable name, such as `line-ends`
-/// @param findingType the value of the `rule` field in JSON reports; several rules may share a type
-/// @param comparisonKinds the comparisons that the rule applies to
+/// @param findingType the category under which matching differences are reported
+/// @param comparisonKinds the comparisons that use the rule, such as sdist against Git commit
 record NamedHarmlessDifferenceRule(
     String name,
     FindingType findingType,

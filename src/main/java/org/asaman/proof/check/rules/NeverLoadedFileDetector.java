@@ -10,8 +10,8 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Detects files that nothing executes or loads, such as type stubs and `.DS_Store`. An unexplained
-/// difference in such a file is reported as informational only.
+/// Detects files that are never executed or loaded at run time, such as type stubs and `.DS_Store`.
+/// Findings about these files are only informational.
 public final class NeverLoadedFileDetector {
   private static final Pattern STUB_OR_COMPILER_INPUT_PATTERN =
       Pattern.compile(
@@ -53,13 +53,13 @@ public final class NeverLoadedFileDetector {
             || isEmptyInitInHeaderDirectory(trees, path));
   }
 
-  /// Returns true for a genuine `.DS_Store`, `._*` or `Thumbs.db` file, whose magic number no other
-  /// parser accepts. The file must not embed a ZIP archive or add a new directory, because Python
-  /// could import either.
+  /// Returns true if the file is genuine macOS or Windows metadata (`.DS_Store`, `._*` or
+  /// `Thumbs.db`) that cannot affect Python imports.
   private static boolean isHarmlessOsMetadataFile(
       PublishedAndExpectedFileTrees trees, String path) {
     String fileName = ArchiveMemberPaths.fileName(path);
-    // Reject installed files like `._a.txt`, because code that loads `*.txt` would load them too.
+    // // Reject installed files like `._a.txt`, because code that loads `*.txt` would load them
+    // too. Also reject a file in a new directory, which Python could import as a namespace package.
     return !(fileName.startsWith("._") && !fileName.endsWith(".py") && trees.isInstalled(path))
         && !FileExecutionRisk.runsAtPythonStartup(fileName)
         && !path.startsWith(WheelFileTree.DATA_DIRECTORY)
@@ -79,6 +79,8 @@ public final class NeverLoadedFileDetector {
   }
 
   public static boolean hasOsMetadataContent(String fileName, byte[] content) {
+    // The magic number makes other parsers reject the file. ZIP readers start from the end instead,
+    // so rule out an embedded archive, which Python could import.
     String text = FileContentClassifier.decodeLatin1(content);
     return !text.contains("PK\5\6")
         && OS_METADATA_MAGIC_BY_NAME_REGEX.entrySet().stream()
@@ -86,9 +88,8 @@ public final class NeverLoadedFileDetector {
                 entry -> fileName.matches(entry.getKey()) && text.startsWith(entry.getValue()));
   }
 
-  /// Returns true if an added stub or header is inside the project's own directories and cannot
-  /// affect the build. In another project's directory, the file could overwrite one of that
-  /// project's headers.
+  /// Returns true if adding a type stub or C header at `path` can neither affect the build nor
+  /// overwrite another project's files.
   private static boolean isInSafeLocation(PublishedAndExpectedFileTrees trees, String path) {
     if (trees.comparisonKind == FileTreeComparisonKind.SOURCE) {
       // A build could compile a file that was added to the sdist. Type stubs matter only if the

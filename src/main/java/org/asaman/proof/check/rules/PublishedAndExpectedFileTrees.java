@@ -30,7 +30,7 @@ import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
 /// The two sides of a comparison: the files of a published wheel or sdist, and the files expected
-/// from its source. Both trees use the same path layout; wheel files are keyed by install path.
+/// from its source. Corresponding files have the same path on both sides.
 public final class PublishedAndExpectedFileTrees {
   private static final int MAX_FILES_PER_MODULE = 8;
   private static final int MAX_SAME_CONTENT_MATCHES = 50;
@@ -89,12 +89,11 @@ public final class PublishedAndExpectedFileTrees {
                 .collect(Collectors.toSet()));
   }
 
-  /// Creates the trees for comparing an sdist with its Git commit.
-  ///
-  /// @param sdist the untrusted sdist, whose build configuration is used only to predict which
-  ///   files would be installed
+  /// Pairs an sdist's files with the files of its Git commit, for comparison.
   public static PublishedAndExpectedFileTrees forSdistAndCommit(
       StaticallyAnalyzedProject sdist, StaticallyAnalyzedProject commit) {
+    // The sdist is untrusted, so its build configuration is used only to predict which files would
+    // be installed.
     return new PublishedAndExpectedFileTrees(
         FileTreeComparisonKind.SOURCE,
         sdist.files(),
@@ -210,11 +209,11 @@ public final class PublishedAndExpectedFileTrees {
         .limit(MAX_SAME_CONTENT_MATCHES);
   }
 
-  /// Returns the paths of source files that a build script names and that have the given content,
-  /// ignoring line endings. For a Git commit, filters by name first to avoid downloading every
-  /// file.
+  /// Returns the source files that have the given content and are mentioned in a build script such
+  /// as `setup.py`. Line endings are ignored.
   Stream<String> findReferencedSourcesByContent(FileContentFingerprint fingerprint) {
     FileTree sourceFiles = project().files();
+    // For a Git commit, filter by name before hashing, to avoid downloading every file.
     Predicate<String> isNamedInBuildScript =
         path -> project().buildScripts().referencesPathSegment(ArchiveMemberPaths.fileName(path));
     return sourcePathsByNameAndHash
@@ -248,7 +247,8 @@ public final class PublishedAndExpectedFileTrees {
         .filter(project().files()::hasFile);
   }
 
-  /// Returns a copy of the finding with the content hashes that a user's allow entry must match.
+  /// Returns a copy of the finding with the hashes of the published and expected content at `path`.
+  /// The hashes let a user accept exactly this difference.
   ///
   /// @param publishedArchive the wheel or sdist that the finding is about
   public VerificationFinding attachFingerprint(
@@ -349,10 +349,10 @@ public final class PublishedAndExpectedFileTrees {
     return moduleIndex;
   }
 
-  /// Adds the matching sdist path, such as `src/pkg/a.py` for `pkg/a.py`, to a finding about an
-  /// unexpected wheel file. This keeps the report from wrongly saying that the sdist has no such
-  /// file.
+  /// Returns a copy of an "added file" finding that names the sdist file with the matching path,
+  /// such as `src/pkg/a.py` for `pkg/a.py`. Returns the finding unchanged if there is no such file.
   public VerificationFinding attachMatchingSdistPath(VerificationFinding finding, String path) {
+    // Without the sdist path, the report would wrongly say that the sdist has no such file.
     if (finding.type() != FindingType.ADDED_FILE || !(project().files() instanceof SdistFileTree)) {
       return finding;
     }

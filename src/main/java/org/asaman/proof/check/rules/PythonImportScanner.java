@@ -20,8 +20,8 @@ import org.asaman.proof.compare.filetree.FileTree;
 final class PythonImportScanner {
   private static final int MAX_SEARCHES = 20;
 
-  /// A placeholder that matches every import. Used when a module is too large to read or cannot be
-  /// tokenized, or when the search limit is reached.
+  /// Stands in for the imports of a file that could not be scanned. Such a file is assumed to
+  /// import everything.
   private static final String UNKNOWN_IMPORT = "?";
 
   private final FileTree files;
@@ -32,12 +32,11 @@ final class PythonImportScanner {
     this.files = files;
   }
 
-  /// Returns true if any scanned file may import `moduleName` or one of its members.
+  /// Returns true if any Python file may import `moduleName` or one of its members.
   ///
-  /// @param searchTerm a substring of `moduleName` that narrows the scan, or an empty string to
-  ///   scan all files
-  /// @param isIgnoredPath selects the files to skip. Results are cached by search term, so always
-  ///   pass the same predicate for a given term
+  /// @param searchTerm a part of `moduleName`; only files that contain this text are scanned
+  /// @param isIgnoredPath selects files to skip; must be the same for every call with this
+  ///   `searchTerm`, because results are cached
   boolean mayImport(String moduleName, String searchTerm, Predicate<String> isIgnoredPath) {
     Set<String> nameParts =
         namePartsBySearchTerm.computeIfAbsent(
@@ -67,8 +66,8 @@ final class PythonImportScanner {
     return importedNames;
   }
 
-  /// Returns true if the scan found an import of the module at `path`. Unlike the other methods,
-  /// ignores modules whose imports are unknown.
+  /// Returns true if another file is known to import the module at `path`. Files that could not be
+  /// scanned do not count.
   boolean hasKnownImportOf(String path) {
     String moduleName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
     return findImportsCached(moduleName, path::equals).stream()

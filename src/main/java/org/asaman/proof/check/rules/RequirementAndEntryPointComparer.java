@@ -49,10 +49,11 @@ final class RequirementAndEntryPointComparer {
     return compareEntryPoints(trees, path).filter(MetadataMismatch::isEmpty).isPresent();
   }
 
-  /// Hashes only the requirements or entry points that differ, so that the hash stays the same
-  /// across releases. Returns empty if none differ, if `path` is not a metadata file, or if
-  /// installers may parse the file differently.
+  /// Returns a hash of the unexpected and missing requirements or entry points in a metadata file,
+  /// or empty if there are none to hash. The rest of the file is left out, so the same mismatch has
+  /// the same hash in every release.
   static Optional<String> hashMismatch(PublishedAndExpectedFileTrees trees, String path) {
+    // Return no hash for a file that installers may parse in different ways.
     Optional<byte[]> content =
         AllowGeneratedMetadataRules.toMetadataFileName(trees, path).isEmpty()
             ? Optional.empty()

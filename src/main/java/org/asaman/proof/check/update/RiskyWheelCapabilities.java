@@ -27,11 +27,12 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
   private static final Pattern BUNDLED_LIBRARY_PATH =
       Pattern.compile("(?s)(.*/)?[^/]*\\.(dy)?libs/[^/]+");
 
-  /// One risky capability of a wheel. Do not rename this record or its components: `toString()` is
-  /// hashed to identify accepted findings.
+  /// One risky capability of a wheel, such as running code at startup. Users' settings store a hash
+  /// of `toString()`, so do not rename this record or its components.
   ///
   /// @param words the description shown to the user
-  /// @param key distinguishes capabilities with the same description, such as by a file hash
+  /// @param key a value, such as a file hash, that distinguishes capabilities with the same
+  ///   description
   record Ability(String words, String key) {}
 
   static RiskyWheelCapabilities of(WheelName name, WheelFileTree wheel) {

@@ -12,8 +12,8 @@ import org.asaman.formats.digest.Digest;
 /// Supports the hooks of setuptools and of the `editables` library (used by hatchling and
 /// pdm-backend).
 final class EditableImportHookParser {
-  /// The SHA-256 hashes of the import hook modules that setuptools versions generate. The three
-  /// project-specific values in a module are replaced with `?` before hashing.
+  /// The SHA-256 hashes of the import hook that each known setuptools version generates for an
+  /// editable install. The project's name and paths are replaced with `?` before hashing.
   private static final Set<String> SETUPTOOLS_TEMPLATE_HASHES =
       Set.of(
           "0aad4c8ff149d632f2b804c365a4ab7f28a8da2fdc3d7b7d12f0328aca5fdf6c", // setuptools 64.0
@@ -41,8 +41,8 @@ final class EditableImportHookParser {
       compileWithStringLiterals(
           "from editables\\.redirector import RedirectingFinder as F\nF\\.install\\(\\)(?:\nF\\.map_module\\(@, @\\))*+\n?");
 
-  /// Captures each quoted path of an import hook in group 1. Quoted module names match too, but are
-  /// not captured.
+  /// Matches the string literals in an editable install's import hook. Group 1 is set for a file
+  /// path, but not for a module name.
   private static final Pattern TARGET_PATH_PATTERN = compileWithStringLiterals("\\(@|@:|(@)");
 
   private EditableImportHookParser() {}
@@ -52,8 +52,8 @@ final class EditableImportHookParser {
     return Pattern.compile(pattern.replace("@", STRING_LITERAL_REGEX));
   }
 
-  /// Returns the paths to which an editable import hook redirects imports. Returns empty if
-  /// `source` is not exactly a known hook.
+  /// Returns the paths to which an editable install's import hook redirects imports. Returns empty
+  /// unless `source` is an unmodified hook from setuptools or `editables`.
   static Optional<List<String>> parseTargetPaths(String source) {
     // Reject hooks for sitecustomize and usercustomize, which Python imports at every startup.
     if (source.contains("sitecustomize") || source.contains("usercustomize")) {

@@ -38,10 +38,10 @@ final class FirstPartyInstalledFileCheck {
   private final Optional<Path> wheelhouse;
   private final PublishedAndExpectedFileTrees fileTrees;
 
-  /// Prepares to check one installed project.
+  /// Creates a check for one installed project.
   ///
-  /// @param wheelhouse a directory of wheels that never counts as project source, even if it is
-  ///   inside the project directory
+  /// @param wheelhouse the directory of locally built wheels, which is excluded from the project's
+  ///   source files
   FirstPartyInstalledFileCheck(
       VirtualEnvironment environment,
       InstalledFirstPartyProject project,
@@ -98,8 +98,8 @@ final class FirstPartyInstalledFileCheck {
         .map(EntryPoints::lines);
   }
 
-  /// Checks one file listed in the project's `RECORD`. Returns a finding if the project's source
-  /// does not account for the file.
+  /// Checks one file listed in the project's `RECORD`. Returns a finding if installing the project
+  /// from its source would not produce that file.
   Optional<VerificationFinding> check(String path) {
     if (path.equals(distInfo.distInfoPath() + "entry_points.txt")) {
       return checkEntries(path, readEntryPoints(), project::declaresEntryPoint);
@@ -128,10 +128,11 @@ final class FirstPartyInstalledFileCheck {
         && classifyBuildOutput(path).equals(Optional.of(FindingType.BUILT_CODE));
   }
 
-  /// Returns a finding if a file has a disallowed entry or could not be parsed.
+  /// Returns a finding if the file at `path` lists an entry point or import path that fails
+  /// `isAllowed`.
   ///
-  /// @param entries the entry points or import paths that the file lists; an empty Optional if
-  ///   parsing failed
+  /// @param entries the parsed content of the file; empty if parsing failed, which also gives a
+  ///   finding
   private Optional<VerificationFinding> checkEntries(
       String path, Optional<List<String>> entries, Predicate<String> isAllowed) {
     Optional<String> offendingLine =
@@ -170,10 +171,11 @@ final class FirstPartyInstalledFileCheck {
                             .isPresent()));
   }
 
-  /// Returns the rule that recognises a file as normal build output, such as a generated version
-  /// module. Scripts never qualify, because a shebang means something different in a wheel than
-  /// after installation.
+  /// Returns the kind of build output that an installed file is, such as a generated version
+  /// module. Returns empty if the file is not recognized.
   private Optional<FindingType> classifyBuildOutput(String path) {
+    // Exclude scripts. The rules accept `#!python`, which is a placeholder in a wheel but a
+    // relative path once installed.
     return HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, toWheelPath(path))
         .map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType)
         .filter(findingType ->
@@ -194,10 +196,11 @@ final class FirstPartyInstalledFileCheck {
         : Optional.empty();
   }
 
-  /// Returns true if an import hook's target is the project directory or lies inside it. The
-  /// target's parent is checked too: setuptools also tries `<path>.py`, which could sit next to a
-  /// symlink into the project.
+  /// Returns true if a path to which an editable install redirects imports is within the project
+  /// directory.
   private boolean isModuleOfProject(Path path) {
+    // Check the parent directory too. `path` could be a symlink into the project, while setuptools
+    // loads `<path>.py` from outside the project.
     return path.equals(project.directory())
         || (isInProject(path) && isInProject(path.resolveSibling("")));
   }

@@ -17,8 +17,8 @@ import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// A `.dist-info` directory in a virtual environment. Its content is untrusted. Both paths are
-/// relative to the environment's root.
+/// A `.dist-info` directory in a virtual environment. Its content is untrusted. `sitePackagesPath`
+/// and `distInfoPath` are relative to the environment's root.
 record InstalledDistInfo(
     Release release, DiskFileTree files, String sitePackagesPath, String distInfoPath) {
   private static final int MAX_RECORD_BYTES = 64 << 20;
@@ -26,8 +26,8 @@ record InstalledDistInfo(
   private static final Pattern INSTALLER_METADATA_PATTERN =
       Pattern.compile("INSTALLER|REQUESTED|RECORD|direct_url\\.json|uv_(cache|build)\\.json");
 
-  /// Parses a `.dist-info` directory name. Returns empty for an invalid name such as
-  /// `~ip-24.0.dist-info`, whose files then belong to no package.
+  /// Reads the package name and version from a `.dist-info` directory name. Returns empty for an
+  /// invalid name, such as pip's leftover `~ip-24.0.dist-info`.
   static Optional<InstalledDistInfo> fromDirectory(
       DiskFileTree files, String sitePackagesPath, String directoryName) {
     try {
@@ -87,8 +87,8 @@ record InstalledDistInfo(
         .toList();
   }
 
-  /// Returns the files that `RECORD` lists with a hash. Returns empty if there are none, or if any
-  /// is missing or modified.
+  /// Returns the package's installed files if they all still match their hashes in `RECORD`, or
+  /// else empty. Entries without a hash are left out.
   Optional<List<String>> listFilesIfUnmodified() {
     List<WheelRecordFile.Entry> hashedEntries =
         readRecordEntries().stream().filter(entry -> !entry.hash().isEmpty()).toList();

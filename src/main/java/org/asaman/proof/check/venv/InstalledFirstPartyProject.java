@@ -23,9 +23,10 @@ import org.asaman.proof.result.FileExecutionRisk;
 /// One of the user's own projects, installed into a virtual environment from a local directory.
 public record InstalledFirstPartyProject(
     InstalledDistInfo distInfo, Path directory, StaticallyAnalyzedProject analyzedProject) {
-  /// Finds the user's own projects among the installed packages. Because `direct_url.json` is
-  /// untrusted, the user's project files must confirm each project's directory and name.
+  /// Returns the installed packages that come from the user's own project directories.
   static List<InstalledFirstPartyProject> findAll(VirtualEnvironment environment) {
+    // Any package can claim a local directory in its `direct_url.json`, so the user's project files
+    // must confirm the directory and the name.
     FirstPartyProjectDetector projectDetector =
         new FirstPartyProjectDetector(Path.of(""), environment.root().normalize());
     Supplier<Optional<ProjectLockedPackages>> lock =
@@ -133,10 +134,12 @@ public record InstalledFirstPartyProject(
                     || wheelhouse.map(PathCanonicalizer::of).equals(Optional.of(ancestor)));
   }
 
-  /// Returns true if the project declares the entry point. If build code computes the entry points,
-  /// any entry point that names one of the project's modules is accepted.
+  /// Returns true if the project's build configuration may produce the given entry point, such as
+  /// `[console_scripts] tool = pkg.cli:main`.
   boolean declaresEntryPoint(String entryPoint) {
     PartiallyKnownList<String> declaredEntryPoints = analyzedProject.metadata().entryPoints();
+    // If a build script computes the entry points, accept any that refers to one of the project's
+    // modules.
     String module = entryPoint.replaceFirst("^.*? = ([^:\\[]*).*", "$1").replace('.', '/');
     return declaredEntryPoints.possibleItems().contains(entryPoint)
         || (declaredEntryPoints.mayHaveUnknownItems()

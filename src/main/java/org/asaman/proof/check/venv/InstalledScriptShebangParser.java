@@ -18,8 +18,8 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 /// Parses the shebang of an installed script, and checks that the shebang runs the virtual
 /// environment's own Python.
 record InstalledScriptShebangParser(VirtualEnvironment environment) {
-  /// The length limit for the interpreter's directory in a shebang. The kernel truncates the whole
-  /// line at 255 bytes.
+  /// The maximum length of the interpreter's directory in a shebang. Leaves room for the
+  /// executable's name within the kernel's limit of 255 bytes per shebang line.
   private static final int MAX_SHEBANG_PATH_CHARS = 230;
 
   private static final Pattern DIRECT_SHEBANG_PATTERN = Pattern.compile("#!([^\r\n]+)\r?\n");
@@ -39,8 +39,7 @@ record InstalledScriptShebangParser(VirtualEnvironment environment) {
   private static final Pattern PYTHON_COMMAND_PATTERN =
       Pattern.compile("(.*?)(pythonw?[0-9.]*t?(?:\\.exe)?)(['\"]?)");
 
-  /// Matches an absolute path that has no characters with a special meaning to the kernel, the
-  /// shell or Python.
+  /// Matches an absolute Unix or Windows path without special characters such as quotes or `$`.
   private static final Pattern PLAIN_PATH_PATTERN =
       Pattern.compile("(?U)([A-Za-z]:\\\\[\\w\\\\.~ -]+|/[\\w/.+@-]+)");
 
@@ -50,8 +49,10 @@ record InstalledScriptShebangParser(VirtualEnvironment environment) {
     return readBody(path, "");
   }
 
-  /// Returns an installed script with its shebang replaced by the first line of `original`. Returns
-  /// empty unless the installed shebang runs the environment's Python.
+  /// Reads an installed script and undoes the installer's rewrite of its shebang. Returns empty if
+  /// the script does not use the virtual environment's Python.
+  ///
+  /// @param original the script's content before installation
   Optional<byte[]> readWithOriginalShebang(String path, byte[] original) {
     String text = FileContentClassifier.decodeLatin1(original);
     String originalShebang = text.substring(0, text.indexOf('\n') + 1);
@@ -104,11 +105,12 @@ record InstalledScriptShebangParser(VirtualEnvironment environment) {
             directory.substring(quote.length()).replace("'\"'\"'", "'"));
   }
 
-  /// Returns true if `directory` is the environment's own `bin` or `Scripts` directory. Python
-  /// finds its environment from the path it was started with, so a symlink to the interpreter from
-  /// elsewhere is not enough.
+  /// Returns true if `directory` is this virtual environment's `bin` directory (`Scripts` on
+  /// Windows).
   private boolean isEnvironmentScriptsDirectory(String directory) {
     try {
+      // Compare directories, not interpreters. The same interpreter started from another directory
+      // would use another environment.
       Path scriptsDirectory = Path.of(directory);
       Path root = scriptsDirectory.resolveSibling("");
       boolean isEnvironmentRoot =

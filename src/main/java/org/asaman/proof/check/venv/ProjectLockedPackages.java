@@ -71,9 +71,9 @@ public record ProjectLockedPackages(
     return findRequirements(name).findAny().isPresent();
   }
 
-  /// Returns true if the lock files allow the release. If one requirement pins the package, a
-  /// looser requirement elsewhere does not allow other versions.
+  /// Returns true if the project's lock files allow this version of the package.
   public boolean allowsRelease(Release release) {
+    // An exact pin such as `a==1.0` takes precedence over a range such as `a>=1` elsewhere.
     boolean isPinned = !findLockedVersions(release.name()).isEmpty();
     return (!isPinned && projectName.equals(Optional.of(release.name())))
         || findRequirements(release.name())
@@ -114,9 +114,10 @@ public record ProjectLockedPackages(
         .toList();
   }
 
-  /// Returns true if the lock files list the package as a local project. An unnamed entry such as
-  /// `-e libs/tool` matches any package that is not otherwise listed.
+  /// Returns true if the lock files may install the package from a local directory.
   boolean hasLocalProject(ProjectName name) {
+    // An entry such as `-e libs/tool` has no package name, so assume that it can provide any
+    // package that is not listed by name.
     return requirements.stream()
         .map(RequirementLine::target)
         .filter(RequirementTarget.WorkspaceProject.class::isInstance)

@@ -18,11 +18,8 @@ record PyvenvConfig(Path home, boolean includesSystemSitePackages) {
 
   private static final Pattern SETTING_PATTERN = Pattern.compile("([\\w-]+) *= *(\\P{Cc}*)");
 
-  /// Parses an environment's `pyvenv.cfg`. Returns empty if the file has no absolute `home`, a
-  /// malformed line or a duplicate key.
-  ///
-  /// Duplicate keys are ambiguous, because one of Python's two parsers takes the first value and
-  /// the other takes the last.
+  /// Parses a virtual environment's `pyvenv.cfg`. Returns empty if the file has a malformed line, a
+  /// duplicate key or no absolute `home` path.
   static Optional<PyvenvConfig> read(VirtualEnvironment environment) {
     byte[] content =
         environment
@@ -30,6 +27,8 @@ record PyvenvConfig(Path home, boolean includesSystemSitePackages) {
             .readBytes(VirtualEnvironment.CONFIG_FILE_NAME, MAX_FILE_BYTES)
             .orElse(new byte[0]);
     Map<String, String> values = new HashMap<>();
+    // Reject duplicate keys. Python parses this file in two places: one uses the first value, and
+    // the other uses the last.
     for (String line : new String(content, UTF_8).split("\r?\n", -1)) {
       Matcher setting = SETTING_PATTERN.matcher(line);
       if (!line.matches(" *|#\\P{Cc}*")

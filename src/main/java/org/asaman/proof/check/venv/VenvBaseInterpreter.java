@@ -15,8 +15,8 @@ import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.DiskFileTree;
 
-/// Identifies the Python installation that a virtual environment is based on. Only installations
-/// that asaman discovered or the user specified are trusted.
+/// Identifies the Python installation that a virtual environment was created from, by matching
+/// `pyvenv.cfg` against a list of trusted interpreters.
 public final class VenvBaseInterpreter {
   /// Matches the names of Python executables, including the alias starting with the Greek letter pi
   /// that Python 3.14 creates.
@@ -89,11 +89,12 @@ public final class VenvBaseInterpreter {
             || resolvesToOwnStdlib(home, homeAndAncestors, python));
   }
 
-  /// Returns true if Python, started from `home`, would load its own standard library rather than
-  /// another one. Python uses the nearest ancestor of `home` that has a landmark file such as
-  /// `lib/python3.12/os.py`.
+  /// Returns true if `python` would load its own standard library when `pyvenv.cfg` contains the
+  /// given `home` directory.
   private static boolean resolvesToOwnStdlib(
       Path home, List<Path> homeAndAncestors, PythonInterpreter python) {
+    // Python loads the standard library from the nearest ancestor of `home` that contains a file
+    // such as `lib/python3.12/os.py`.
     String stdlibDirectoryName = "python" + python.name().minor();
     return Stream.of("pybuilddir.txt", "Modules/Setup.local")
             .map(home::resolve)
@@ -134,10 +135,11 @@ public final class VenvBaseInterpreter {
         .isPresent();
   }
 
-  /// Returns true if a symlink points directly into the interpreter's home directory, or to a
-  /// sibling such as `python3`. Python searches for its standard library from the link's target, so
-  /// an indirect link could load other code.
+  /// Returns true if the symlink at `path` points straight to the base Python installation, or to a
+  /// neighbouring executable such as `python3`.
   private boolean linksDirectlyToInterpreter(String path, PythonInterpreter python) {
+    // Python searches for its standard library near the link's target. A link through another
+    // directory could make it load a fake standard library from there.
     Path link = environment.files().toDiskPath(path);
     Path target = ExceptionTranslator.read(link, () -> Files.readSymbolicLink(link));
     Path directory = target.getParent();

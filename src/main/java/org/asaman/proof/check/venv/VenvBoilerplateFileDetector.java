@@ -41,8 +41,8 @@ record VenvBoilerplateFileDetector(VirtualEnvironment environment) {
           ".lock",
           "CACHEDIR.TAG");
 
-  /// Returns true for a standard environment file that adds no unknown code, such as `pyvenv.cfg`
-  /// or the `lib64` symlink.
+  /// Returns true for a harmless file that is a standard part of a virtual environment, such as
+  /// `pyvenv.cfg` or the `lib64` symlink.
   boolean isStandardVenvFile(String path) {
     DiskFileTree files = environment.files();
     if (!files.isRegularFile(path)) {
@@ -68,10 +68,11 @@ record VenvBoilerplateFileDetector(VirtualEnvironment environment) {
         && ACTIVATION_SCRIPT_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches();
   }
 
-  /// Returns true for harmless file manager metadata such as `.DS_Store`. A macOS `._*` file counts
-  /// only if it ends in `.py`, because code that loads `*.txt`, for example, would also load
-  /// `._a.txt`.
+  /// Returns true for a harmless file created by macOS Finder or Windows Explorer, such as
+  /// `.DS_Store`.
   boolean isFileManagerMetadata(String path) {
+    // Python cannot import `._a.py`, so that name is harmless. Other `._*` files are not: code that
+    // loads `*.txt` would also load `._a.txt`.
     String name = ArchiveMemberPaths.fileName(path);
     return NeverLoadedFileDetector.isOsMetadataFileName(name)
         && (!name.startsWith("._") || name.endsWith(".py"))

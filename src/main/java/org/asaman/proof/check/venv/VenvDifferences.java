@@ -22,9 +22,8 @@ import org.asaman.proof.result.VerificationFinding;
 ///
 /// @param strayFiles the files that belong to no package
 /// @param strayDataFiles the stray files that Python would not run, such as caches
-/// @param staleBytecode the `.pyc` files whose source differs or is gone, as after uv uninstalls a
-///   top-level module
-/// @param configProblem a message if `pyvenv.cfg` lets Python import unchecked code
+/// @param staleBytecode the `.pyc` files whose `.py` source has changed or was deleted
+/// @param configProblem an error message if `pyvenv.cfg` is invalid or unsafe
 public record VenvDifferences(
     Map<Release, List<VerificationFinding>> findingsByRelease,
     List<VerificationFinding> strayFiles,
@@ -86,6 +85,7 @@ public record VenvDifferences(
         findingsByRelease.put(release, findings);
       }
     }
+    // uv leaves such bytecode behind when it uninstalls a top-level module.
     List<Path> staleBytecode =
         Stream.concat(
                 strayFiles.stream(), findingsByRelease.values().stream().flatMap(List::stream))

@@ -37,15 +37,15 @@ public final class VenvFileVerifier {
   private final Set<String> uncomparedPaths = new HashSet<>();
   private final Set<VerificationScope.SkippedItem> uncheckedFiles = new LinkedHashSet<>();
 
-  /// The installed scripts that match at least one package. One match is enough, because packages
-  /// with the same script name overwrite each other's script.
+  /// The installed scripts that match the script of at least one package. If two packages provide
+  /// the same script name, only the last one installed can match.
   private final Set<String> intactScripts = new HashSet<>();
 
-  /// The wheels that a virtual environment is compared with.
+  /// The wheels that should be installed in a virtual environment.
   ///
-  /// @param wheelhouse the directory of the wheels, if they were built locally
-  /// @param allowsOtherPackages whether to ignore the files of all other packages, which the caller
-  ///   must then report as unchecked
+  /// @param wheelhouse the directory that holds the wheels, if they were built locally
+  /// @param allowsOtherPackages true to skip the files of any other installed package; the caller
+  ///   must then report those packages as unchecked
   public record ExpectedPackages(
       Map<Release, InstalledWheelComparer> wheels,
       Optional<Path> wheelhouse,
@@ -135,11 +135,12 @@ public final class VenvFileVerifier {
     }
   }
 
-  /// Skips the files of a package that has no wheel to compare with, because the package is
-  /// reported as a whole. Files that run at Python startup are skipped only if the package was
-  /// installed from a direct URL.
+  /// Excludes a package's files from the comparison, because there is no wheel to compare them
+  /// with. The caller reports the whole package instead.
   private void skipPackageWithoutWheel(InstalledDistInfo distInfo) {
     for (String path : listClaimedFiles(distInfo)) {
+      // Still report files that run at Python startup, unless the package was installed from a
+      // direct URL.
       boolean belongsToPackage =
           path.startsWith(distInfo.sitePackagesPath())
               ? distInfo.hasDirectUrl()
@@ -159,9 +160,10 @@ public final class VenvFileVerifier {
         && path.matches("(?is).*(\\._pth|/pyvenv\\.cfg)");
   }
 
-  /// Returns true if the finding is about an unowned file in `site-packages` that Python would
-  /// neither import nor run. Pickle files count as data, because packages often use them as caches.
+  /// Returns true if the finding is about a data file in `site-packages` that belongs to no
+  /// package, such as a cache written at run time.
   boolean isStrayDataFile(VerificationFinding finding) {
+    // Count pickle files as data, because packages often use them as caches.
     String member = finding.path();
     return finding.type() == FindingType.INSTALLED_STRAY
         && !member.startsWith("../")
@@ -180,8 +182,8 @@ public final class VenvFileVerifier {
         .toList();
   }
 
-  /// Returns the files in a package's `RECORD` that the package is allowed to own. Excludes, for
-  /// example, other packages' files, bytecode and the Python executable.
+  /// Returns the files that a package's `RECORD` lists, except those that cannot belong to the
+  /// package, such as the Python executable or another package's files.
   private List<String> listClaimedFiles(InstalledDistInfo distInfo) {
     return distInfo.listRecordedFiles().stream()
         .filter(path ->
@@ -225,9 +227,11 @@ public final class VenvFileVerifier {
     }
   }
 
-  /// Reports a Python executable that does not match the base interpreter. If the base interpreter
-  /// is unknown, the separate check of `pyvenv.cfg` fails instead.
+  /// Reports the environment's Python executable if it is neither a link to nor a copy of the base
+  /// interpreter.
   private void checkPythonExecutable(String path) {
+    // An unknown base interpreter is not reported here, because the check of `pyvenv.cfg` already
+    // fails in that case.
     if (OperatingSystem.isWindows()) {
       markUnchecked(VerificationScope.SkipReason.WINDOWS_LAUNCHER, path);
     } else if (baseInterpreter.interpreter().isPresent() && !baseInterpreter.providesFile(path)) {

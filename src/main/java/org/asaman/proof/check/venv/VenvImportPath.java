@@ -13,8 +13,9 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 /// The locations from which a virtual environment can load code. Every file in these locations must
 /// be verified.
 final class VenvImportPath {
-  /// Matches paths in the environment's directories from which Python can import. Scripts import
-  /// from `bin`, and Debian's Python also searches `lib` and `local` for `dist-packages`.
+  /// Matches the paths in a virtual environment from which Python may import code. Includes `bin`,
+  /// because a script's directory is on `sys.path`, and `local`, where Debian's Python looks for
+  /// `dist-packages`.
   private static final Pattern CODE_DIRECTORY_PATTERN =
       Pattern.compile("(?is)(bin|scripts|lib|lib64|local)(/.*)?");
 

@@ -107,8 +107,8 @@ public record ArchiveComparer(boolean comparesFunctions) {
     }
   }
 
-  /// Describes the first differing byte of two archives whose members and parsed headers are all
-  /// equal.
+  /// Describes the first byte at which two archives differ. This is the fallback when comparing
+  /// their files and headers finds no difference.
   private static ArchiveDifference describeEncodingDifference(Path left, Path right) {
     try {
       String leftSize = Files.size(left) + " bytes";

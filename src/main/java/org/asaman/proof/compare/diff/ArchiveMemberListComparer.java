@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares two open archives member by member.
 ///
-/// @param nestedPath the path of the archives inside their enclosing archives; empty at the top
-///   level
+/// @param nestedPath the member path, such as `pkg/data.zip`, when comparing archives nested in
+///   other archives; otherwise empty
 record ArchiveMemberListComparer(
     DiffableArchive left,
     DiffableArchive right,
@@ -20,8 +20,9 @@ record ArchiveMemberListComparer(
     int nestingDepth,
     FileContentComparer contentComparer) {
 
-  /// Reports the differences in archive metadata, then the differences in members, and returns the
-  /// similarity level.
+  /// Reports all differences between the two archives, and returns how similar the archives are.
+  ///
+  /// @param areWheels true if both archives are wheels, whose package metadata is in `.dist-info`
   ArchiveSimilarityLevel compare(boolean areWheels) {
     new ArchiveMetadataComparer(left, right, nestedPath, contentComparer.collector())
         .reportDifferences();
@@ -36,8 +37,8 @@ record ArchiveMemberListComparer(
     return classifySimilarity(differingPaths, areWheels);
   }
 
-  /// Returns true if two members have the same type, content and executable bit. A directory entry
-  /// also counts as equivalent to a missing (null) member.
+  /// Returns true if two archive members have the same type, content and executable bit. Directory
+  /// entries are optional in archives, so a directory also matches an absent (null) member.
   private static boolean areEquivalent(
       @Nullable ArchiveMemberAttributes left, @Nullable ArchiveMemberAttributes right) {
     if (left != null && right != null) {

@@ -8,11 +8,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.proof.result.ArchiveDifference;
 
-/// Compares the metadata of two archives, such as member order, timestamps and modes. Reports at
-/// most one difference per property.
+/// Compares the metadata of two archives, such as member order, timestamps and permissions. Reports
+/// at most one difference per property.
 ///
-/// @param nestedPath the path of the archives inside their enclosing archives; empty at the top
-///   level
+/// @param nestedPath the member path, such as `pkg/data.zip`, when comparing archives nested in
+///   other archives; otherwise empty
 record ArchiveMetadataComparer(
     DiffableArchive left,
     DiffableArchive right,
@@ -20,8 +20,9 @@ record ArchiveMetadataComparer(
     BoundedDifferenceCollector collector) {
   private static final int MAX_LISTED_MEMBERS = 20;
 
-  /// The values of one property in the left and the right archive. `label` is usually a member's
-  /// path.
+  /// The values of one property, such as a timestamp, in the two compared archives.
+  ///
+  /// @param label the item that has the property, such as a member's path
   private record ValuePair(String label, String left, String right) {
     boolean isDifferent() {
       return !left.equals(right);
@@ -86,8 +87,8 @@ record ArchiveMetadataComparer(
                 path, property.apply(left.member(path)), property.apply(right.member(path))));
   }
 
-  /// Returns the left and right Unix mode of each member. The file type bits are omitted if they
-  /// are equal.
+  /// Returns each member's Unix mode in both archives. Shortens `100644` to `0644` unless the file
+  /// type bits differ.
   private Stream<ValuePair> pairModes(List<String> commonPaths) {
     return pairAttribute(commonPaths, ArchiveMemberAttributes::mode)
         .map(mode ->
@@ -96,8 +97,7 @@ record ArchiveMetadataComparer(
                 : mode);
   }
 
-  /// Returns the left and right compression details of each member with equal content. Different
-  /// compressed bytes count as a difference even if their size is equal.
+  /// Describes how each of the two archives compresses the files whose content is the same in both.
   private Stream<ValuePair> pairCompression(List<String> commonPaths) {
     List<String> equalContentPaths =
         commonPaths.stream()

@@ -25,7 +25,8 @@ final class BoundedDifferenceCollector {
     }
   }
 
-  /// Returns true if the limit is reached, so that further differences are only counted.
+  /// Returns true if [#MAX_DIFFERENCES] differences are stored. Further differences are only
+  /// counted.
   boolean isFull() {
     return differences.size() >= MAX_DIFFERENCES;
   }

@@ -20,18 +20,18 @@ public enum BuildDifferenceCause {
   ENVIRONMENT,
   KERNEL,
   RANDOMNESS,
-  /// A property of the build machine that is not a recorded build input.
+  /// The builds differ because of some property of the build machine that asaman does not record.
   MACHINE,
-  /// The Python interpreter that runs the build.
+  /// The builds used different Python interpreters.
   INTERPRETER,
-  /// A compiler, the linker, libc or the Rust toolchain.
+  /// The builds used a different compiler, linker, libc or Rust toolchain.
   TOOLCHAIN,
-  /// A development package installed on the build machine, such as `libssl-dev`.
+  /// The builds differ in an installed system package, such as `libssl-dev`.
   SYSTEM_PACKAGE,
-  /// A wheel or a Rust crate in the build environment.
+  /// The builds differ in a build dependency: a Python package or a Rust crate.
   BUILD_REQUIREMENT,
-  /// The sdist, the package's build settings, or a fixed environment value such as
-  /// `SOURCE_DATE_EPOCH`.
+  /// The builds used a different sdist, different build settings, or different values for variables
+  /// such as `SOURCE_DATE_EPOCH`.
   SOURCE;
 
   /// Returns the name used in reports, such as `hash-seed`.

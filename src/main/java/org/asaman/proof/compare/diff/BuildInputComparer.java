@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// Compares the inputs listed in two build records, such as the interpreter, the compilers and the
-/// build requirements.
+/// Compares the recorded inputs of two builds, such as the interpreter, the compilers and the build
+/// dependencies.
 public final class BuildInputComparer {
   private static final int MAX_DIFFERENCES = 1000;
 
@@ -87,8 +87,8 @@ public final class BuildInputComparer {
     recordedInputs.repair().ifPresent(this::addRepairInputs);
   }
 
-  /// Adds a `name: value` line, such as `cc: gcc 14.2`. A line that starts with `packages:`
-  /// describes one system package.
+  /// Parses a line that describes a compiler or system package, such as `cc: gcc 14.2`, and stores
+  /// it as a build input.
   private void addToolchainLine(String line) {
     String[] nameAndValue = line.split(": ", 2);
     String value = nameAndValue.length > 1 ? nameAndValue[1].strip() : "";
@@ -104,8 +104,8 @@ public final class BuildInputComparer {
     addInput(category, prefix + nameAndValue[0], nameAndValue[nameAndValue.length - 1]);
   }
 
-  /// Adds the inputs of the wheel repair step: the tools, the options and the system libraries
-  /// bundled into the wheel.
+  /// Stores the inputs of `auditwheel repair`: the program versions, the options and the system
+  /// libraries bundled into the wheel.
   private void addRepairInputs(BuildRecord.Repair repair) {
     for (BuildRecord.Requirement tool : repair.tools()) {
       addInput(BuildDifferenceCause.TOOLCHAIN, tool.name(), tool.version() + " " + tool.sha256());

@@ -6,7 +6,7 @@ import java.util.List;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.result.ArchiveDifference;
 
-/// Short, printable excerpts of the left and right side of a difference.
+/// Short, printable excerpts of two values that differ, for display in a diff report.
 record DifferenceSnippets(String left, String right) {
   /// The maximum length of one excerpt.
   static final int MAX_CHARS = 200;

@@ -23,8 +23,10 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
   private static final int MAX_ATTRIBUTES = 64;
   private static final int MAX_STRING_BYTES = 4096;
 
-  /// Returns the first unit that GCC compiled from C or C++. That unit normally belongs to the
-  /// project itself, because linkers place libraries last.
+  /// Returns the debug information of the first C or C++ file that GCC compiled. Linkers place
+  /// libraries last, so the first file is normally the project's own code.
+  ///
+  /// @param sections returns the content of an ELF section, given its name
   static Optional<DwarfCompileUnit> findFirstGccUnit(Function<String, byte[]> sections) {
     ByteBuffer debugInfo =
         ByteBuffer.wrap(sections.apply(".debug_info")).order(ByteOrder.LITTLE_ENDIAN);
@@ -86,6 +88,7 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
   /// other type.
   private static String readAttributeValue(
       int form, ByteBuffer debugInfo, Function<String, byte[]> sections) {
+    // DW_FORM_flag_present (0x19) and DW_FORM_implicit_const occupy no bytes.
     String text = "";
     switch (form) {
       case 0x08 -> { // DW_FORM_string
@@ -109,9 +112,7 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
       case 0x0d, 0x0f -> { // DW_FORM_sdata, DW_FORM_udata
         long _ = readUleb128(debugInfo);
       }
-      case 0x19,
-          DW_FORM_IMPLICIT_CONST -> {} // DW_FORM_flag_present and DW_FORM_implicit_const occupy no
-      // bytes.
+      case 0x19, DW_FORM_IMPLICIT_CONST -> {}
       default -> throw new IllegalArgumentException("unknown form " + form);
     }
     return text;

@@ -69,8 +69,8 @@ public record ElfCompilerInfo(
   private static final Pattern PYTHON_VERSION =
       Pattern.compile("[/-](3\\.\\d{1,2}\\.\\d{1,2})[/-]");
 
-  /// Matches the usual locations of `CARGO_HOME_REGEX`. Rust strings are not NUL-terminated, so
-  /// only a known prefix shows where a path starts.
+  /// Matches the usual locations of `CARGO_HOME`, such as `/root/.cargo`. Rust binaries store
+  /// strings without separators, so the start of a path can only be found by a known prefix.
   private static final String CARGO_HOME_REGEX =
       "(?:/root|/home/[\\w.-]{1,32}|/github/home|/usr/local|/opt)/\\.?cargo";
 
@@ -94,13 +94,13 @@ public record ElfCompilerInfo(
     /// builds.
     NOT_INLINED(".strtab", "\0Py_TYPE\0"),
 
-    /// The file contains the non-vectorized form of GCC's bit-counting (popcount) function,
-    /// recognized by the constant `0x5555555555555555`.
+    /// The file contains the non-vectorized variant of GCC's popcount helper function. The pattern
+    /// is the instruction that loads the constant `0x5555555555555555`.
     PLAIN_BIT_COUNT(".text", "H\272UUUUUUUU"),
-    /// The file contains the padded startup code that a Linux distribution's GCC adds, recognized
-    /// by the final `ret; nop; jmp`.
+    /// The file's C runtime startup code has alignment padding, as produced by the GCC of Linux
+    /// distributions. The pattern encodes `ret; nop; jmp`.
     ALIGNED_START_UP(".text", "\303\017\037\200\0\0\0\0\351\173\377\377\377"),
-    /// The file contains GCC's startup code with control-flow protection, recognized by the final
+    /// The file's C runtime startup code was compiled with `-fcf-protection`. The pattern encodes
     /// `endbr64; jmp`.
     LONG_START_UP(".text", "\363\017\036\372\351\167\377\377\377");
 
@@ -112,9 +112,12 @@ public record ElfCompilerInfo(
       this.bytePattern = bytePattern;
     }
 
-    /// Returns true if the ELF sections contain this marker. An imported `Py_TYPE` does not count
-    /// as [#NOT_INLINED], because newer Python versions export that function.
+    /// Returns true if the ELF file contains this marker's byte pattern.
+    ///
+    /// @param sections returns the content of an ELF section, given its name
     private boolean isPresentIn(Function<String, String> sections) {
+      // Newer Python versions export `Py_TYPE`, so importing that symbol is no sign of an
+      // unoptimized build.
       return sections.apply(sectionName).contains(bytePattern)
           && !(this == NOT_INLINED && sections.apply(".dynstr").contains(bytePattern));
     }

@@ -50,17 +50,17 @@ public final class ElfSymbolAndStringComparer {
       Pattern.compile(
           "\\.(dynamic|dynstr|dynsym|hash|interp|gcc_except_table|(gnu|rela?|eh_frame|note|got|plt|init|fini|ctors|dtors)\\b.*)");
 
-  /// A word may consist of several strings that the compiler joined. One such join is tolerated per
-  /// this many characters.
+  /// Limits how many known strings may be concatenated to explain one string in a binary: one
+  /// concatenation per this many characters.
   private static final int MIN_CHARS_PER_JOIN = 9;
 
-  /// Matches the C and C++ runtime libraries. They are ignored because systems split them into
-  /// different sets of files.
+  /// Matches the C and C++ runtime libraries, which comparisons ignore. Their names vary by system;
+  /// for example, newer glibc versions merge `libpthread` into `libc`.
   private static final Pattern SYSTEM_LIBRARY =
       Pattern.compile("lib(c|m|dl|rt|util|pthread|gcc_s|stdc\\+\\+)\\.so\\.\\d+|ld-linux.*");
 
-  /// Maps each library that is often linked statically to a string or symbol that identifies it.
-  /// Group 1 captures the version, or is empty.
+  /// Patterns that detect a statically linked library in a binary, keyed by library name. Group 1
+  /// captures the library's version, or an empty string if the pattern has none.
   private static final Map<String, Pattern> LIBRARY_SIGNATURES =
       Map.of(
           "OpenSSL",
@@ -317,9 +317,12 @@ public final class ElfSymbolAndStringComparer {
         .forEach(name -> additions.add(messagePrefix + name));
   }
 
-  /// Returns true if `knownNgrams` contains the 4-character substrings of `word`. A few short gaps
-  /// are tolerated, because some compilers concatenate strings in any order without separators.
+  /// Returns true if `word` could have been assembled from strings in the reference binary.
+  ///
+  /// @param knownNgrams all 4-character sequences that occur in the reference binary
   private static boolean consistsOfKnownNgrams(String word, BitSet knownNgrams) {
+    // Some compilers concatenate strings in any order without separators. Sequences that span such
+    // a join are unknown, so tolerate a few short runs of misses.
     int joinCount = 0;
     int consecutiveMisses = 0;
     for (int i = 0; i + NGRAM_CHARS <= word.length(); i++) {

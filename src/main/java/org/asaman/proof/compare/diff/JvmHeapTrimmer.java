@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.diff;
 
-/// Keeps memory use low in long runs by triggering garbage collection. Otherwise the serial
-/// collector lets the heap grow to its limit before freeing archive listings and large binaries.
+/// Triggers garbage collection to keep memory use low in long runs. Without this, the JVM's serial
+/// collector keeps large unused objects until the heap reaches its maximum size.
 public final class JvmHeapTrimmer {
   private static final long MIN_GROWTH_BYTES = 64L << 20;
   private static long usedBytesAfterLastGc;

@@ -36,8 +36,8 @@ public final class MachineCodeReportFactory {
         List.copyOf(publishedOnlyLibraries));
   }
 
-  /// Returns a side-by-side disassembly for each of the first differing functions. `!` marks an
-  /// instruction that differs.
+  /// Returns a side-by-side disassembly of up to [#MAX_LISTED_FUNCTIONS] functions that differ
+  /// between two binaries. `!` marks each differing instruction.
   public static List<ArchiveDifference> formatFunctionDiffs(
       String member, ElfEquivalenceResult comparison) {
     String rowFormat = "%s %-" + COLUMN_WIDTH + "s | %s";

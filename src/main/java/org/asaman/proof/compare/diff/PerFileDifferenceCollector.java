@@ -51,10 +51,10 @@ final class PerFileDifferenceCollector {
     add(location, left, right, lines);
   }
 
-  /// Returns the collected differences. If the limit was exceeded, a final entry says how many were
-  /// omitted.
+  /// Returns the collected differences, followed by a count of any that exceeded
+  /// [#MAX_DIFFERENCES].
   ///
-  /// @param unitName the plural noun for that entry, such as `lines` or `fields`
+  /// @param unitName the name of the counted items, such as `lines` or `fields`
   List<ArchiveDifference> finish(String unitName) {
     if (omittedCount > 0) {
       differences.add(

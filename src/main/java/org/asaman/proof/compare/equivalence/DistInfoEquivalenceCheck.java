@@ -14,17 +14,16 @@ import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Checks whether the `.dist-info` files of a published wheel and a rebuilt wheel are equivalent.
-/// Only a fixed set of files may differ, and fields that affect installation must match in both
-/// text and order.
+/// Checks that the `.dist-info` files of a published wheel and its rebuild differ only in ways that
+/// do not affect installation.
 ///
 /// @param distInfoDirectory the path of the rebuilt wheel's `.dist-info` directory
 record DistInfoEquivalenceCheck(
     String distInfoDirectory, WheelFileTree published, WheelFileTree rebuilt) {
 
-  /// Matches a METADATA field that does not affect installation, such as `Summary`. The value must
-  /// have no control characters or unusual whitespace, and only `License` and `Description` may
-  /// span several lines.
+  /// Matches a `METADATA` field that does not affect installation, such as `Summary`. Excludes
+  /// control characters and unusual whitespace, which a parser might treat as the start of another
+  /// field.
   private static final Pattern DESCRIPTIVE_FIELD_PATTERN =
       Pattern.compile(
           "(?i:Metadata-Version|Summary|Description(-Content-Type)?|Keywords|Classifier|Platform|Dynamic|"

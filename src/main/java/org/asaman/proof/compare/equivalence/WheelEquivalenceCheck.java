@@ -11,13 +11,11 @@ import org.asaman.formats.archive.ZipTimestampCopier;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Checks whether two wheels install the same paths, bytes, executable bits and directories. Strict
-/// verification and signed results rely only on this Java package, so it contains no
-/// backend-specific heuristics.
+/// Checks whether two wheels install the same files and directories, with the same content and
+/// executable bits. ZIP details and purely descriptive metadata may differ.
 ///
-/// Only ZIP details, such as compression, and the metadata that [DistInfoEquivalenceCheck] allows
-/// may differ. Member order is ignored, which is safe only if the wheel has no
-/// [WheelInstallPathCollision].
+/// Member order is ignored, so callers must also check that no two members install to the same path
+/// (see [WheelInstallPathCollision]).
 public final class WheelEquivalenceCheck {
   private WheelEquivalenceCheck() {}
 
@@ -52,6 +50,8 @@ public final class WheelEquivalenceCheck {
   /// equivalent.
   public static Set<InstallMismatch> findMismatches(
       Release release, WheelFileTree published, WheelFileTree rebuilt) {
+    // Strict verification and signed results rely on this comparison alone, so keep it free of
+    // backend-specific heuristics.
     DistInfoEquivalenceCheck distInfoCheck =
         new DistInfoEquivalenceCheck(rebuilt.findDistInfoDirectory(release), published, rebuilt);
     Set<InstallMismatch> mismatches = new LinkedHashSet<>();

@@ -26,12 +26,11 @@ public record WheelInstallPathCollision(String earlierMember, String laterMember
     return collisions;
   }
 
-  /// Returns a canonical install path for a wheel member. For example, `x.data/data/bin/tool` and
-  /// `x.data/scripts/tool` both give `scripts/tool`.
-  ///
-  /// Like pip, accepts any directory name that ends in `.data`. Treats `lib64` as `lib`, because
-  /// virtual environments link the two.
+  /// Returns a normalized form of the path where a wheel member is installed. For example,
+  /// `x.data/data/bin/tool` and `x.data/scripts/tool` both give `scripts/tool`.
   private static String resolveInstallPath(String member) {
+    // Like pip, accept any directory name that ends in `.data`. Treat `lib64` as `lib`, because
+    // virtual environments link the two.
     String topLevelDirectory = ArchiveMemberPaths.topLevelDirectory(member);
     if (!topLevelDirectory.endsWith(WheelFileTree.DATA_DIRECTORY)) {
       return "purelib/" + member;

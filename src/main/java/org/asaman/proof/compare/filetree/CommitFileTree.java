@@ -108,11 +108,11 @@ public final class CommitFileTree implements FileTree {
         });
   }
 
-  /// Moves this tree's root up to an ancestor of the project directory, to match how maturin lays
-  /// out an sdist for a Cargo workspace.
+  /// Extends this tree to cover `newRoot`, an ancestor of the project directory. maturin lays out
+  /// the sdist of a Cargo workspace this way.
   ///
-  /// @param keepsOldPath selects the project files, such as `pyproject.toml`, that also stay at
-  ///   their current tree paths
+  /// @param keepsOldPath selects the files whose paths must not change, such as the top-level
+  ///   `pyproject.toml`
   public void moveRootTo(String newRoot, Predicate<String> keepsOldPath) {
     Map<String, Entry> projectEntries = new TreeMap<>(entriesByPath);
     entriesByPath.clear();
@@ -131,15 +131,14 @@ public final class CommitFileTree implements FileTree {
     });
   }
 
-  /// Returns true if [#moveRootTo] added the file at `path` when it extended this tree to an
-  /// ancestor of the project directory.
+  /// Returns true if `path` exists in this tree only because the tree was extended to the enclosing
+  /// Cargo workspace (see [#moveRootTo]).
   public boolean isAddedByRootMove(String path) {
     return pathsAddedByRootMove.contains(path);
   }
 
-  /// Converts a path from the project's build configuration to the matching path in the sdist. A
-  /// path that starts with `../` is made relative to this tree's root; any other path is only
-  /// normalized.
+  /// Converts a path written in the project's build configuration, such as `../README.md`, to that
+  /// file's path in the sdist.
   public String toSdistPath(String path) {
     return ArchiveMemberPaths.normalize(path).startsWith("../")
         ? toRootRelativePath(path)
@@ -181,8 +180,8 @@ public final class CommitFileTree implements FileTree {
         .orElse("");
   }
 
-  /// Fetches the submodules that match `pathFilter` and adds their files to this tree. Returns true
-  /// if any submodule not yet loaded matched.
+  /// Fetches the Git submodules that match `pathFilter`, and adds their files to this tree. Returns
+  /// false if there was nothing new to fetch.
   public boolean loadSubmodules(Predicate<String> pathFilter) {
     List<String> submodulePaths = unloadedSubmodules.keySet().stream().filter(pathFilter).toList();
     for (String path : submodulePaths) {

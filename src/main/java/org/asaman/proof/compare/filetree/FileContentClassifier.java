@@ -48,9 +48,10 @@ public final class FileContentClassifier {
     }
   }
 
-  /// Returns true if two text files are equal after CRLF is replaced with LF. A lone CR is not
-  /// ignored, because it ends a Python comment.
+  /// Returns true if two text files are equal after each CRLF is replaced with LF.
   public static boolean equalsIgnoringLineEndings(byte[] first, byte[] second) {
+    // Do not simply drop every CR. Python treats a lone CR as a line break, so inserting one into a
+    // comment turns the rest of the comment into code.
     String normalizedText = decodeLatin1WithLf(first);
     return normalizedText.indexOf(0) < 0 && normalizedText.equals(decodeLatin1WithLf(second));
   }

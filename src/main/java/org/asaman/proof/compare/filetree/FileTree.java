@@ -24,12 +24,14 @@ public interface FileTree {
   /// Returns the hashes and size of the file at `path`, which must exist.
   FileContentFingerprint fingerprint(String path);
 
-  /// Reads a file, or returns empty if the file is missing or larger than `maxBytes`. Sdists and
-  /// Git commits also enforce [#MAX_CONTENT_BYTES].
+  /// Reads a file, or returns empty if the file is missing or larger than `maxBytes`. For sdists
+  /// and Git commits, `maxBytes` is capped at [#MAX_CONTENT_BYTES].
   Optional<byte[]> readBytes(String path, int maxBytes);
 
-  /// Reads a metadata file, such as `METADATA` or `RECORD`. Returns a zero-length array if the file
-  /// is missing, and an empty `Optional` if the file is too large.
+  /// Reads a metadata file, such as `METADATA` or `RECORD`, and treats a missing file as zero bytes
+  /// long.
+  ///
+  /// @return the content, or `Optional.empty()` if the file exceeds [#MAX_METADATA_BYTES]
   default Optional<byte[]> readMetadataFile(String path) {
     return hasFile(path) ? readBytes(path, MAX_METADATA_BYTES) : Optional.of(new byte[0]);
   }

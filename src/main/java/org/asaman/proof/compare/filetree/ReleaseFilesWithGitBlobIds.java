@@ -106,6 +106,8 @@ public final class ReleaseFilesWithGitBlobIds implements AutoCloseable {
 
   /// Returns the Git blob ID that a text file has after CRLF is converted to LF, as Git does when
   /// committing on Windows. Returns empty if the file is binary or has no CRLF.
+  ///
+  /// @param sampleObjectId any object ID from the repository; its length selects SHA-1 or SHA-256
   public Optional<String> computeBlobIdWithLf(String path, String sampleObjectId) {
     FileContentFingerprint fingerprint = files.fingerprint(path);
     if (fingerprint.normalizedSha256().equals(fingerprint.sha256())) {

@@ -201,9 +201,10 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
     void accept(String path, InputStream content) throws IOException;
   }
 
-  /// Streams every regular file in the archive to `consumer`.
+  /// Streams every regular file in the archive to `consumer`. Symlinks and hard links are returned
+  /// instead of streamed.
   ///
-  /// @return a map from each symlink or hard link to its target path
+  /// @return a map from each link's path to its target path
   public Map<String, String> forEachFile(FileContentConsumer consumer) {
     Map<String, String> targetsByLinkPath = new TreeMap<>();
     SourceArchiveReader.readCaseSensitive(

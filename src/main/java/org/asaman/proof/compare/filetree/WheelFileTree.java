@@ -78,7 +78,8 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
 
   @Override
   public boolean isExecutable(String path) {
-    // uv marks a file executable in every case that pip does.
+    // Checking uv's rule is enough: every file that pip installs as executable is also executable
+    // with uv.
     return member(path).isExecutableForUv();
   }
 
@@ -97,8 +98,8 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
     return member != null && member.isSymlink();
   }
 
-  /// Returns the wheel's `.dist-info` directory that matches the release's name and version. If
-  /// none exists, returns the standard `<name>-<version>.dist-info/`.
+  /// Returns the path of the wheel's `.dist-info` directory, such as `demo-1.0.dist-info/`. If the
+  /// wheel has no such directory for `release`, returns the path that the directory should have.
   public String findDistInfoDirectory(Release release) {
     return paths().stream()
         .filter(path -> path.contains(DIST_INFO_DIRECTORY))
@@ -125,10 +126,11 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
             .equals(Optional.of(release.version()));
   }
 
-  /// Returns a view of the wheel's files keyed by install path, relative to `site-packages`.
-  /// Metadata appears under `.dist-info/`, and scripts, headers and data under `.data/`.
+  /// Returns the wheel's files under the paths that they have after installation, relative to
+  /// `site-packages`. Files whose location depends on the installer or the system are omitted.
   ///
-  /// Omits files whose install path depends on the installer or the system.
+  /// Two placeholder directories are used: `.dist-info/` for metadata, and `.data/` for files
+  /// outside `site-packages`, such as scripts.
   public PathMappedFileTree toInstalledLayout(Release release) {
     String distInfoDirectory = findDistInfoDirectory(release);
     // uv recognizes a `.data` directory only if its `<name>-<version>` prefix exactly matches that

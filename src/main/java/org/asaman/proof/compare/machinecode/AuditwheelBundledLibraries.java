@@ -6,29 +6,28 @@ import java.util.stream.Collectors;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
-/// The shared libraries that auditwheel bundled into a wheel for an extension module to load. Their
-/// code is not verified, so the caller must report each library.
+/// The shared libraries that auditwheel copied into a wheel for an extension module to load. These
+/// libraries are not rebuilt, so the caller must report each one as unverified.
 ///
-/// auditwheel renames the libraries and adds their directory to the module's RPATH. The comparison
-/// with the rebuilt module allows for both changes.
-///
-/// @param searchPathEntry the libraries' directory as the module's RPATH names it, such as
+/// @param searchPathEntry the libraries' directory as written in the module's RPATH, such as
 ///   `$ORIGIN/../demo.libs`
 /// @param fileNames the names of the files in that directory
 public record AuditwheelBundledLibraries(String searchPathEntry, Set<String> fileNames) {
   public static final AuditwheelBundledLibraries NONE =
       new AuditwheelBundledLibraries("", Set.of());
 
-  /// Describes the bundled libraries relative to the module at `modulePath`. auditwheel puts all
-  /// libraries into one top-level directory. Returns [#NONE] if that directory also holds other
-  /// files, because the module could then load an unreported file.
+  /// Returns the bundled libraries that the extension module at `modulePath` may load, or [#NONE]
+  /// if the wheel has no directory that holds only these libraries.
   ///
+  /// @param libraryPaths the paths of the libraries that auditwheel added to the wheel
   /// @param installedPaths the paths of all the wheel's files after installation
   public static AuditwheelBundledLibraries of(
       String modulePath, List<String> libraryPaths, List<String> installedPaths) {
     if (libraryPaths.isEmpty()) {
       return NONE;
     }
+    // auditwheel puts all libraries into one top-level directory. Any other file there could be
+    // loaded by the module without being reported.
     String directory = ArchiveMemberPaths.topLevelDirectory(libraryPaths.getFirst());
     List<String> files =
         installedPaths.stream().filter(path -> path.startsWith(directory)).toList();
@@ -45,9 +44,10 @@ public record AuditwheelBundledLibraries(String searchPathEntry, Set<String> fil
     return fileNames.isEmpty();
   }
 
-  /// Returns true if `publishedName` is auditwheel's renamed copy of the library `rebuiltName`.
-  /// Ignores version suffixes, because the rebuild links to this machine's version of the library.
+  /// Returns true if `publishedName` is auditwheel's renamed copy of the library `rebuiltName`, as
+  /// `libz-1a2b3c4d.so.1.3` is for `libz.so.1`.
   boolean isBundledCopy(String rebuiltName, String publishedName) {
+    // Ignore version suffixes, because the rebuild links to this machine's version of the library.
     return fileNames.contains(publishedName)
         && stripHashAndVersion(rebuiltName).equals(stripHashAndVersion(publishedName));
   }

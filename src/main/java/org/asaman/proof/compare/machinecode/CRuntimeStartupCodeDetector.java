@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
 
-/// Recognizes the startup and shutdown code that glibc and GCC link into a shared library, by its
-/// bytes and by the addresses it refers to. The known variants of a routine count as equivalent.
-/// Unrecognized code is compared like any other function.
+/// Recognizes the standard startup and shutdown routines, such as `_init`, that glibc and GCC add
+/// to a shared library. These routines vary between toolchain versions, so all known variants of a
+/// routine count as equivalent.
 final class CRuntimeStartupCodeDetector {
   enum StartupRole {
     INIT,

@@ -16,8 +16,8 @@ import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 import org.asaman.proof.compare.machinecode.function.X86Function;
 import org.asaman.proof.compare.machinecode.function.X86FunctionNotProvenException;
 
-/// Implements [X86Function] by disassembling a function of the rebuilt or the published ELF file.
-/// Includes the parts that the compiler moved out of line, such as `foo.cold`.
+/// A disassembled function of an x86-64 ELF file. Includes the function's rarely run code, which
+/// GCC stores separately under a name such as `foo.cold`.
 final class DisassembledX86Function implements X86Function {
   private final Map<Long, Instruction> instructions = new HashMap<>();
   private final Map<Long, Reference> references = new HashMap<>();

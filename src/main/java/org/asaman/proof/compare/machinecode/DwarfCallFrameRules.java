@@ -27,8 +27,8 @@ final class DwarfCallFrameRules {
   private static final Map<Long, Integer> CALLEE_SAVED_BY_DWARF_NUMBER =
       Map.of(3L, 3, 6L, 5, 12L, 12, 13L, 13, 14L, 14, 15L, 15);
 
-  /// Matches a DWARF Common Information Entry (CIE) with the standard x86-64 alignment factors and
-  /// initial unwind rules. Group 1 captures any further rules.
+  /// Matches the unwind settings that x86-64 compilers normally put in a DWARF Common Information
+  /// Entry (CIE), written in hex. Group 1 captures any extra unwind rules after the standard ones.
   private static final Pattern STANDARD_CIE_PATTERN =
       Pattern.compile("\\w+ 017810 0c07089001(\\w*)");
 
@@ -44,12 +44,11 @@ final class DwarfCallFrameRules {
   private final UnwindEntry unwindEntry;
   private final String exceptionTableName;
 
-  /// Parses the unwind rules and exception handlers of `unwindEntry`.
+  /// Parses the stack unwinding rules and the exception handlers of one function.
   ///
-  /// @param exceptionTableName identifies the function's exception table; must be equal for the
-  ///   rebuilt and the published function
-  /// @throws X86FunctionProofFailedException for rules that ordinary functions do not use, such as
-  ///   DWARF expressions
+  /// @param exceptionTableName a label for the function's exception table, such as the function's
+  ///   name; two tables with the same label are treated as the same table
+  /// @throws X86FunctionNotProvenException if a rule is unsupported, such as a DWARF expression
   DwarfCallFrameRules(ElfMemoryImage image, UnwindEntry unwindEntry, String exceptionTableName) {
     this.unwindEntry = unwindEntry;
     this.exceptionTableName = exceptionTableName;
@@ -126,9 +125,11 @@ final class DwarfCallFrameRules {
     return register;
   }
 
-  /// Parses the call sites in a function's exception table (`.gcc_except_table`). The rest of that
-  /// table is compared separately, as ordinary data.
+  /// Parses the call-site list of a function's exception table (`.gcc_except_table`), which says
+  /// which handler runs if a call throws.
   private void readCallSites(ByteBuffer exceptionTable) {
+    // Only the call sites are parsed. ElfDataSectionComparer compares the rest of the table as
+    // ordinary data.
     if (exceptionTable.get() != -1
         || (exceptionTable.get() != -1 && readUleb128(exceptionTable) == 0)
         || exceptionTable.get() != 1) {
@@ -165,10 +166,10 @@ final class DwarfCallFrameRules {
     return new X86FunctionNotProvenException("unknown unwind rules");
   }
 
-  /// Returns the stack unwinding information that applies at `address`.
+  /// Returns the stack unwinding information for the instruction at `address`.
   ///
-  /// @param isCall true to include the exception handler, which matters only at calls because no
-  ///   other instruction throws
+  /// @param isCall true if the instruction is a call. Only calls can throw, so the result includes
+  ///   an exception handler only for calls.
   X86Function.UnwindInfo unwindInfoAt(long address, boolean isCall) {
     SortedMap<Long, Long> row =
         Objects.requireNonNull(rulesByAddress.floorEntry(address)).getValue();

@@ -26,7 +26,8 @@ final class ElfCodeAndDataLocator {
   private final ElfMemoryImage rebuiltImage;
   private final Map<Block, Map<Long, Integer>> shiftCountsByBlock = new HashMap<>();
 
-  /// The unverified size in bytes of each function in the published file, keyed by start address.
+  /// The size in bytes that the published ELF file declares for each of its functions, keyed by
+  /// start address. The sizes are untrusted.
   final NavigableMap<Long, Long> publishedFunctionSizes = new TreeMap<>();
 
   ElfCodeAndDataLocator(
@@ -122,14 +123,16 @@ final class ElfCodeAndDataLocator {
     }
   }
 
-  /// Pairs the rebuilt and the published functions in address order, if both files have the same
-  /// number of functions. Keeps the pairing only if at least half of the pairs have matching bytes.
+  /// Locates the rebuilt functions in the published file by position: the nth rebuilt function is
+  /// assumed to be the nth function that the published unwind table or symbol table lists.
   private void locateByUnwindEntries(List<RebuiltX86FunctionLayout> functions) {
     List<Long> publishedStarts =
         publishedFunctionSizes.keySet().stream()
             .filter(start ->
                 ElfProcedureLinkageTable.STUB_PATTERN.matchAt(publishedImage, start) == null)
             .toList();
+    // Use this guess only if both files have the same number of functions, and at least half of the
+    // pairs have matching bytes.
     Map<Block, Long> shifts = new HashMap<>();
     int matchCount = 0;
     for (int i = 0; i < functions.size() && publishedStarts.size() == functions.size(); i++) {

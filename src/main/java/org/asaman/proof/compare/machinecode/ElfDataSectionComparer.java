@@ -72,14 +72,16 @@ final class ElfDataSectionComparer {
     publishedImage.markAccounted(publishedStart, block.size());
   }
 
-  /// Checks that the section's 32-bit relative offsets, such as jump table entries, lead to
-  /// corresponding targets in both files. Marks their bytes in `addressBytes`.
+  /// Checks that each 32-bit relative offset in a data section, such as a jump table entry, points
+  /// to the same code or data in the published and the rebuilt file.
   ///
-  /// Entries are relative to the table's start, which is inferred from the addresses that code
-  /// refers to. But an expression such as `nextArray - 1` can point into the middle of a table. So
-  /// unless a known `switch` confirms the start, each entry is also checked against the earlier
-  /// possible starts.
+  /// @param shift the section's published address minus its rebuilt address
+  /// @param addressBytes receives the positions of the checked bytes within the section
   private void checkRelativeOffsets(Block block, long shift, BitSet addressBytes) {
+    // Entries are relative to the table's start, which is inferred from the addresses that code
+    // refers to. But an expression such as `nextArray - 1` can point into the middle of a table. So
+    // unless a known `switch` confirms the start, each entry is also checked against the earlier
+    // possible starts.
     long tableStart = -1;
     long previousEntryAddress = -1;
     List<Long> earlierTableStarts = new ArrayList<>();

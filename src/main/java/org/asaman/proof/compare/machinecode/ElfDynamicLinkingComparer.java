@@ -23,8 +23,7 @@ import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
 /// Compares the dynamic sections, dynamic symbols and unwind tables of the published and the
 /// rebuilt ELF file.
 final class ElfDynamicLinkingComparer {
-  /// The libraries that make up glibc. The two files may list different ones in DT_NEEDED, because
-  /// linkers differ in this. The version of each imported symbol must still match.
+  /// The file names of the shared libraries that make up glibc.
   private static final Set<String> GLIBC_LIBRARIES =
       Set.of(
           "libc.so.6",
@@ -105,6 +104,8 @@ final class ElfDynamicLinkingComparer {
       ElfDynamicSection publishedSection,
       ElfDynamicSection rebuiltSection,
       AuditwheelBundledLibraries bundledLibraries) {
+    // Linkers differ in which glibc libraries they list in DT_NEEDED, so the two files need not
+    // list the same ones. The version of each imported symbol must still match.
     List<String> rebuiltLibraries = listNonGlibcLibraries(rebuiltSection);
     List<String> publishedLibraries = listNonGlibcLibraries(publishedSection);
     // A directory on the RPATH could hold a malicious file named like a glibc library. auditwheel's
@@ -131,9 +132,11 @@ final class ElfDynamicLinkingComparer {
         "needed libraries: " + String.join(", ", publishedSection.neededLibraries));
   }
 
-  /// Returns the glibc libraries that DT_NEEDED lists before one of the project's libraries, keyed
-  /// by their distance from the last such library. The order matters because an earlier library's
-  /// symbols take precedence.
+  /// Returns the glibc libraries that are loaded before one of the project's libraries and could
+  /// therefore override its symbols.
+  ///
+  /// @return the library names, keyed by position in DT_NEEDED, counting backwards from the
+  ///   project's last library
   private static Map<Integer, String> findShadowingGlibcLibraries(
       ElfDynamicSection dynamicSection) {
     List<String> precedingLibraries =
@@ -181,9 +184,10 @@ final class ElfDynamicLinkingComparer {
     }
   }
 
-  /// Returns a library search path without its absolute directories, which the rebuild's compiler
-  /// and Python add for their own installations.
+  /// Returns the entries of a library search path (RPATH) that are not absolute paths.
   private static List<String> dropAbsoluteDirectories(List<String> directories) {
+    // The compiler and the Python used for the rebuild add their own installation directories as
+    // absolute paths.
     return directories.stream().filter(directory -> !directory.startsWith("/")).toList();
   }
 

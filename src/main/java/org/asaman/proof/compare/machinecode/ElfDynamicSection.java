@@ -139,8 +139,10 @@ final class ElfDynamicSection {
     return text;
   }
 
-  /// Throws if more than `maxUnusedBytes` bytes of the dynamic string table are unreferenced. No
-  /// unused bytes are allowed if the table is in executable memory, where they could hide code.
+  /// Throws if the dynamic string table has too many unreferenced bytes, which could hide content.
+  ///
+  /// @param maxUnusedBytes the limit for a table in non-executable memory; in executable memory,
+  ///   the limit is zero
   void checkUnusedStringBytes(int maxUnusedBytes) {
     long unusedBytes = get(Tag.STRSZ) - usedStringBytes.cardinality();
     require(

@@ -25,9 +25,9 @@ final class ElfDynamicSymbolReader {
       long value,
       long size,
       boolean isInHashTable) {
-    /// Returns true if `dlsym` would resolve the symbol's name to this file. That can happen even
-    /// for an undefined symbol, such as one with a non-zero value.
+    /// Returns true if calling `dlsym` with this symbol's name would find the symbol.
     boolean isFoundByDlsym() {
+      // `dlsym` finds even an undefined symbol if its value is non-zero.
       return isInHashTable && (value != 0 || isThreadLocal());
     }
 

@@ -28,8 +28,8 @@ final class ElfEquivalenceNotProvenException extends RuntimeException {
     }
   }
 
-  /// Runs `action`, which reads one of the two ELF files, and rethrows any failure marked with that
-  /// file's `side`.
+  /// Runs `action` and returns its result. If the action throws an
+  /// [ElfEquivalenceNotProvenException], rethrows it with `side` recorded as the file at fault.
   static <T> T attributeFailureTo(PublishedOrRebuilt side, Supplier<T> action) {
     try {
       return action.get();

@@ -13,12 +13,11 @@ import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
 
-/// Proves that a published x86-64 shared library is equivalent to a rebuilt one, although its code
-/// and data may lie at different addresses.
+/// Proves that a published x86-64 shared library is equivalent to a rebuilt one, even if its code
+/// and data lie at different addresses. See docs/machine-code.md for what the proof covers.
 ///
-/// The rebuilt file supplies the function boundaries, so it must keep its symbols and be linked
-/// with `--emit-relocs`. Each check accounts for some bytes of the published file, and only padding
-/// may remain. See docs/machine-code.md for what the proof covers.
+/// The rebuilt library must be unstripped and linked with `--emit-relocs`, so that its functions
+/// and pointers can be identified.
 public final class ElfEquivalenceProver {
   private static final int MAX_DISASSEMBLY_DIFFS = 50;
   private static final int MAX_REPORTED_FUNCTION_NAMES = 10_000;
@@ -74,6 +73,8 @@ public final class ElfEquivalenceProver {
   }
 
   private ElfEquivalenceResult runAllChecks() {
+    // Each check marks the bytes of the published file that it verified. The last check requires
+    // the remaining bytes to be padding.
     List<RebuiltX86FunctionLayout> functions = addressMap.functions;
     // The proof fails if the rebuilt file lacks link-time relocations. Continue anyway, so that the
     // report can count and list the differing functions.
@@ -127,8 +128,9 @@ public final class ElfEquivalenceProver {
             findPublishedOnlyFunctions(publishedSymbols));
   }
 
-  /// Returns the end address of the published file's code and data, after which patchelf may have
-  /// appended segments. Returns empty if no libraries are bundled.
+  /// Returns the address after which patchelf may have appended segments to the published ELF file.
+  /// auditwheel runs patchelf when it bundles libraries, so the result is empty if none are
+  /// bundled.
   private OptionalLong findPatchelfRegionStart() {
     return bundledLibraries.isEmpty()
         ? OptionalLong.empty()
@@ -137,8 +139,8 @@ public final class ElfEquivalenceProver {
             .max();
   }
 
-  /// Runs a check and catches its failure, so that later checks can still count the equal
-  /// functions. Of several failures, keeps the one with the highest-priority cause.
+  /// Runs a check and records its failure instead of throwing, so that the remaining checks still
+  /// run. Only the highest-priority failure is kept.
   private void runCheck(Runnable check) {
     try {
       check.run();

@@ -6,17 +6,16 @@ import org.jspecify.annotations.Nullable;
 /// The result of comparing a published ELF file with its rebuild. Symbol names and disassembly come
 /// from the files and are untrusted.
 ///
-/// @param cause the reason why the proof failed, or null if the files are equivalent
-/// @param location the function, section, symbol or field where the proof failed; may be empty
-/// @param unreadableSide the file that could not be parsed, or null if the failure concerns both
-///   files
-/// @param rewrittenFunctionCount how many of the equal functions have different instructions but
-///   the same behaviour
+/// @param cause why the files were not proven equivalent, or null if they were
+/// @param location the function, section, symbol or field where the comparison failed; may be empty
+/// @param unreadableSide the file that could not be parsed, or null if both were parsed
+/// @param equalFunctionCount the number of functions proven equivalent
+/// @param rewrittenFunctionCount how many of the equivalent functions use different instructions
 /// @param totalFunctionCount the number of functions in the rebuilt file, excluding C runtime
 ///   startup code
 /// @param differingFunctions the first 50 functions that differ
-/// @param publishedOnlyFunctions the symbol names of up to 10,000 functions that only the published
-///   file has
+/// @param publishedOnlyFunctions the names of up to 10,000 functions that only the published file
+///   has
 public record ElfEquivalenceResult(
     @Nullable Cause cause,
     String location,

@@ -14,11 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Splits the rebuilt ELF file into blocks that may lie at other addresses in the published file. A
-/// block is one function or one whole data section.
-///
-/// Data sections are never split into variables. A pointer to the end of one variable also points
-/// to the next, so moving them apart could change the program's behaviour.
+/// Splits the rebuilt ELF file into blocks, each of which is one function or one whole data
+/// section. Each block may lie at a different address in the published file.
 final class ElfFunctionAndDataBlocks {
   record Block(String name, long start, long size, long alignment, boolean isCode) {
     long end() {
@@ -32,10 +29,12 @@ final class ElfFunctionAndDataBlocks {
     }
   }
 
-  /// A relocation that the linker has already applied, and that `--emit-relocs` kept in the file.
+  /// A record of an address that the linker filled in. The linker option `--emit-relocs` keeps
+  /// these records in the ELF file.
   ///
   /// @param isRelative true for a 32-bit relative offset, false for an absolute pointer
-  /// @param isDirect true unless the reference may go through the PLT or the GOT
+  /// @param isDirect true if the address leads straight to `target`, false if it may go through a
+  ///   dynamic linking table (PLT or GOT)
   record LinkTimeRelocation(
       boolean isRelative, boolean isDirect, ElfSectionsAndSymbols.SymbolEntry target) {}
 
@@ -58,8 +57,9 @@ final class ElfFunctionAndDataBlocks {
   final NavigableMap<Long, Block> dataBlocks = new TreeMap<>();
   final NavigableMap<Long, LinkTimeRelocation> linkTimeRelocations = new TreeMap<>();
 
-  /// The data sections that have a symbol at their end, such as `__stop_hooks`, keyed by end
-  /// address. Such an address is ambiguous, because the next section can start there too.
+  /// Maps the address of each end-of-section symbol, such as `__stop_hooks`, to the data section
+  /// that ends there. The next section may start at the same address, so a pointer to it could mean
+  /// either section.
   final Map<Long, Block> dataBlocksByEndSymbolAddress = new HashMap<>();
 
   final ElfSectionsAndSymbols sections;
@@ -185,6 +185,9 @@ final class ElfFunctionAndDataBlocks {
   }
 
   private void addDataBlock(ElfSectionsAndSymbols.SectionHeader header, int sectionIndex) {
+    // A data section is never split into variables. A pointer to the end of one variable also
+    // points to the next, so moving them apart could change the program's behaviour.
+    //
     // Skip the C runtime's variables at the start of the section (`__dso_handle` and the
     // `completed` flag), which were already checked.
     long start = image.accountedBytes.nextClearBit((int) header.start());
@@ -251,8 +254,8 @@ final class ElfFunctionAndDataBlocks {
     return address >= 0 && address < addresses.length() && addresses.get((int) address);
   }
 
-  /// Returns the data section that holds the symbol of a direct relocation, or null. Uses the
-  /// symbol because the computed address can lie outside the section, as in `array - 1`.
+  /// Returns the data section that `relocation` refers to, or null if it does not refer directly to
+  /// data.
   @Nullable Block findTargetDataBlock(@Nullable LinkTimeRelocation relocation) {
     return relocation == null
             || !relocation.isDirect

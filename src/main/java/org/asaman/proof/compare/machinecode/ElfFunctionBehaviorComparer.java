@@ -23,26 +23,20 @@ import org.asaman.proof.compare.machinecode.function.X86FunctionEquivalenceProve
 import org.asaman.proof.compare.machinecode.function.X86FunctionNotProvenException;
 import org.jspecify.annotations.Nullable;
 
-/// Tries to prove that functions behave the same although their instructions differ between the
-/// rebuilt and the published ELF file. Each proof includes the function's rarely run `.cold` part,
-/// which GCC moves out of line.
-///
-/// Such a function may be entered only at its start or through its own jump tables. Any other
-/// reference into its body fails the comparison.
+/// Tries to prove that a function behaves the same in the published and the rebuilt ELF file, even
+/// though its instructions differ.
 final class ElfFunctionBehaviorComparer {
-  /// The number of failed function proofs after which the remaining functions are skipped. So many
-  /// failures suggest that the files come from different compilers.
+  /// The comparison gives up after this many functions could not be proven equivalent. So many
+  /// failures suggest that the two ELF files come from different compilers.
   private static final int MAX_FAILED_PROOFS = 200;
 
   private static final int MAX_FUNCTION_BYTES = 1 << 20;
 
-  /// A published function may be at most twice the size of the rebuilt function plus this many
-  /// bytes. The limit bounds the time that a proof takes.
+  /// The extra bytes in the size limit for a published function, which is `2 * rebuiltSize +
+  /// SIZE_SLACK_BYTES`. Larger functions are rejected, so that the analysis cannot take too long.
   private static final int SIZE_SLACK_BYTES = 256;
 
-  /// Matches mangled Rust symbol names. Rust functions with changed instructions are not analyzed:
-  /// Rust has no stable calling convention, and the same rustc version emits the same instructions
-  /// anyway.
+  /// Matches mangled Rust symbol names, in both the `_R` and the older `_ZN` format.
   private static final Pattern RUST_SYMBOL_PATTERN =
       Pattern.compile("_R[A-Z].*|_ZN.*17h\\p{XDigit}{16}E.*");
 
@@ -114,10 +108,14 @@ final class ElfFunctionBehaviorComparer {
     }
   }
 
-  /// Returns true if the register usage of the rebuilt functions can be determined reliably.
-  /// Returns false for Rust code, for a function without a symbol (which would be merged with its
-  /// neighbours), and for instructions whose registers the decoder reports incompletely.
+  /// Returns true if analysis can reliably tell which registers each function of the rebuilt ELF
+  /// file uses.
   private static boolean canInferRegisterUsage(PublishedToRebuiltAddressMap addressMap) {
+    // Three things prevent the analysis:
+    // - Rust code, which has no stable calling convention. Little is lost, because the same rustc
+    //   version emits the same instructions.
+    // - Instructions whose registers the decoder reports incompletely.
+    // - A function without a symbol, which would be merged with its neighbours.
     Set<Long> symbolAddresses =
         addressMap.rebuiltBlocks.sections.symbols().stream()
             .filter(ElfSectionsAndSymbols.SymbolEntry::isFunction)
@@ -143,6 +141,9 @@ final class ElfFunctionBehaviorComparer {
   }
 
   private void proveFunction(List<RebuiltX86FunctionLayout> parts) {
+    // The proof covers all parts of the function, including the rarely run `.cold` part. It holds
+    // only if the function is entered at its start or through its own jump tables, so any other
+    // reference into its body fails the comparison.
     Map<Long, X86Function.ExternalTarget> targets = new HashMap<>();
     Map<X86Function.ExternalTarget, Reference> references = new LinkedHashMap<>();
     Map<UnwindEntry, String> namesByRebuiltEntry = new LinkedHashMap<>();
@@ -210,8 +211,11 @@ final class ElfFunctionBehaviorComparer {
             .isMapped(publishedEntry.start(), publishedEntry.size(), ElfMemoryImage.EXECUTE);
   }
 
-  /// Returns the target in `references` that corresponds to `publishedAddress`, or null if the
-  /// rebuilt function refers to no such target.
+  /// Translates an address in the published file to the matching function or data in the rebuilt
+  /// file. Returns null if no candidate matches.
+  ///
+  /// @param references the candidates: each function or data item that the rebuilt function uses,
+  ///   with the operand that refers to it
   private X86Function.@Nullable ExternalTarget findRebuiltTarget(
       Map<X86Function.ExternalTarget, Reference> references, long publishedAddress) {
     return references.entrySet().stream()
@@ -238,9 +242,10 @@ final class ElfFunctionBehaviorComparer {
     jumpTables.forEach((start, entries) -> requireKnownTableEnd(start + 4L * entries.size()));
   }
 
-  /// Throws if a jump table may continue past its assumed `end`, which is the next address that
-  /// code refers to. Any entries that follow must belong to another known `switch`.
+  /// Throws if a jump table might have more entries beyond the address `end`.
   private void requireKnownTableEnd(long end) {
+    // A table is assumed to end at the next address that code refers to. If more entries follow
+    // there, they must belong to another known `switch`.
     if (addressMap.rebuiltBlocks.holdsRelativeOffset(end)
         && Objects.equals(
             addressMap.rebuiltBlocks.blockAt(end - 1), addressMap.rebuiltBlocks.blockAt(end))
@@ -260,11 +265,13 @@ final class ElfFunctionBehaviorComparer {
         reference.target(), block == null ? 0 : block.start(), isConstant);
   }
 
-  /// Returns `target`, or throws if it is null or points into the middle of a function. If the
-  /// other function's instructions changed too, only its start address has a counterpart in the
-  /// published file.
+  /// Returns `target`, or throws if it is null or points into the middle of a function.
+  ///
+  /// @param entryBlock the function that refers to `target`; used in the error message
   private X86Function.ExternalTarget requireValidTarget(
       X86Function.@Nullable ExternalTarget target, Block entryBlock) {
+    // The target function may have different instructions too. In that case, only its start address
+    // has a counterpart in the published file.
     Block targetFunction =
         target == null ? null : addressMap.rebuiltBlocks.functions.get(target.regionStart());
     if (target == null

@@ -8,8 +8,8 @@ import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 
 /// Checks that the functions have the same order, alignment and spacing in the published and the
-/// rebuilt ELF file. Also checks that a function that runs past its end reaches the same code in
-/// both.
+/// rebuilt ELF file. If execution can fall through the end of a function, the code that follows
+/// must match too.
 final class ElfFunctionLayoutComparer {
   private static final int WIDE_ALIGNMENT_BYTES = 32;
 

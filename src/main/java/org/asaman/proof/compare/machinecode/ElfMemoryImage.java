@@ -12,8 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An ELF file as the dynamic loader maps it into memory. Also tracks which bytes the comparison
-/// has accounted for, so that hidden content can be detected.
+/// An ELF file as the dynamic loader maps it into memory. Also tracks which bytes belong to a known
+/// function, table or data section, so that content hidden elsewhere can be detected.
 final class ElfMemoryImage {
   static final int PT_LOAD = 1;
   static final int PT_DYNAMIC = 2;
@@ -171,8 +171,8 @@ final class ElfMemoryImage {
     return segment != null && (segment.flags & permission) != 0;
   }
 
-  /// Returns true if the byte at `address` is still writable after loading, when the PT_GNU_RELRO
-  /// range has become read-only.
+  /// Returns true if the byte at `address` is still writable once the library is loaded. The loader
+  /// makes some initially writable memory read-only (PT_GNU_RELRO).
   boolean staysWritable(long address) {
     Segment relro = findSegment(PT_GNU_RELRO);
     return isMapped(address, 1, WRITE)
@@ -205,9 +205,10 @@ final class ElfMemoryImage {
     return value;
   }
 
-  /// Reads the NUL-terminated string at a file offset. The total length of all strings read is
-  /// limited, so that a file with overlapping strings cannot exhaust memory.
+  /// Reads the NUL-terminated string at a file offset.
   String readStringAtOffset(long fileOffset) {
+    // Limit the total length of all strings read, so that a file with many overlapping strings
+    // cannot exhaust memory.
     int length = 0;
     while (readAtOffset(fileOffset + length, 1) != 0) {
       length++;
@@ -245,8 +246,8 @@ final class ElfMemoryImage {
     accountedBytes.set((int) address, (int) (address + length));
   }
 
-  /// Throws an [ElfEquivalenceNotProvenException] that is attributed to this file if `condition` is
-  /// false.
+  /// Throws an [ElfEquivalenceNotProvenException] if `condition` is false. The exception records
+  /// whether this is the published or the rebuilt file.
   void require(boolean condition, ElfEquivalenceResult.Cause reason, String location) {
     if (!condition) {
       throw new ElfEquivalenceNotProvenException(reason, location, side);

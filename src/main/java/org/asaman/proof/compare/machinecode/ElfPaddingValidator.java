@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.asaman.proof.compare.machinecode.ElfMemoryImage.Segment;
 
-/// Checks that the bytes of an ELF file that belong to no known function, table or data section are
-/// only padding.
+/// Checks that the gaps between an ELF file's functions, tables and data sections contain only
+/// padding, so that no code can hide there.
 final class ElfPaddingValidator {
   private static final List<byte[]> NOP_ENCODINGS =
       Arrays.stream(
@@ -95,18 +95,21 @@ final class ElfPaddingValidator {
                 && skipNops(publishedImage, publishedEnd) == publishedEnd + length));
   }
 
-  /// Throws unless the loaded bytes that no other check has accounted for are padding.
+  /// Throws if a gap between the known functions, tables and data sections contains anything but
+  /// padding.
   ///
-  /// @param patchelfRegionStart present if patchelf modified the file. The `X` or `Z` bytes that
-  ///   patchelf writes over moved tables are then allowed. Writable segments after this address are
-  ///   skipped, because patchelf leaves unused section headers there.
+  /// @param patchelfRegionStart the address after which patchelf may have appended segments, or
+  ///   empty if patchelf did not modify the file
   static void checkUnaccountedBytes(ElfMemoryImage image, OptionalLong patchelfRegionStart) {
     for (Segment segment : image.loadSegments) {
+      // Skip the writable segments that patchelf appended, because it leaves unused section headers
+      // there.
       if (segment.start() > patchelfRegionStart.orElse(Long.MAX_VALUE)
           && (segment.flags() & ElfMemoryImage.WRITE) != 0) {
         continue;
       }
       long end = segment.start() + segment.fileSize();
+      // patchelf overwrites the old copy of a moved table with `X` or `Z` bytes.
       String allowedFillBytes =
           patchelfRegionStart.isPresent() && (segment.flags() & ElfMemoryImage.EXECUTE) == 0
               ? "\0XZ"

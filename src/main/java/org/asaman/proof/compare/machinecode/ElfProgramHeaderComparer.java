@@ -19,8 +19,8 @@ final class ElfProgramHeaderComparer {
 
   private ElfProgramHeaderComparer() {}
 
-  /// Checks that the published file's program headers directly follow its ELF header, and that both
-  /// files have equal notes. This check can run before functions and data have been located.
+  /// Checks that the published file's program headers directly follow its ELF header, and that its
+  /// ELF notes match those of the rebuilt file.
   static void checkHeaderTableAndNotes(PublishedToRebuiltAddressMap addressMap) {
     ElfMemoryImage publishedImage = addressMap.publishedLibrary.image();
     ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
@@ -154,10 +154,12 @@ final class ElfProgramHeaderComparer {
         && (relro.fileSize() == relro.memorySize() || relro.fileSize() == loadSegment.fileSize());
   }
 
-  /// Returns the file's ELF notes as hex strings. Omits the parts that may differ between
-  /// equivalent builds: the first build ID, and the assembler's record of the CPU features used.
+  /// Returns the file's ELF notes as hex strings. Omits the build ID and the list of CPU features
+  /// used, which may differ between equivalent builds.
   private static List<String> readComparableNotes(ElfMemoryImage image) {
     List<String> notes = new ArrayList<>();
+    // Only the first note of each type may be omitted. A second build ID is compared like any other
+    // note.
     Set<Long> seenTypes = new HashSet<>();
     for (Segment segment : image.segments) {
       for (long noteAddress = segment.start();

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The section headers and the full symbol table (`.symtab`) of an ELF file. The loader ignores
-/// both, so those of a published file are only untrusted hints.
+/// both, so an attacker can falsify them in a published file without breaking it.
 record ElfSectionsAndSymbols(
     List<ElfSectionsAndSymbols.SectionHeader> headers,
     List<ElfSectionsAndSymbols.SymbolEntry> symbols) {

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.proof.compare.machinecode.ElfMemoryImage.Segment;
 
-/// Parses the stack unwind tables (`.eh_frame`) of an ELF file the way the runtime unwinder finds
-/// them. The tables must be verified like code, because the unwinder executes their rules.
+/// Parses the stack unwind tables (`.eh_frame`) of an ELF file. These tables hold instructions that
+/// run when an exception is thrown, so they must be verified like code.
 final class ElfUnwindTableReader {
   /// A DWARF Common Information Entry (CIE), which holds the unwind settings that several functions
   /// share.

@@ -21,14 +21,14 @@ import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
 import org.asaman.proof.compare.machinecode.function.X86RegisterBitmasks;
 import org.jspecify.annotations.Nullable;
 
-/// Detects rebuilt code that does arithmetic on a function's address, such as adding an offset to
-/// it. If the published function has different instructions, the computed address could lead to
-/// code that was never verified.
+/// Detects machine code that computes an address inside a function, such as `function + 16`. Two
+/// equivalent versions of a function can have different instructions at that offset, so such code
+/// could behave differently with each version.
 final class FunctionPointerArithmeticDetector {
   private static final int MAX_STEPS = 2_000_000;
 
-  /// The number of bytes at the start of an array that are searched for function pointers. If a
-  /// pointer is found there, every element of the array is assumed to hold one.
+  /// The number of bytes to search at the start of an array when deciding whether it is an array of
+  /// function pointers.
   private static final int ARRAY_SCAN_BYTES = 64;
 
   private static final Set<Integer> ADDITIVE_MNEMONICS =
@@ -74,8 +74,10 @@ final class FunctionPointerArithmeticDetector {
         || detector.tracePointers();
   }
 
-  /// Queues each function pointer that `function` loads for [#tracePointers]. Returns true if the
-  /// function evidently reads code bytes or computes a code address, so that no tracing is needed.
+  /// Scans a function's instructions and adds each function pointer that they load to the worklist.
+  ///
+  /// @return true if the scan itself finds an instruction that reads code as data or computes a
+  ///   code address
   private boolean scanFunction(Block function) {
     List<Instruction> instructions =
         RebuiltX86FunctionLayout.decodeInstructions(
@@ -119,8 +121,8 @@ final class FunctionPointerArithmeticDetector {
     return branchesToComputedAddress(instructions, !addressMap.jumpTablesOf(function).isEmpty());
   }
 
-  /// Returns true for a call into the middle of the calling function, as in a retpoline, and for a
-  /// `ret` that pops extra bytes.
+  /// Returns true if the instruction uses the call stack in a nonstandard way: either a `call` into
+  /// the middle of its own function (as in a retpoline), or a `ret` that pops extra bytes.
   private static boolean manipulatesReturnAddress(Instruction instruction, Block function) {
     return instruction.isCallNear()
         ? instruction.getNearBranchTarget() > function.start()
@@ -166,9 +168,10 @@ final class FunctionPointerArithmeticDetector {
         && isCode(relocation.symbol().value() + relocation.addend());
   }
 
-  /// Traces the queued function pointers through moves, jumps, calls and returns. Returns true if
-  /// an instruction does arithmetic on a pointer or reads the code it points to, or if the search
-  /// exceeds [#MAX_STEPS].
+  /// Follows each function pointer in the worklist through the code that uses it.
+  ///
+  /// @return true if a pointer is used in arithmetic or to read code bytes; also true, to be safe,
+  ///   if the search exceeds [#MAX_STEPS]
   private boolean tracePointers() {
     Set<TrackedPointer> visitedPointers = new HashSet<>();
     while (!worklist.isEmpty()) {

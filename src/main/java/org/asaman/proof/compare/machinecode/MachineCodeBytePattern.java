@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A pattern that matches machine code, written as space-separated tokens such as `f30f1efa?
-/// ff25 @slot`.
+/// A pattern that matches machine code, written as space-separated tokens:
 ///
-/// Hex digits match literal bytes, and a trailing `?` makes the token optional. `@name` captures
-/// the target of a 4-byte relative address, `@name/1` the target of a 1-byte one, and `#name` a
-/// 4-byte integer. A name that occurs twice must capture the same value.
+/// - `ff25` matches these bytes, given in hex.
+/// - `f2?` matches optional bytes.
+/// - `@name` matches a 4-byte relative address and captures the address it points to.
+/// - `@name/1` does so for a 1-byte relative address.
+/// - `#name` captures a 4-byte integer.
+///
+/// A name that occurs twice must capture the same value.
 final class MachineCodeBytePattern {
   record Match(long start, long end, Map<String, Long> captures) {
     long get(String name) {

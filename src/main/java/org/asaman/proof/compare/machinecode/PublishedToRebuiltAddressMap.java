@@ -32,12 +32,13 @@ final class PublishedToRebuiltAddressMap {
   /// are guesses until the contents have been compared.
   final Map<Block, Long> addressShifts = new HashMap<>();
 
-  /// The size in the published file of each function that has different instructions but was proven
-  /// to behave the same.
+  /// Maps each rewritten function to its size in bytes in the published file. A function is
+  /// "rewritten" if its published and rebuilt instructions differ but were proven to behave the
+  /// same.
   final Map<Block, Long> rewrittenFunctionSizes = new HashMap<>();
 
-  /// The addresses of the jump table entries that [ElfFunctionBehaviorComparer] has already
-  /// verified.
+  /// The addresses of the jump table entries that were already verified together with the function
+  /// that uses them.
   final Set<Long> verifiedJumpTableEntries = new HashSet<>();
 
   private final Set<Long> rewrittenEntryPoints = new HashSet<>();
@@ -45,7 +46,8 @@ final class PublishedToRebuiltAddressMap {
   /// The addresses of the jump tables that are known to implement a `switch` within one function.
   final Set<Long> switchTableAddresses = new HashSet<>();
 
-  /// The addresses that the rebuilt instructions refer to, other than as a jump or call target.
+  /// The addresses that the rebuilt file's instructions read, write or load as pointers. Jumps and
+  /// calls to an address do not count.
   final Set<Long> referencedAddresses = new HashSet<>();
 
   private final Map<Block, SortedMap<Long, List<Long>>> jumpTablesByFunction = new HashMap<>();
@@ -82,10 +84,11 @@ final class PublishedToRebuiltAddressMap {
     jumpTablesByFunction.forEach(this::recordSwitchTables);
   }
 
-  /// Adds the jump tables that `function` uses for a `switch` to [#switchTableAddresses]. Looks for
-  /// straight-line code that loads a table's address, adds one of its entries, and jumps to the
-  /// sum.
+  /// Finds which of a function's `jumpTables` implement a `switch` statement, and adds their
+  /// addresses to [#switchTableAddresses].
   private void recordSwitchTables(Block function, Map<Long, List<Long>> jumpTables) {
+    // Look for straight-line code that loads a table's address, adds one of its entries, and jumps
+    // to the sum.
     Map<Integer, Long> tableAddressByRegister = new HashMap<>();
     Map<Integer, Integer> baseByEntryRegister = new HashMap<>();
     Map<Integer, Long> tableByTargetRegister = new HashMap<>();
@@ -233,18 +236,23 @@ final class PublishedToRebuiltAddressMap {
         && role == publishedLibrary.startupCode().rolesByAddress.get(publishedAddress);
   }
 
-  /// Returns true unless the addresses point to padding that differs between the two files. Padding
-  /// that code refers to must match, because it may really be a constant.
+  /// Compares the padding that an address points to in the rebuilt and the published file. Returns
+  /// true if the padding is equivalent, or if the address does not point to padding.
   private boolean paddingMatches(Block function, long rebuiltAddress, long publishedAddress) {
+    // Bytes that look like padding may really be a constant if code refers to them, so they must
+    // match.
     return rebuiltAddress == function.end()
         ? ElfPaddingValidator.hasEquivalentPadding(
             rebuiltLibrary.image(), rebuiltAddress, publishedLibrary.image(), publishedAddress)
         : remainingNopsMatch(rebuiltAddress, publishedAddress);
   }
 
-  /// Returns true unless the addresses point into a run of NOPs whose remaining bytes differ
-  /// between the two files. A jump into reordered NOPs could land in the middle of an instruction.
+  /// Returns true if the NOP instructions from the given addresses onward are identical in the
+  /// rebuilt and the published file. Also returns true if `rebuiltAddress` is not in the middle of
+  /// a NOP sequence.
   private boolean remainingNopsMatch(long rebuiltAddress, long publishedAddress) {
+    // NOPs of different lengths may normally be reordered. But a jump into reordered NOPs could
+    // land in the middle of an instruction.
     long remainingBytes =
         addressesInsideNopRuns.nextClearBit((int) rebuiltAddress) - rebuiltAddress;
     return remainingBytes == 0

@@ -17,10 +17,10 @@ import java.util.List;
 import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
 import org.jspecify.annotations.Nullable;
 
-/// A function of the rebuilt ELF file, with the positions of the bytes that may differ in the
-/// published file: address operands and runs of NOPs.
+/// A function of the rebuilt ELF file, with the positions of its address operands and NOP padding.
+/// These bytes can differ in the published file without changing the function's behaviour.
 ///
-/// @param references the operands that point outside the function or have a relocation
+/// @param references the operands that point outside the function or that the linker filled in
 /// @param finalControlFlow tells whether execution can continue past the last instruction
 record RebuiltX86FunctionLayout(
     Block block,
@@ -57,8 +57,8 @@ record RebuiltX86FunctionLayout(
     }
   }
 
-  /// A run of consecutive NOP instructions with no jump target inside. Assemblers emit the NOPs of
-  /// such padding in different orders.
+  /// A sequence of NOP instructions that a function uses as padding and never jumps into the middle
+  /// of. NOPs come in several lengths, and assemblers differ in how they order them.
   record NopRun(long start, long end) {
     boolean matchesIgnoringOrder(
         ElfMemoryImage rebuiltImage, ElfMemoryImage publishedImage, long shift) {

@@ -24,8 +24,9 @@ final class SideBySideDisassemblyFormatter {
 
   /// One disassembled instruction.
   ///
-  /// @param comparisonKey the instruction's bytes in hex, without its address operand
-  /// @param operandAddress the location of the address operand, or 0 if there is none
+  /// @param comparisonKey the instruction's bytes in hex, leaving out any embedded address so that
+  ///   moved code still compares equal
+  /// @param operandAddress where the embedded address is stored, or 0 if the instruction has none
   private record InstructionLine(String text, String comparisonKey, int operandAddress) {}
 
   private SideBySideDisassemblyFormatter() {}

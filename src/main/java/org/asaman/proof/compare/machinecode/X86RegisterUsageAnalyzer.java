@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// Determines which registers each function of the rebuilt ELF file reads and writes, and which
 /// registers its callers rely on.
 ///
-/// The standard calling convention is not enough for calls within one file. A caller may keep a
-/// value in any register that its callee leaves unchanged, or take a result from any register.
+/// The analysis is needed because compilers may depart from the standard calling convention for
+/// calls within one file. For example, a caller may keep a value in any register that its callee
+/// leaves unchanged.
 final class X86RegisterUsageAnalyzer {
   private static final Pattern NO_RETURN_IMPORTS =
       Pattern.compile(
@@ -51,12 +52,13 @@ final class X86RegisterUsageAnalyzer {
   /// @param unchangedMask the registers that may still be unwritten when the code returns
   private record RegisterUsage(long readMask, long unchangedMask) {}
 
-  /// The registers that a function and its transitive callees overwrite.
+  /// The registers that a function may overwrite, directly or through the functions that it calls.
   ///
-  /// @param callsExternalCode true if they may call into another library; compilers then assume
-  ///   that all caller-saved registers change
-  /// @param hasUnknownJumpTarget true if they jump to an unknown address, which may be in another
-  ///   library
+  /// @param writeMask one bit for each overwritten register
+  /// @param callsExternalCode true if the function may call another library, which can overwrite
+  ///   every caller-saved register
+  /// @param hasUnknownJumpTarget true if the function may jump to an unknown address, possibly in
+  ///   another library
   private record Clobbers(long writeMask, boolean callsExternalCode, boolean hasUnknownJumpTarget) {
     long minClobberMask() {
       return callsExternalCode ? X86RegisterBitmasks.CALLER_SAVED : writeMask;
@@ -80,8 +82,9 @@ final class X86RegisterUsageAnalyzer {
 
   private final Map<String, Long> exportAddresses = new HashMap<>();
 
-  /// The calls and jumps into each function from other functions. A call is stored as its return
-  /// address, and a jump as a negated address within the jumping function.
+  /// Maps each function to the places in other functions that call it or jump to it. A positive
+  /// value is the return address of a call. A negative value marks a jump, and its absolute value
+  /// is an address in the jumping function.
   private final Map<Block, List<Long>> incomingEdges = new HashMap<>();
 
   X86RegisterUsageAnalyzer(PublishedToRebuiltAddressMap addressMap) {
@@ -184,17 +187,19 @@ final class X86RegisterUsageAnalyzer {
         });
   }
 
-  /// Returns the address of this file's own definition of the symbol that a PLT stub calls, or null
-  /// if there is none. At run time, another library's definition may take precedence.
+  /// Returns the address of the function that a PLT stub calls, if the rebuilt ELF file defines
+  /// that function itself. Otherwise returns null.
   private @Nullable Long findLocalDefinition(long stubAddress) {
+    // At run time, another library's definition of the symbol may take precedence.
     return addressMap.rebuiltBlocks.isInPlt(stubAddress)
         ? exportAddresses.get(addressMap.rebuiltLibrary.plt().resolveStub(stubAddress))
         : null;
   }
 
-  /// Returns the function that contains `address`, or null. PLT stubs are not followed, because
-  /// they may resolve to another library even if this file defines the symbol.
+  /// Returns the rebuilt function that contains `address`, or null if there is none.
   private @Nullable Block findFunctionAt(long address) {
+    // Do not follow PLT stubs. They may resolve to another library even if this file defines the
+    // symbol.
     var entry = addressMap.rebuiltBlocks.functions.floorEntry(address);
     return entry != null && address < entry.getValue().end() ? entry.getValue() : null;
   }
@@ -226,9 +231,11 @@ final class X86RegisterUsageAnalyzer {
         : null;
   }
 
-  /// Returns the caller-saved registers that an exported function may leave unchanged. With
-  /// `-fPIE`, GCC relies on these registers even if the call goes through the PLT.
+  /// Returns a bit mask of the caller-saved registers that the exported function at `exportAddress`
+  /// may leave unchanged.
   private long computePreservedMask(long exportAddress, RegisterUsage usage) {
+    // With `-fPIE`, GCC keeps values in these registers across a call, even if the call goes
+    // through the PLT.
     Block function = findFunctionAt(exportAddress);
     return function == null
             || clobbersCache.computeIfAbsent(function, this::computeClobbers).callsExternalCode
@@ -277,12 +284,11 @@ final class X86RegisterUsageAnalyzer {
     return new Clobbers(writeMask & X86RegisterBitmasks.CALLER_SAVED, false, hasUnknownJumpTarget);
   }
 
-  /// Follows all paths from `startAddresses` to find the registers that are read before being
-  /// written, and those that stay unwritten.
+  /// Finds the registers that the code at `startAddresses` may read before writing, and those that
+  /// it may leave unchanged.
   ///
-  /// @param asCallee if true, the paths run from a function's entry to its return, and a call to
-  ///   another library reads all argument registers. If false, the paths start after a call and
-  ///   continue into callers, and only reads by instructions count.
+  /// @param asCallee true to analyze a called function from its entry to its return; false to
+  ///   analyze the callers' code that runs after a call returns
   private RegisterUsage analyzeUsage(List<Long> startAddresses, boolean asCallee) {
     long readMask = 0;
     long unchangedMask = 0;
@@ -320,6 +326,8 @@ final class X86RegisterUsageAnalyzer {
       long stillUnwrittenMask = unwrittenMask & ~computeOverwrittenRegisterMask(instruction);
       int flow = instruction.getFlowControl();
       boolean isDirect = instruction.getOp0Kind() == OpKind.NEAR_BRANCH64;
+      // When analyzing a callee, assume that a call to another library reads all argument
+      // registers. When analyzing callers, count only the reads by instructions.
       boolean mayLeaveFile =
           isDirect
               ? findFunctionAt(instruction.getNearBranchTarget()) == null
@@ -369,9 +377,9 @@ final class X86RegisterUsageAnalyzer {
     return new RegisterUsage(readMask, unchangedMask);
   }
 
-  /// Returns the bit mask of the registers that the instruction reads or, if `wantReads` is false,
-  /// writes. Pushing a callee-saved register does not count as a read, because it only saves the
-  /// value.
+  /// Returns a bit mask of the registers that the instruction accesses.
+  ///
+  /// @param wantReads true for the registers read, false for the registers written
   private long computeAccessedRegisterMask(Instruction instruction, boolean wantReads) {
     if (Set.of(Mnemonic.SYSCALL, Mnemonic.SYSENTER, Mnemonic.INT)
         .contains(instruction.getMnemonic())) {
@@ -381,6 +389,8 @@ final class X86RegisterUsageAnalyzer {
     if (instruction.getMnemonic() == Mnemonic.VZEROUPPER) {
       return 0; // vzeroupper keeps the xmm registers, and older GCC versions rely on that.
     }
+    // Pushing a callee-saved register only saves its value, so the return statement below does not
+    // count it as a read.
     long mask =
         (wantReads ? instruction.getRflagsRead() & 63 : instruction.getRflagsModified()) == 0
             ? 0
@@ -400,8 +410,7 @@ final class X86RegisterUsageAnalyzer {
         : mask;
   }
 
-  /// Returns the bit mask of the registers that the instruction overwrites completely. Writes of 8
-  /// or 16 bits do not count, because hand-written assembly may rely on the remaining bits.
+  /// Returns a bit mask of the registers whose entire value the instruction replaces.
   private long computeOverwrittenRegisterMask(Instruction instruction) {
     if (instruction.getMnemonic() == Mnemonic.VZEROUPPER) {
       return 0;
@@ -413,6 +422,8 @@ final class X86RegisterUsageAnalyzer {
             ? X86RegisterBitmasks.FLAGS_MASK
             : 0;
     for (UsedRegister usedRegister : infoFactory.getInfo(instruction).getUsedRegisters()) {
+      // A write of 8 or 16 bits keeps the register's other bits, and hand-written assembly may rely
+      // on them.
       if (usedRegister.getAccess() == OpAccess.WRITE
           && Register.getSize(usedRegister.getRegister()) >= 4
           && X86RegisterBitmasks.bitIndexOf(usedRegister.getRegister()) >= 0) {

@@ -105,7 +105,7 @@ public record WheelVerificationResultJson(
 
   public static WheelVerificationResultJson of(WheelVerificationResult wheelResult) {
     DistributionFileId artifact = wheelResult.artifact();
-    // The JSON format stores the quick check's findings under `contents`, so omit them from the
+    // The JSON format stores the findings of `--quick` under `contents`, so omit them from the
     // top-level `members`.
     WheelToSdistComparisonResult outcome =
         wheelResult.wheelComparison() instanceof QuickCheckResult quickCheck
@@ -217,9 +217,9 @@ public record WheelVerificationResultJson(
         listedAt);
   }
 
-  /// Returns true if the summary text says that the wheel passed with informational findings.
-  /// Needed for stored results from rule version 10 or earlier, which lack the `noted` field.
+  /// Returns true if the summary text says that the wheel passed despite harmless differences.
   private boolean inferNotedFromSummary() {
+    // Results stored by version 10 or earlier of the verification rules lack the `noted` field.
     return summary.startsWith("passes with notes; otherwise ")
         || summary.startsWith("inert files differ; ");
   }

@@ -23,9 +23,10 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// Determines which entries `--accept` adds to and removes from a project's file of accepted
 /// findings.
 public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, VerificationRunResult run) {
-  /// Re-evaluates the run, adding the quick check results that cached rebuilds replaced. This
-  /// reveals the failures that `--quick` would report on a machine with an empty cache.
+  /// Returns the run's results, plus any failures that `verify --quick` would report on a machine
+  /// with an empty cache.
   public VerificationRunResult evaluateAsIfUncached() {
+    // A cached rebuild can replace a failed file comparison, so add the replaced comparisons back.
     return policy.evaluate(
         run.results().stream()
             .flatMap(wheel ->
@@ -39,8 +40,7 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
         VerificationScope.NONE);
   }
 
-  /// Returns the distinct policy violations of the wheels that the user can accept but has not yet
-  /// accepted.
+  /// Returns the policy violations that `--accept` can offer to the user, without duplicates.
   public static List<PolicyViolation> findUnacceptedViolations(
       List<WheelWithPolicyDecisions> wheels) {
     Set<List<?>> seenKeys = new HashSet<>();
@@ -55,8 +55,8 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
         .toList();
   }
 
-  /// Returns the accepted findings that no longer apply. A finding is only returned if this run
-  /// checked every wheel that the finding could apply to.
+  /// Returns the findings that the user accepted earlier and that no longer occur. Omits a finding
+  /// if this run skipped a wheel that could still have it.
   ///
   /// @param mayBeRequiredElsewhere tests whether a lock or requirements file outside this run may
   ///   install a package
@@ -84,9 +84,10 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
         .collect(Collectors.toSet());
   }
 
-  /// Returns the accepted findings that the wheel needs under `--strict`, with or without a
-  /// rebuild.
+  /// Returns the findings that the user accepted earlier and that still occur in this wheel.
   private Stream<AcceptedFinding> findNeededAcceptedFindings(WheelVerificationResult result) {
+    // Use the strictest mode, with and without a rebuild, to keep every entry that some run may
+    // need.
     WheelVerificationResult wheel = VerificationStrictness.STRICT.apply(result);
     List<PolicyViolation> violations = new ArrayList<>(PolicyViolation.findUpdateViolations(wheel));
     wheel

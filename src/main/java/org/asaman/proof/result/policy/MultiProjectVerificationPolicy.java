@@ -30,8 +30,7 @@ public record MultiProjectVerificationPolicy(
       Predicate<DistributionFileId> listsDistribution,
       Predicate<ProjectName> mayBeRequiredElsewhere) {}
 
-  /// Returns a policy with only the findings that every project has accepted, for use while the
-  /// checks run.
+  /// Returns a policy that tolerates only the findings that every project has accepted.
   public VerificationPolicy createSharedPolicy() {
     List<AcceptedFinding> commonFindings = new ArrayList<>(projects.getFirst().acceptedFindings());
     projects.forEach(project -> commonFindings.retainAll(Set.copyOf(project.acceptedFindings())));

@@ -14,22 +14,23 @@ import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// An allow entry in the settings that no longer applies. An unused entry is not necessarily
-/// obsolete, because a run may skip the wheel or use a different check.
+/// An entry in the `allow` setting that tolerates a verification failure that no longer occurs.
 public record ObsoleteAllowlistEntry(
     VerificationConfig.AllowEntry allowEntry, ObsoleteReason reason) {
-  /// The reason why an allow entry no longer applies.
+  /// The reason why an entry in the `allow` setting is no longer needed.
   public enum ObsoleteReason {
     OTHER_RESULT,
     OTHER_VERSION,
     REMOVED
   }
 
-  /// Returns the configured allow entries that the run shows to be obsolete.
+  /// Returns the entries in the `allow` setting that tolerate failures that no longer occur.
   ///
   /// @param inputFiles the lock and requirements files of the run
   public static List<ObsoleteAllowlistEntry> findAll(
       VerificationConfig config, VerificationRunResult run, List<Path> inputFiles) {
+    // An unused entry is not necessarily obsolete, because a run may skip the wheel or use a
+    // different check.
     List<VerificationConfig.AllowEntry> usedEntries = run.usedAllowEntries();
     return config.allow().stream()
         .filter(allowEntry -> !usedEntries.contains(allowEntry))
@@ -96,7 +97,8 @@ public record ObsoleteAllowlistEntry(
     }
   }
 
-  /// Returns true if the wheel was checked and got a different result than the allow entry permits.
+  /// Returns true if the wheel was checked and no longer has the failure that `allowEntry`
+  /// tolerates.
   private static boolean hasDifferentResult(
       WheelVerificationResult wheel, VerificationConfig.AllowEntry allowEntry) {
     // Informational notes fail under `--strict`, so the allow entry may still be needed.

@@ -1,10 +1,11 @@
 package org.asaman.proof.result.policy;
 
-/// The policy's verdict on the result of a comparison. Only `UNCONFIRMED` and `FAILS` fail a run.
+/// The decision on whether a verification result is acceptable under the user's settings. Only
+/// `UNCONFIRMED` and `FAILS` fail a run.
 public enum PolicyDecisionStatus {
   /// The result meets the policy's requirements.
   PASSES,
-  /// The result would fail, but an allow entry in the settings permits it.
+  /// The result would fail, but the user has listed it in the `allow` setting.
   ALLOWED,
   /// The result would fail, but the user has accepted every finding.
   ACCEPTED,

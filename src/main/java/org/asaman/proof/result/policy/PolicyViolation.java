@@ -48,8 +48,8 @@ public record PolicyViolation(
           ProblemReason.TOO_LARGE,
           ProblemReason.GENERATED);
 
-  /// Returns the violations that keep the wheel from reaching the required match level. The caller
-  /// must check whether the user may accept them.
+  /// Returns the reasons why the wheel does not match its source as closely as `requiredLevel`
+  /// demands. May include violations that the user cannot accept.
   static List<PolicyViolation> findWheelViolations(
       WheelVerificationResult wheel,
       WheelMatchLevel requiredLevel,
@@ -150,10 +150,11 @@ public record PolicyViolation(
         file.filename());
   }
 
-  /// Creates the violation for a finding. Findings stored by older asaman versions lack file
-  /// hashes, so their violations are tied to the hash of the whole archive.
+  /// Creates the policy violation for one differing file in the wheel or sdist named `filename`.
   private static PolicyViolation fromFinding(
       Check check, VerificationFinding finding, String filename, String archiveSha256) {
+    // Findings stored by older asaman versions lack file hashes, so fall back to the hash of the
+    // whole archive.
     AcceptedFinding.Subject subject =
         finding
             .fingerprint()
@@ -164,12 +165,12 @@ public record PolicyViolation(
     return new PolicyViolation(check, subject, filename, Optional.of(finding));
   }
 
-  /// Returns the key under which a finding is accepted, normally the file's path and hashes.
-  ///
-  /// A bundled library is keyed by name and hash, but only inside the package's own library
-  /// directory. Elsewhere, the library could overwrite another package's copy.
+  /// Returns the key that `--accept` saves to recognize this finding in later runs, normally the
+  /// file's path and hashes.
   private static AcceptedFinding.Subject createAcceptanceSubject(
       FindingType findingType, FindingFingerprint fingerprint, String wheelFilename) {
+    // A bundled library is keyed by name and hash, but only inside this package's library
+    // directory. Elsewhere, the library could overwrite another package's copy.
     String packageName = ProjectName.normalize(wheelFilename.replaceFirst("-.*", ""));
     return BundledLibrary.fromPath(fingerprint.path())
         .filter(library ->
@@ -205,9 +206,11 @@ public record PolicyViolation(
     return new AcceptedFinding(name, check, subject, distributionFilename, reason);
   }
 
-  /// Returns true if accepting the glob also accepts this violation. Wildcards match only files
-  /// that are absent from the source, and never files that run at Python startup.
+  /// Returns true if the user can accept this violation with the given path pattern, such as
+  /// `pkg/data/*.json`.
   public boolean matches(PathGlob pattern) {
+    // Wildcards match only files that are absent from the source. No pattern matches a file that
+    // runs at Python startup.
     return subject instanceof AcceptedFinding.File(String path, String sha256, String sourceSha256)
         && canBeAcceptedByGlob()
         && (pattern.text().equals(path)

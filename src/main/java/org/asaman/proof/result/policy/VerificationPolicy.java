@@ -30,8 +30,8 @@ import org.asaman.proof.result.recipe.LocalWheelProvenance;
 ///
 /// @param requiredLevel the worst match level that passes
 public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConfig config) {
-  /// Failure causes that the user cannot accept. They indicate a possible error in the run itself,
-  /// a file removed from the index, or a locally built wheel that was modified.
+  /// The failure causes that `--accept` cannot waive, because they point to an error in the run, a
+  /// deleted file or a tampered wheel.
   private static final Set<MismatchOrFailureCause> UNACCEPTABLE_CAUSES =
       Set.of(
           MismatchOrFailureCause.NO_ANSWER,
@@ -40,8 +40,9 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
           MismatchOrFailureCause.OLD_PYTHON,
           MismatchOrFailureCause.CHANGED);
 
-  /// Creates the policy from the settings. A match level required on the command line overrides the
-  /// configured level.
+  /// Creates the policy from the settings.
+  ///
+  /// @param commandLineLevel the value of `--require`, which overrides the settings
   public static VerificationPolicy of(
       Optional<VerificationResultLabel> commandLineLevel, VerificationConfig config) {
     return new VerificationPolicy(
@@ -87,8 +88,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
         result, evaluateWheelComparison(result, isRepositoryVerified), repositoryDecision);
   }
 
-  /// Decides whether the comparison of the wheel with its sdist passes. A failing result is checked
-  /// against the allow entries first, then against the accepted findings.
+  /// Decides whether the comparison of the wheel with its sdist passes, taking into account the
+  /// failures that the user has waived.
   private VerificationPolicyDecision<WheelToSdistComparisonResult> evaluateWheelComparison(
       WheelVerificationResult wheel, boolean isRepositoryVerified) {
     PolicyDecisionStatus status = determineInitialStatus(wheel, isRepositoryVerified);
@@ -189,9 +190,9 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     return hasMachineCode ? WheelMatchLevel.COMPILED : WheelMatchLevel.REPACKED;
   }
 
-  /// Finds an allow entry that permits the wheel's result. For example, an entry for `differs` also
-  /// permits a failed quick check.
+  /// Returns the entry in the `allow` setting that tolerates this wheel's failure, if any.
   private Optional<VerificationConfig.AllowEntry> findAllowEntry(WheelVerificationResult wheel) {
+    // An entry for `differs` also tolerates a failure of `verify --quick`.
     List<VerificationResultLabel> labels =
         wheel.wheelComparison() instanceof QuickCheckResult quickCheck
             ? List.of(
@@ -240,10 +241,12 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             || wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE));
   }
 
-  /// Decides whether the comparison of the sdist with its commit passes. Applies allow entries for
-  /// paths first, then accepted findings, then an allow entry for the whole release.
+  /// Decides whether the comparison of the sdist with its commit passes, taking into account the
+  /// failures that the user has waived.
   private VerificationPolicyDecision<GitRepositoryCheckResult> evaluateRepositoryCheck(
       WheelVerificationResult wheel, Release release, GitRepositoryCheckResult repositoryResult) {
+    // Apply the `allow` entries for single paths first, then the accepted findings, then an `allow`
+    // entry for the whole release.
     List<VerificationConfig.AllowEntry> usedAllowEntries = new ArrayList<>(config.allow());
     usedAllowEntries.removeIf(entry ->
         !entry.name().equals(release.name())
@@ -299,10 +302,11 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
         WheelPolicyViolations.NONE);
   }
 
-  /// Returns true if the allow entry covers the finding's path. A file that exists in the commit
-  /// must be listed exactly, so that a wildcard cannot allow changes to committed files.
+  /// Returns true if one of the path patterns in `allowEntry` matches the differing file.
   private static boolean allowsFinding(
       VerificationConfig.AllowEntry allowEntry, VerificationFinding finding) {
+    // A file that exists in the commit must be listed exactly, so that a wildcard cannot allow
+    // changes to committed files.
     return allowEntry.paths().stream()
         .anyMatch(glob ->
             finding.existsInReference()

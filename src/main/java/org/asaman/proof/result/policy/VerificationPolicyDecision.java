@@ -4,11 +4,10 @@ import java.util.List;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.result.VerificationCheckResult;
 
-/// The verdict of the [VerificationPolicy] on one comparison (wheel with sdist, or sdist with
-/// commit).
+/// The pass or fail decision for one comparison (wheel with sdist, or sdist with commit).
 ///
-/// @param remainingResult the comparison result without the allowed and accepted findings
-/// @param allowEntries the allow entries that permit all or part of the result
+/// @param remainingResult the comparison result without the differences that the user has waived
+/// @param allowEntries the entries of the `allow` setting that waived a failure
 public record VerificationPolicyDecision<O extends VerificationCheckResult>(
     PolicyDecisionStatus status,
     O remainingResult,

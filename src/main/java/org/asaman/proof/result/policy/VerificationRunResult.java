@@ -17,7 +17,8 @@ public record VerificationRunResult(
     return evaluatedWheels.stream().map(WheelWithPolicyDecisions::result).toList();
   }
 
-  /// Returns the distinct allow entries that permitted a result in this run.
+  /// Returns the entries of the `allow` setting that waived a failure in this run, without
+  /// duplicates.
   public List<VerificationConfig.AllowEntry> usedAllowEntries() {
     return evaluatedWheels.stream()
         .flatMap(WheelWithPolicyDecisions::decisions)

@@ -46,6 +46,8 @@ public record WheelPolicyViolations(
     List<PolicyViolation> unacceptedViolations = new ArrayList<>();
     Map<PolicyViolation, AcceptedFinding> acceptedViolations = new LinkedHashMap<>();
     for (PolicyViolation violation : violations) {
+      // A finding accepted after a rebuild of this release applies whatever the rebuilt file's hash
+      // is, because build output can vary between machines.
       Stream.concat(
               entriesBySubject
                   .getOrDefault(withoutSourceHash(violation.subject()), List.of())
@@ -73,8 +75,7 @@ public record WheelPolicyViolations(
         : subject;
   }
 
-  /// Returns true if the finding was accepted for a rebuild of this wheel's release. Such an
-  /// acceptance ignores the rebuilt file's hash, because build output can vary between machines.
+  /// Returns true if the user accepted the finding after a rebuild of this wheel's release.
   private static boolean isAcceptedForRebuildOfRelease(
       WheelVerificationResult wheel, AcceptedFinding acceptedFinding) {
     return acceptedFinding.check() == AcceptedFinding.Check.REBUILD

@@ -9,8 +9,8 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Requirement;
 
-/// Applies the build tool versions recorded in a published wheel or an earlier build to a rebuild.
-/// The versions are passed as constraints, so they cannot override the source's build requirements.
+/// Makes a rebuild use the same build dependency versions as the original build. The versions are
+/// passed as constraints, so they cannot override the source's build requirements.
 public final class BuildDependencyConstraints {
   private BuildDependencyConstraints() {}
 
@@ -27,8 +27,10 @@ public final class BuildDependencyConstraints {
         : source;
   }
 
-  /// Returns the tools to install in addition to the source's build requirements: the user's extra
-  /// build requirements, and the selected tools named in `allowedNames`.
+  /// Returns the build dependencies to install in addition to those that the source declares.
+  ///
+  /// @param allowedNames the packages in `buildDependencies` that may be installed without being
+  ///   declared
   static PublishedWheelRebuilder.ToolSelection selectExtraDependencies(
       SourcePackage source,
       PublishedWheelRebuilder.ToolSelection buildDependencies,

@@ -2,9 +2,9 @@ package org.asaman.proof.result.recipe;
 
 import java.util.regex.Pattern;
 
-/// The GCC options that asaman accepts from untrusted input, such as a published binary or a
-/// rebuild recipe. The options only tune code generation, and cannot inject code through a file,
-/// plugin, symbol or macro value.
+/// The GCC options that asaman accepts from untrusted input, such as a published binary. These
+/// options only tune code generation, and cannot inject code through a file, plugin, symbol or
+/// macro value.
 public final class GccOptionAllowlist {
   private static final Pattern ALLOWED_OPTION_PATTERN =
       Pattern.compile(

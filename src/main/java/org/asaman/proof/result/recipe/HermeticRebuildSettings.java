@@ -11,8 +11,8 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 
-/// The settings with which `asaman build --release --hermetic` built a wheel. The constructor
-/// validates the values, because they come from an untrusted sdist or rebuild recipe.
+/// The settings for rebuilding a wheel that was released with a pinned Python and compilers
+/// (`asaman build --release --hermetic`).
 ///
 /// @param toolchain the toolchain specification, including the Python version
 /// @param packages the toolchain's conda-forge packages, with hashes
@@ -27,6 +27,7 @@ public record HermeticRebuildSettings(
     boolean strip,
     long epoch) {
   public HermeticRebuildSettings {
+    // Validate the values, because they come from an untrusted sdist or `.recipe.json` file.
     RebuildRecipe.requireMatch(PinnedToolchain.parse(toolchain, packages).spec().python(), ".+");
     switches.forEach(PackagePins::requireValidSwitch);
     RebuildRecipe.requireMatch(

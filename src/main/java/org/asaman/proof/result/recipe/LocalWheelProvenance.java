@@ -33,13 +33,13 @@ public record LocalWheelProvenance(
   public enum LockStatus {
     /// The wheel is listed in asaman's own lock file.
     LOCK,
-    /// The user's lock file pins only the wheel's source. The build tool versions come from the
-    /// wheel's build record, and must satisfy the source's build requirements.
+    /// The user's lock file pins the wheel's source but not its build dependencies. The rebuild
+    /// uses the versions recorded with the wheel, which must satisfy the source's build
+    /// requirements.
     SOURCE_ONLY,
     /// The wheel is a published wheel that the user's lock file lists.
     PUBLISHED,
-    /// The user's settings select a published wheel that has no sdist, so only the wheel's hash is
-    /// checked against the lock file.
+    /// The wheel is an `only-binary` download without an sdist, so only its hash is checked.
     HASH_ONLY,
     /// The project has a lock file, but the wheel is not listed there.
     NOT_IN_LOCK,

@@ -50,12 +50,10 @@ public record PublisherBuildSettings(
 
   public static final String STABLE_ABI_OPTION = "--py-limited-api";
 
-  /// The permission bits that Python reports for most files on Windows. Executable bits from the
-  /// sdist are added to this mode, so that a wheel cannot drop them by claiming a Windows build.
+  /// The permission bits that Python reports for most files on Windows.
   private static final int WINDOWS_FILE_MODE = 0666;
 
-  /// Matches a Python tag such as `py3` or `cp38`, the only kind of option value that may be passed
-  /// to `bdist_wheel`.
+  /// Matches a Python tag such as `py3` or `cp38`.
   public static final String PYTHON_TAG_REGEX = "(py|cp|pp)[0-9]{1,3}";
 
   private static final String BDIST_WHEEL_OPTION_REGEX =
@@ -73,6 +71,7 @@ public record PublisherBuildSettings(
     mypyc = List.copyOf(mypyc);
     mypyc.forEach(path -> RebuildRecipe.requireMatch(path, MODULE_PATH_REGEX));
     switches.forEach(name -> RebuildRecipe.requireMatch(name, PackagePins.SWITCH_REGEX));
+    // Python tags are the only option values that may be passed to `bdist_wheel`.
     options.forEach(option -> RebuildRecipe.requireMatch(option, BDIST_WHEEL_OPTION_REGEX));
     if (canonicalTime.filter(time -> time < 0 || time > BuildSettings.MAX_EPOCH).isPresent()) {
       throw new IllegalArgumentException("the timestamp is out of range for a wheel");
@@ -120,7 +119,7 @@ public record PublisherBuildSettings(
     /// Runs `setup.py bdist_wheel`.
     BDIST_WHEEL;
 
-    /// Returns the name used in rebuild recipe files, such as `bdist_wheel`.
+    /// Returns the name used in JSON, such as `bdist_wheel`.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -137,7 +136,7 @@ public record PublisherBuildSettings(
     /// Uses mode 0644 or 0755, and the same timestamp for all files.
     PLAIN;
 
-    /// Returns the name used in rebuild recipe files, such as `as-packed`.
+    /// Returns the name used in JSON, such as `as-packed`.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -174,8 +173,8 @@ public record PublisherBuildSettings(
         .orElse(rebuiltWheel);
   }
 
-  /// Rejects the tool selection if it contains a build tool that neither the source nor these
-  /// settings require.
+  /// Throws if `buildDependencies` includes a package that neither the source nor these settings
+  /// require.
   public void validateBuildDependencies(
       PublishedWheelRebuilder rebuilder,
       SourcePackage source,
@@ -189,8 +188,8 @@ public record PublisherBuildSettings(
         createBuildVariant(source, sdistListing));
   }
 
-  /// Returns the build tools that these settings need even if the source does not declare them,
-  /// such as `mypy` for mypyc.
+  /// Returns the build dependencies that these settings need even if the source does not declare
+  /// them, such as `mypy` for mypyc.
   private Set<String> listImpliedBuildDependencies(SourcePackage source) {
     Set<String> buildDependencies =
         new HashSet<>(PackagePins.impliedBuildTools(switches, source.name()));
@@ -249,8 +248,8 @@ public record PublisherBuildSettings(
     return variant;
   }
 
-  /// Maps each source path to the permission bits and timestamp that the file gets during the
-  /// build. The map is empty for [SourceFileAttributes#PLAIN].
+  /// Maps each source path to its `[permission bits, timestamp]` for the build. The map is empty if
+  /// the build ignores the sdist's file attributes.
   private SortedMap<String, List<Long>> collectModesAndTimestamps(SdistFileListing sdistListing) {
     SortedMap<String, List<Long>> attributesByPath = new TreeMap<>();
     if (sourceFiles != SourceFileAttributes.PLAIN) {
@@ -267,6 +266,8 @@ public record PublisherBuildSettings(
   }
 
   private int toExtractedMode(int sdistMode) {
+    // Keep the sdist's executable bits, so that a wheel cannot drop them by claiming a Windows
+    // build.
     return zipSystem == 0
         ? WINDOWS_FILE_MODE | (sdistMode & 0111)
         : sourceFiles == SourceFileAttributes.FILTERED ? sdistMode & ~022 : sdistMode;
@@ -326,9 +327,10 @@ public record PublisherBuildSettings(
     });
   }
 
-  /// Returns a copy that invokes the build as pip or uv would. Keeps post-build steps such as wheel
-  /// repair, and keeps `SOURCE_DATE_EPOCH` because legitimate builds embed that time in files.
+  /// Returns a copy that invokes the build as pip or uv would.
   public PublisherBuildSettings withInstallerDefaults() {
+    // Keep post-build steps such as wheel repair. Also keep `SOURCE_DATE_EPOCH`, because legitimate
+    // builds embed that time in files.
     return copyWith(copy -> {
       copy.frontEnd = FrontEnd.PEP517;
       copy.options = List.of();

@@ -19,15 +19,14 @@ import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 
-/// The settings with which a rebuild emulates the publisher's compiler. The constructor validates
-/// the values, because they come from an untrusted binary or rebuild recipe.
+/// The settings with which a rebuild emulates the publisher's compiler.
 ///
-/// @param toolchain a `--toolchain` value, or [#IMAGE_TOOLCHAIN]
+/// @param toolchain a `--toolchain` value, or `image` for the build image's compilers
 /// @param packages the toolchain's packages, with hashes
-/// @param source the source directory embedded in the published binary
-/// @param headers the embedded directory of the Python headers
-/// @param crates the embedded directory of the Rust crates
-/// @param checkouts the embedded directories of Cargo's Git checkouts
+/// @param source the path of the publisher's source directory, as recorded in the published binary
+/// @param headers the recorded path of the Python headers
+/// @param crates the recorded path of the Rust crates
+/// @param checkouts the recorded paths of Cargo's Git checkouts
 /// @param crateVersions the crates that Cargo resolved for a source without `Cargo.lock`, as
 ///   `NAME-VERSION`
 /// @param python the version of the Python headers
@@ -62,8 +61,7 @@ public record RebuildCompilerSettings(
     PLAIN_HELPERS,
     /// Pads the C runtime startup code to the length that a Linux distribution's GCC produces.
     PADDED_START_UP,
-    /// Pads the C runtime startup code to the greater length that GCC produces with control-flow
-    /// protection.
+    /// Pads the C runtime startup code to the length that GCC produces with `-fcf-protection`.
     LONG_START_UP;
 
     @Override
@@ -76,11 +74,12 @@ public record RebuildCompilerSettings(
   /// `__FILE__` and debug information; asaman never opens the directory.
   public static final String DIRECTORY_REGEX = "/[\\w./+-]{1,200}";
 
-  /// The `toolchain` value that selects the compilers in the `--root` image, with the compiler
-  /// flags of that image's Python.
+  /// The `toolchain` value that selects the compilers installed in the build image (`--root`). The
+  /// compiler flags then come from that image's Python.
   public static final String IMAGE_TOOLCHAIN = "image";
 
   public RebuildCompilerSettings {
+    // Validate the values, because they come from an untrusted binary or `.recipe.json` file.
     if (!toolchain.equals(IMAGE_TOOLCHAIN)
         && PinnedToolchain.parse(toolchain, packages).spec().isHermetic()) {
       throw new IllegalArgumentException("only the source's own lock may pin a Python");
@@ -152,10 +151,10 @@ public record RebuildCompilerSettings(
         newAdjustments);
   }
 
-  /// Returns the build variant with these compiler settings added.
+  /// Returns a copy of the build configuration `baseVariant` with these compiler settings added.
   ///
   /// @param publisherBuildTime the time at which the published wheel was built; used to resolve
-  ///   crates without a `Cargo.lock`
+  ///   Rust crates if there is no `Cargo.lock`
   public BuildVariant applyTo(
       BuildVariant baseVariant, CargoFilePaths cargoFiles, Optional<Instant> publisherBuildTime) {
     BuildVariant variant =

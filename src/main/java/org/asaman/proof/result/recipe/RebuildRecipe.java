@@ -124,8 +124,7 @@ public record RebuildRecipe(
     return python.replaceFirst("^(\\d+\\.\\d+).*", "$1");
   }
 
-  /// Returns the pinned conda-forge packages, such as compilers, that this recipe builds with, if
-  /// any.
+  /// Returns the pinned conda-forge packages, such as compilers, that the rebuild uses, if any.
   public Optional<PinnedToolchain> toolchain() {
     return hermetic
         .map(HermeticRebuildSettings::parseToolchain)
@@ -136,14 +135,14 @@ public record RebuildRecipe(
     return JSON_MAPPER.valueToTree(this);
   }
 
-  /// Serializes this recipe as the content of a `.recipe.json` file, including the `schema` field.
+  /// Serializes these rebuild settings as the content of a `.recipe.json` file, including the
+  /// `schema` field.
   public String toFileContent() {
     ObjectNode document = JSON_MAPPER.createObjectNode().put("schema", SCHEMA);
     document.setAll((ObjectNode) toJson());
     return JSON_MAPPER.writeValueAsString(document) + "\n";
   }
 
-  /// Deserializes a recipe from the output of [#toJson].
   public static RebuildRecipe fromJson(JsonNode json) {
     return JSON_MAPPER.treeToValue(json, RebuildRecipe.class);
   }
@@ -165,7 +164,7 @@ public record RebuildRecipe(
     throw AsamanException.badFile(file, INVALID_RECIPE);
   }
 
-  /// Returns a copy of this recipe that targets another wheel of the same release.
+  /// Returns a copy of these rebuild settings for another wheel of the same release.
   public RebuildRecipe withWheel(PublishedFile newWheel) {
     return new RebuildRecipe(
         name,
@@ -181,9 +180,9 @@ public record RebuildRecipe(
         hermetic);
   }
 
-  /// Returns a copy of this recipe with the given compiler settings. The copy skips `auditwheel
-  /// repair`, which would rewrite the binaries before they are compared.
+  /// Returns a copy that rebuilds with the given compiler settings.
   public RebuildRecipe withCompilerSettings(RebuildCompilerSettings compilerSettings) {
+    // Skip `auditwheel repair`, which would rewrite the binaries before they are compared.
     return new RebuildRecipe(
         name,
         version,
@@ -198,8 +197,9 @@ public record RebuildRecipe(
         hermetic);
   }
 
-  /// Builds a wheel from `source` with this recipe's settings and the build requirements in
-  /// `buildDependencies`.
+  /// Builds a wheel from `source` with these settings and the given build dependencies.
+  ///
+  /// @param listing supplies the permissions and timestamps of the source files
   public PublishedWheelRebuilder.RebuiltWheel build(
       PublishedWheelRebuilder rebuilder,
       SourcePackage source,
@@ -217,7 +217,7 @@ public record RebuildRecipe(
         : imitation.build(rebuilder, source, listing, buildDependencies, asOf, compilation);
   }
 
-  /// Returns this recipe's build requirements, each pinned by version and hash.
+  /// Returns the recorded build dependencies, each pinned by version and hash.
   ///
   /// @param recipeFile the path to show in error messages
   public PublishedWheelRebuilder.ToolSelection.Exact pinBuildDependenciesByHash(Path recipeFile) {
@@ -225,10 +225,10 @@ public record RebuildRecipe(
         tools.stream().map(BuildDependencyWheel::toPinnedRequirement).toList(), recipeFile);
   }
 
-  /// Returns this recipe's build requirements as `name==version` pins, for a build that may need to
+  /// Returns the recorded build dependencies as `name==version` pins, for a build that may need to
   /// resolve additional packages.
   ///
-  /// @param defaultCutoff the latest upload time to consider, if the recipe records none
+  /// @param defaultCutoff the latest upload time to consider, if the original build recorded none
   public PublishedWheelRebuilder.ToolSelection.Resolved pinBuildDependenciesByVersion(
       Instant defaultCutoff) {
     return new PublishedWheelRebuilder.ToolSelection.Resolved(

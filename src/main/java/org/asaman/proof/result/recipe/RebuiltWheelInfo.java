@@ -9,9 +9,9 @@ import org.asaman.formats.buildrecord.BuildRecord;
 
 /// Describes a wheel that was rebuilt for comparison with a published wheel.
 ///
-/// @param action the SHA-256 of the build step's definition, which covers all build inputs
+/// @param action a SHA-256 that identifies the build command and all its inputs
 /// @param crates the Rust crates that the build used, each as `NAME VERSION sha256:HASH`
-/// @param libraries the shared libraries that a hermetic build bundled into the wheel
+/// @param libraries the shared libraries that the build bundled into the wheel
 public record RebuiltWheelInfo(
     String filename,
     String sha256,

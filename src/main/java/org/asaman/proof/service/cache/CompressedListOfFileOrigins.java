@@ -15,8 +15,8 @@ import org.asaman.formats.archive.ZlibWriter;
 import org.asaman.proof.result.WheelMemberSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A list that records which source file each wheel member came from, and stays compressed until it
-/// is read. This saves memory, because a large lock file can cover millions of wheel members.
+/// A list that records which source file each file in a wheel came from. The list is kept
+/// compressed in memory, because a large project's wheels can hold millions of files.
 final class CompressedListOfFileOrigins extends AbstractList<WheelMemberSource> {
   private final String compressedBase64;
   private final int size;

@@ -26,13 +26,9 @@ import org.asaman.proof.result.VerificationScope;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Caches the list of installable wheels that the package index offers for each dependency.
-///
-/// An entry whose wheels are pinned by hash and have an sdist is revalidated daily, in case a file
-/// was removed. Any other entry expires after ten minutes, because a new upload could change the
-/// list.
 public final class InstallableWheelListCache {
-  /// How long to cache the wheel list of a dependency without pinned hashes or without an sdist.
-  /// Matches the HTTP cache lifetime of PyPI's project pages.
+  /// How long to cache a list of wheels that a new upload could change. Matches the HTTP cache
+  /// lifetime of PyPI's project pages.
   private static final Duration UNPINNED_ENTRY_TTL = Duration.ofMinutes(10);
 
   private final DiskCacheStore store;
@@ -40,8 +36,8 @@ public final class InstallableWheelListCache {
   private final InstallableWheelFinder wheelFinder;
   private final String settingsCacheKey;
 
-  /// The releases for which an expired cache entry was used because the index was unreachable. Each
-  /// value is the entry's date, as an epoch day.
+  /// The dates of the expired cache entries that were used while the index was unreachable, in days
+  /// since 1970, keyed by release.
   private final Map<String, Long> staleEpochDayByRelease = new ConcurrentSkipListMap<>();
 
   /// The cached wheel list for one dependency.
@@ -75,6 +71,9 @@ public final class InstallableWheelListCache {
             .findValue(key)
             .filter(bytes -> bytes.length > 0)
             .map(bytes -> JsonMapper.shared().readValue(bytes, CacheEntry.class));
+    // If the wheels are pinned by hash and have an sdist, only a removal can change the entry, so
+    // revalidate daily. Other entries expire after ten minutes, because a new upload could change
+    // them.
     boolean isPinnedByHash =
         cachedEntry.filter(entry -> isPinned(dependency, entry.selected())).isPresent();
     if (cachedEntry
@@ -139,9 +138,9 @@ public final class InstallableWheelListCache {
     return selection;
   }
 
-  /// Clears a cache entry, so that a release removed from the index cannot pass from the cache
-  /// during a later outage.
   private void invalidate(Digest key) {
+    // Erase the entry, because expired entries are still used while the index is unreachable. A
+    // release that was removed from the index could otherwise pass verification.
     store.putValue(key, new byte[0]);
   }
 

@@ -10,8 +10,8 @@ import org.asaman.proof.result.QuickCheckResult;
 import org.asaman.proof.result.json.VerificationFindingJson;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Caches the results of `--quick` comparisons between a wheel and its sdist. A result depends only
-/// on the two files and the version of asaman's comparison rules.
+/// Caches the results of `asaman verify --quick`, which compares a wheel with its sdist without
+/// building.
 public record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) {
   private record CacheEntry(
       List<VerificationFindingJson> findings,
@@ -53,6 +53,7 @@ public record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) 
   }
 
   private Digest createCacheKey(WheelToVerify.Published wheel) {
+    // A result depends only on the wheel, the sdist and the version of asaman's comparison rules.
     return Digest.ofLines(
         "contents by rules " + FindingType.RULES_VERSION,
         asamanVersion,

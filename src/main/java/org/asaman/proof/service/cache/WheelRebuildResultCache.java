@@ -14,12 +14,11 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
 
-/// Caches the results of rebuilding published wheels, keyed by the wheel, its sdist, the version of
-/// the comparison rules and the build settings.
+/// Caches the results of verifying published wheels by rebuilding them.
 ///
-/// @param buildSettingsKey identifies all settings that affect a rebuild
-/// @param baseSettingsKey identifies only the settings that a `--quick` run also knows, such as the
-///   index URLs
+/// @param buildSettingsKey a cache key for all settings that affect a rebuild
+/// @param baseSettingsKey a cache key for only the general settings, such as index URLs, which lets
+///   runs that build nothing look up results
 /// @param toolchainFingerprint identifies the compilers, so that a failed rebuild is retried when
 ///   they change
 public record WheelRebuildResultCache(
@@ -52,8 +51,8 @@ public record WheelRebuildResultCache(
     }
   }
 
-  /// Returns the wheel's most recent conclusive rebuild result, regardless of which interpreters
-  /// and compilers were used.
+  /// Returns the cached result of the wheel's latest completed rebuild, whichever Python and
+  /// compilers that rebuild used.
   public Optional<WheelVerificationResult> findLatest(WheelToVerify wheel) {
     return createLatestResultKey(wheel)
         .flatMap(store::findText)
@@ -97,9 +96,9 @@ public record WheelRebuildResultCache(
     };
   }
 
-  /// Creates the cache key for a result. The key of a failing result includes today's date and the
-  /// compilers, so the wheel is rechecked when either changes.
   private Digest createCacheKey(String wheelKey, boolean isPassing) {
+    // The key of a failing result includes today's date and the compilers, so that the wheel is
+    // checked again when either changes.
     return Digest.ofLines(
         "rebuild by rules " + FindingType.RULES_VERSION,
         buildSettingsKey,

@@ -1,4 +1,4 @@
-/// Caches the results of checks, so that a second run does not repeat them.
+/// Caches verification results, so that a second `asaman verify` run does not repeat the work.
 ///
 /// Start at [WheelRebuildResultCache].
 package org.asaman.proof.service.cache;

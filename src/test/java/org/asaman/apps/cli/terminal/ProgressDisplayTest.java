@@ -42,8 +42,8 @@ class ProgressDisplayTest {
         .doesNotContain("\u001b]0;");
   }
 
-  /// Runs [HaltingProgressProgram] in a pseudo-terminal with stdout redirected to a file, and
-  /// returns the text shown on the terminal.
+  /// Runs a small program that prints a progress message in a pseudo-terminal, and returns the text
+  /// that the terminal shows.
   private static String runInPseudoTerminal(Path javaTempDir, Path stdoutFile)
       throws IOException, InterruptedException {
     Needed.require(Files.isExecutable(SCRIPT_EXECUTABLE), "script, of util-linux");

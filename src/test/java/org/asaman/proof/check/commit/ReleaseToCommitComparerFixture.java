@@ -6,7 +6,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
 
-/// Calls [ReleaseToCommitComparer] with builds disabled, so that no package code runs.
+/// A test helper that compares a release's files with a Git commit, without building the package.
 public final class ReleaseToCommitComparerFixture {
   private ReleaseToCommitComparerFixture() {}
 

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that the comparison of a release with its commit accepts harmless differences, but detects
-/// code injected into the same files.
+/// Tests the comparison of a published sdist or wheel with its Git commit. Harmless differences
+/// must pass, and injected code must be reported.
 class ReleaseToCommitComparerTest {
   private static final Release RELEASE = Release.parse("tool==1.0");
   private static final String INJECTED_CODE = "print('marker')\n";
@@ -74,8 +74,8 @@ class ReleaseToCommitComparerTest {
     addToCommitAndRelease("src/tool/__init__.py", "# one = 1\n");
   }
 
-  /// Opens the repository through a new clone cache. A cache lists branches only once, so the old
-  /// cache would miss new commits.
+  /// Opens an up-to-date clone of the test repository. An already open clone would miss new
+  /// commits, because it reads the branch list only once.
   private CachedGitClone openFreshClone() {
     return new GitCloneCache(
             service.store(),

@@ -31,8 +31,8 @@ import org.asaman.proof.result.WheelMemberSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the comparison of a wheel with its sdist without a build. Each comparison rule must accept
-/// legitimate differences, and still detect malicious code disguised as such a difference.
+/// Tests `verify --quick`, which compares a wheel with its sdist without a build. Harmless
+/// differences must pass, and malicious code disguised as such a difference must be reported.
 class WheelToSdistComparerTest {
   private static final String INJECTED_CODE = "import os; os.system('marker')\n";
   private static final String DIST_INFO_DIR = "tool-1.0.dist-info/";

@@ -30,13 +30,16 @@ import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Runs the verification stages (commit comparison, quick check, rebuild comparison) on the test
-/// package `demo` 1.0. File contents are ISO-8859-1 strings, one character per byte.
+/// Runs three comparisons on the test package `demo` 1.0: sdist with Git commit, wheel with sdist,
+/// and wheel with rebuilt wheel.
 public final class PackageComparisonFixture {
   public static final Release RELEASE = Release.parse("demo==1.0");
 
   private PackageComparisonFixture() {}
 
+  /// Writes a temporary zip file and returns its path.
+  ///
+  /// @param files the content of each file by path, with one character per byte (ISO-8859-1)
   public static Path writeZip(Path directory, String pathPrefix, Map<String, String> files)
       throws IOException {
     Path path = Files.createTempFile(directory, "", ".zip");

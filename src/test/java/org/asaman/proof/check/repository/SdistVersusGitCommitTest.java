@@ -41,8 +41,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that the repository check accepts the file changes that Git, build backends and release
-/// workflows normally make, but detects code injected into those files.
+/// Tests the comparison of an sdist with its Git commit. Changes that are normal during a release,
+/// such as a version bump, must pass. Code injected into the changed files must be reported.
 class SdistVersusGitCommitTest {
   private static final String INJECTED_CODE = "print('marker')\n";
   private static final String INIT_PATH = "demo/__init__.py";

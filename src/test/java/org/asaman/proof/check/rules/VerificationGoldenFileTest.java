@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs every verification stage on each case in `src/test/cases`, and compares the report with the
-/// case's `expected.txt`. CONTRIBUTING.md describes the format.
+/// Verifies each sample package in `src/test/cases` and compares the report with that sample's
+/// `expected.txt`. CONTRIBUTING.md describes the format.
 class VerificationGoldenFileTest {
   private static final Path CASES_DIRECTORY = Path.of("src/test/cases");
 
@@ -91,12 +91,15 @@ class VerificationGoldenFileTest {
         + "\n";
   }
 
-  /// Returns the file contents by path that a case's listings, such as `commit.txt`, define.
-  /// Listings in parent directories are applied first, so that a case can override them.
+  /// Loads the files of a test case, as a map from path to content.
+  ///
+  /// @param listingNames the text files that define the files, such as `commit` for `commit.txt`;
+  ///   later ones override earlier ones
   private static Map<String, String> loadCaseFiles(String caseName, String... listingNames)
       throws IOException {
     Map<String, String> files = new TreeMap<>();
     for (String listingName : listingNames) {
+      // Apply the listings in parent directories first, so that a case can override them.
       for (String ancestorDirectory :
           ArchiveMemberPaths.ancestorDirectories(caseName + "/x").reversed()) {
         Path file = CASES_DIRECTORY.resolve(ancestorDirectory + listingName + ".txt");

@@ -108,8 +108,9 @@ final class ElfByteMutationTest {
     return true;
   }
 
-  /// Returns the name under which `docs/machine-code.md` lists the mutated ELF field as ignored.
-  /// For any other byte, returns its location and new value.
+  /// Describes the ELF field that contains the byte at `offset`. If the comparison ignores that
+  /// field on purpose, returns the field's name in `docs/machine-code.md`, such as `build ID`.
+  /// Otherwise returns the byte's location and its new `value`.
   private static String describeMutatedField(
       ElfMemoryImage image, ElfSectionsAndSymbols sections, int offset, int value) {
     if (offset == 7 && (value == 0 || value == 3)) {

@@ -117,8 +117,9 @@ final class ElfFunctionBehaviorComparerTest {
         .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
   }
 
-  /// GCC may keep a value in a caller-saved register across a call, if GCC knows that the callee
-  /// does not write that register.
+  /// Tests that a published function may not overwrite a register that the rebuilt function leaves
+  /// unchanged. GCC may keep a caller's value in any such register, even one that the calling
+  /// convention does not protect.
   @ParameterizedTest
   @ValueSource(strings = {"r11", "rsi"})
   void rejectsCalleeThatOverwritesRegisterUsedByCaller(String register) throws Exception {
@@ -159,8 +160,8 @@ final class ElfFunctionBehaviorComparerTest {
         .isFalse();
   }
 
-  /// In these cases, a called function uses or preserves a register without naming it in any
-  /// instruction, for example as a system call argument.
+  /// Tests that tampering with a register is detected even if the called function uses it only
+  /// implicitly, for example as a system call argument.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -221,8 +222,9 @@ final class ElfFunctionBehaviorComparerTest {
         .isFalse();
   }
 
-  /// Each snippet may depend on the exact code layout. For example, once the function `first`
-  /// grows, a jump to `first + 16` lands inside that function instead of at the next one.
+  /// Tests that a function may not change size if other code computes addresses from it. For
+  /// example, `function + 16` may point to the next function in one library, but into the enlarged
+  /// function in the other.
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -268,9 +270,8 @@ final class ElfFunctionBehaviorComparerTest {
         ElfLibraryPairFixture.compileAsRebuilt(tempDir, source));
   }
 
-  /// The code refers to the address 4 bytes before `array`, which is also the last entry of a jump
-  /// table. The prover must not treat that address as the start of another table, or the tampered
-  /// entry would look valid.
+  /// Tests that a tampered last entry of a jump table is detected when an array directly follows
+  /// the table.
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -280,6 +281,8 @@ final class ElfFunctionBehaviorComparerTest {
         "; .fill 32,1,0x90; add %rax, (%rdi); jmp *(%rsi)"
       })
   void rejectsTamperedJumpTableEntryAdjacentToArray(String trailingInstructions) throws Exception {
+    // The code refers to `array - 4`, which is also the address of the table's last entry. If the
+    // prover took that address for the start of another table, the tampered entry would look valid.
     String source =
         ASSEMBLY_HEADER
             + FUNCTION_TEMPLATE.formatted(
@@ -303,8 +306,9 @@ final class ElfFunctionBehaviorComparerTest {
         .isEqualTo(ElfEquivalenceResult.Cause.DATA);
   }
 
-  /// Stack unwinding removes pushed arguments. In an exception handler, a copy of rsp made before
-  /// the call may therefore differ from rsp.
+  /// Tests that an exception handler may not replace the stack pointer with a copy saved before the
+  /// throwing call. The two can differ, because stack unwinding removes the call's pushed
+  /// arguments.
   @Test
   void rejectsStaleStackPointerCopyInExceptionHandler() throws Exception {
     String source =
@@ -330,8 +334,8 @@ final class ElfFunctionBehaviorComparerTest {
         .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
   }
 
-  /// In each case, a called function appears to overwrite a register but may actually preserve it.
-  /// Callers may rely on that register, so an added write must be rejected.
+  /// Tests that an added write to a register is rejected if the original function might have
+  /// preserved that register for its callers.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -345,6 +349,7 @@ final class ElfFunctionBehaviorComparerTest {
           call upper    | pxor %xmm5, %xmm5
           """)
   void rejectsWriteToRegisterThatCallerMayRelyOn(String code, String change) throws Exception {
+    // In each case, `code` appears to overwrite the register but may actually preserve it.
     String source =
         ASSEMBLY_HEADER
             + FUNCTION_TEMPLATE.formatted("inner", code)
@@ -395,12 +400,14 @@ final class ElfFunctionBehaviorComparerTest {
         .isFalse();
   }
 
-  /// The assembler moves an unwind rule at a function's entry into the shared DWARF Common
-  /// Information Entry. libgcc does not restore such a rule on `.cfi_restore`.
+  /// Tests that a changed function is rejected if stack unwinders disagree on what its
+  /// `.cfi_restore` directive does.
   @ParameterizedTest
   @CsvSource({"nop, true", "'', false"})
   void rejectsChangedFunctionWithAmbiguousStackUnwindRules(
       String firstInstruction, boolean expectProven) throws Exception {
+    // Without a first instruction, the assembler moves the `.cfi_offset` rule into the shared DWARF
+    // Common Information Entry. libgcc does not restore such a rule on `.cfi_restore`.
     String source =
         ASSEMBLY_HEADER
             + FUNCTION_TEMPLATE.formatted(

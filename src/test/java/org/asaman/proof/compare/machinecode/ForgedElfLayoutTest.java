@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that the prover rejects ELF files whose functions are identical, but whose padding, layout
-/// or loader settings change the behavior.
+/// Tests that two ELF files with identical functions are not considered equivalent if their
+/// padding, layout or loader settings make them behave differently.
 final class ForgedElfLayoutTest {
   private static final String MINIMAL_SOURCE = "int f(void) { return 1; }";
   @TempDir Path tempDir;
@@ -130,8 +130,9 @@ final class ForgedElfLayoutTest {
     assertThat(ElfEquivalenceProver.compare(forgedElf, rebuiltElf).isProven()).isFalse();
   }
 
-  /// The end of one section and the start of the next share an address, unless alignment adds a
-  /// gap. The prover must not confuse references to the two.
+  /// Tests that a pointer to the end of one section is not confused with a pointer to the start of
+  /// the next. The two addresses are equal in the rebuilt file, but padding may separate them in
+  /// the published file.
   @ParameterizedTest
   @CsvSource({"0, __stop_first, true", "6, next, false"})
   void distinguishesPointerToSectionEndFromNextSectionStart(

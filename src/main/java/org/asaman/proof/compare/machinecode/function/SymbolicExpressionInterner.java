@@ -6,14 +6,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Assigns an integer ID to each symbolic expression ("term"), so that equal terms get the same ID.
-/// Terms are simplified only by identities that hold for all values.
-///
-/// Terms never cancel: `x + y - y` is not simplified to `x`. So even if a bug gave two different
-/// values the same ID, an attacker could not add their difference to a result unnoticed.
+/// Assigns an integer ID to each symbolic expression ("term"), such as `rax + 8`. Expressions are
+/// simplified first, so that `x + y` and `y + x` get the same ID.
 final class SymbolicExpressionInterner {
-  /// A nested sum with at least this many summands is not flattened into the outer sum, which
-  /// bounds the running time.
+  /// The size limit for flattening a nested sum such as `a + (b + c)`. The inner sum must have
+  /// fewer summands than this, so that simplification stays fast.
   private static final int MAX_SUMMANDS = 8;
 
   private static final int MAX_TERMS = 1_000_000;
@@ -27,8 +24,10 @@ final class SymbolicExpressionInterner {
   /// An opaque value that is the same wherever it occurs, such as the address of a global variable.
   record Symbol(Object identity) implements Term {}
 
-  /// The result of applying a named operation to the expressions whose IDs are in `inputs`. Equal
-  /// names mean the same operation in the rebuilt and the published code.
+  /// A symbolic expression that applies an operation, such as `xor`, to other expressions.
+  ///
+  /// @param name identifies the operation; compared with `equals`
+  /// @param inputs the IDs of the operand expressions
   record Operation(Object name, List<Integer> inputs) implements Term {}
 
   /// An expression of the form `constant + factor1 * term1 + factor2 * term2 + ...`, truncated to
@@ -88,8 +87,8 @@ final class SymbolicExpressionInterner {
     };
   }
 
-  /// Returns the ID of the expression for the lowest `widthBytes` bytes of `term`. The result is
-  /// unsigned, so it also stands for its zero-extension to 64 bits.
+  /// Returns the ID of the expression that keeps the lowest `widthBytes` bytes of `term` and sets
+  /// the higher bytes to zero.
   int truncate(int term, int widthBytes) {
     if (widthBytes >= Long.BYTES) {
       return term;
@@ -151,6 +150,9 @@ final class SymbolicExpressionInterner {
   }
 
   private int internSum(int widthBytes, List<Summand> summands, long constant) {
+    // Simplify only by identities that hold for all values, and never cancel terms: `x + y - y`
+    // does not become `x`. So even if a bug gave two different values the same ID, an attacker
+    // could not add their difference to a result unnoticed.
     List<Summand> flatSummands = new ArrayList<>();
     long constantTotal = constant;
     for (Summand summand : summands) {

@@ -21,7 +21,7 @@ final class X86BasicBlockInterpreter {
 
   final List<Successor> successors = new ArrayList<>();
 
-  /// The addresses of the jump tables whose entries were added to [#successors].
+  /// The addresses of the jump tables that this basic block may jump through.
   final List<Long> followedJumpTables = new ArrayList<>();
 
   final X86InstructionInterpreter instructionInterpreter;
@@ -112,13 +112,14 @@ final class X86BasicBlockInterpreter {
     return function.instructions().containsKey(branch.getNearBranchTarget());
   }
 
-  /// Records the condition of a branch and adds both outcomes to [#successors]. A jump into another
-  /// function is encoded as the negated address of the branch instruction.
+  /// Symbolically executes a conditional jump: records its condition, and adds the taken and the
+  /// not-taken path to [#successors].
   private void executeConditionalBranch(Instruction instruction) {
     X86FunctionNotProvenException.require(
         instruction.getOp0Kind() == OpKind.NEAR_BRANCH64, "a short branch");
     X86SymbolicRegisterState.Condition condition = state.evaluateCondition(instruction);
     var _ = instructionInterpreter.recordEvent("branch", List.of(condition.term()));
+    // A jump into another function is encoded as the negated address of the jump instruction.
     List<Long> successorAddresses =
         List.of(
             targetsSameFunction(instruction)
@@ -137,9 +138,13 @@ final class X86BasicBlockInterpreter {
     return 0;
   }
 
-  /// Records a tail call with the values of its argument registers. Also records the return value
-  /// registers that the callee may leave unchanged, because their values reach the original caller.
+  /// Records that the function ends by jumping to another function (a tail call), together with the
+  /// register values that it passes on.
+  ///
+  /// @param target the ID of the symbolic expression for the jump's destination
   private void recordTailCall(int target, X86CallingConventions.CalleeEffects callee) {
+    // Besides the arguments, record the return value registers that the callee may leave unchanged,
+    // because their values reach the original caller.
     instructionInterpreter.events.add(readVectorArgumentCount(callee));
     recordFunctionExit(
         "jump",
@@ -171,9 +176,11 @@ final class X86BasicBlockInterpreter {
         });
   }
 
-  /// Returns the address of the jump table that an indirect jump uses, if any. Recognizes the
-  /// pattern `table address + table entry` that compilers emit for a `switch`.
+  /// Returns the address of the jump table that an indirect jump uses, if any.
+  ///
+  /// @param target the ID of the symbolic expression for the jump's destination
   private Optional<Long> findJumpTable(int target) {
+    // For a `switch`, compilers compute the destination as `table address + table entry`.
     if (terms.getTerm(target) instanceof SymbolicExpressionInterner.Sum sum
         && sum.summands().size() == 2) {
       for (SymbolicExpressionInterner.Summand summand : sum.summands()) {

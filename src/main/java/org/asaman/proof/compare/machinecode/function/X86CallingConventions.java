@@ -9,7 +9,8 @@ public interface X86CallingConventions {
   /// @param writeMask the registers that the function may change
   /// @param maybePreservedMask the registers in `writeMask` that may still hold their old value
   ///   after the call
-  /// @param mayBeVariadic true if the function may read the number of vector arguments from `al`
+  /// @param mayBeVariadic true if the function may take a variable number of arguments, like
+  ///   `printf`. Such a function also reads the register `al`.
   record CalleeEffects(
       long readMask,
       long writeMask,
@@ -27,7 +28,7 @@ public interface X86CallingConventions {
 
   CalleeEffects calleeEffectsAt(long address);
 
-  /// Returns the bit mask of the registers that callers may read after the function returns, in
-  /// addition to the callee-saved registers.
+  /// Returns a bit mask of the registers through which the analyzed function may pass values back
+  /// to its callers. Callee-saved registers need not be included.
   long returnRegisterMask();
 }

@@ -8,11 +8,11 @@ import java.util.Map;
 /// and unwind information. Addresses outside the function are translated to the rebuilt binary's
 /// addresses, so that the two versions can be compared.
 public interface X86Function {
-  /// Code or data outside the function that an instruction refers to.
+  /// Code or data that an instruction refers to outside its own function.
   ///
   /// @param address the target's address in the rebuilt binary
-  /// @param regionStart the start of the memory region that holds the target; distinguishes the end
-  ///   of one section from the start of the next
+  /// @param regionStart the start address of the function or section that the target belongs to.
+  ///   `address` alone is ambiguous where one section ends and the next begins.
   /// @param isConstant true if the target's bytes never change and are always readable
   record ExternalTarget(long address, long regionStart, boolean isConstant) {}
 
@@ -29,9 +29,10 @@ public interface X86Function {
   /// Returns the function's instructions, keyed by address.
   Map<Long, Instruction> instructions();
 
-  /// Returns the code or data outside this function that the instruction refers to.
+  /// Returns the code or data outside this function that the instruction refers to, identified by
+  /// its address in the rebuilt binary.
   ///
-  /// @throws X86FunctionProofFailedException if the rebuilt function has no corresponding reference
+  /// @throws X86FunctionNotProvenException if the target has no counterpart in the rebuilt function
   ExternalTarget resolveTarget(long instructionAddress);
 
   /// Returns a map from the address of each jump table to the destination addresses of its entries.
@@ -39,6 +40,7 @@ public interface X86Function {
 
   /// Returns the stack unwinding information that applies at `address`.
   ///
-  /// @param isCall true if `address` is the last byte of a call instruction
+  /// @param isCall true to also look up the exception handler of a call; `address` must then be the
+  ///   last byte of the call instruction
   UnwindInfo unwindInfoAt(long address, boolean isCall);
 }

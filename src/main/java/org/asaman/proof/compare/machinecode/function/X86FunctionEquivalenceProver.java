@@ -16,8 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Proves that a rebuilt and a published x86-64 function behave the same. Executes both
-/// symbolically in lockstep, and tracks which registers are equal on every path into each pair of
-/// basic blocks.
+/// symbolically, side by side, and checks that they have the same side effects on every path.
 public final class X86FunctionEquivalenceProver {
   private static final int MAX_STEPS_PER_INSTRUCTION = 300;
   private static final int MAX_BLOCK_PAIRS = 50_000;
@@ -30,9 +29,11 @@ public final class X86FunctionEquivalenceProver {
   private final SymbolicExpressionInterner terms = new SymbolicExpressionInterner();
   private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
 
-  /// The register values of both functions on entry to each pair of basic blocks. A non-negative
-  /// element is the ID of a constant expression. Elements with the same negative number hold the
-  /// same unknown value.
+  /// The register values on entry to each pair of a rebuilt and a published basic block. Each array
+  /// lists the rebuilt function's registers, and then the published function's.
+  ///
+  /// An element of 0 or more is the ID of a known constant. A negative element labels an unknown
+  /// value, and registers with the same label are equal.
   private final Map<BlockPair, int[]> valueClassesByPair = new HashMap<>();
 
   private final NavigableSet<BlockPair> worklist =
@@ -95,8 +96,11 @@ public final class X86FunctionEquivalenceProver {
                 || reachedAddresses.contains(instruction.getIP()));
   }
 
-  /// Checks that a rebuilt and a published basic block have the same side effects, and queues their
-  /// successors. Returns the work done, counted as instructions plus successors.
+  /// Checks that a rebuilt and a published basic block have the same side effects, and adds the
+  /// blocks that follow them to the worklist.
+  ///
+  /// @return the number of instructions and successors processed, so that the caller can limit the
+  ///   total work
   private int compareBlocks(BlockPair pair) {
 
     X86BasicBlockInterpreter rebuiltBlock =
@@ -141,13 +145,15 @@ public final class X86FunctionEquivalenceProver {
         + rebuiltBlock.successors.size();
   }
 
-  /// Creates the register state of one function on entry to a basic block. An unknown value that
-  /// occurs in a 32-bit register half is limited to 32 bits everywhere.
+  /// Creates the register state with which the rebuilt or the published function enters its basic
+  /// block in `pair`.
   ///
-  /// @param firstSlot the index at which this function's registers start in the array for both
-  ///   functions
+  /// @param firstSlot selects the function: 0 for the rebuilt one,
+  ///   [X86SymbolicRegisterState#SLOT_COUNT] for the published one
   private X86SymbolicRegisterState createEntryState(BlockPair pair, int firstSlot) {
     int[] valueClasses = Objects.requireNonNull(valueClassesByPair.get(pair));
+    // An unknown value that fits into one half of a register has at most 32 bits, so truncate it
+    // wherever else it occurs too.
     Set<Integer> halfWidthClasses =
         IntStream.range(0, valueClasses.length)
             .filter(slot ->
@@ -169,12 +175,16 @@ public final class X86FunctionEquivalenceProver {
     return new X86SymbolicRegisterState(terms, slots, pair.undefinedFlags);
   }
 
-  /// Merges the register values of one more incoming path into the entry state of `pair`. Registers
-  /// stay equal only if they are equal on every path. Queues `pair` for comparison if its state
-  /// changed.
+  /// Records that execution can reach the two basic blocks in `pair` with the given register
+  /// values. If that changes what is known about the registers, schedules the blocks to be compared
+  /// again.
+  ///
+  /// @param valueClasses the register values of both functions; equal numbers stand for equal
+  ///   values
   private void mergeIncomingState(BlockPair pair, int[] valueClasses) {
     int[] previousClasses = valueClassesByPair.getOrDefault(pair, valueClasses);
     Map<List<Integer>, Integer> classIds = new HashMap<>();
+    // Two registers stay equal only if they are equal on every incoming path.
     int[] mergedClasses = new int[valueClasses.length];
     Arrays.setAll(
         mergedClasses,

@@ -40,8 +40,8 @@ final class X86InstructionInterpreter {
   private final SymbolicExpressionInterner terms;
   private final InstructionInfoFactory infoFactory;
 
-  /// The reads from the stack frame since memory last changed. They are kept apart from other reads
-  /// because their order does not matter.
+  /// The reads from the stack since the last write to memory, as IDs of symbolic expressions. They
+  /// are collected separately because a compiler may reorder them without changing behaviour.
   private final List<Integer> stackReads = new ArrayList<>();
 
   /// The ID of the symbolic expression that represents the current contents of all memory.
@@ -249,10 +249,10 @@ final class X86InstructionInterpreter {
   }
 
   /// Returns true if the operand is a register that the instruction overwrites without reading it.
-  /// A partial write to a vector register does not qualify, because the iced-x86 decoder also
-  /// reports it as a read.
   private static boolean isWriteOnlyRegister(
       Instruction instruction, InstructionInfo info, int operand) {
+    // A partial write to a vector register does not qualify, because the iced-x86 decoder reports
+    // it as both a read and a write.
     return info.getOpAccess(operand) == OpAccess.WRITE
         && instruction.getOpKind(operand) == OpKind.REGISTER;
   }

@@ -21,8 +21,8 @@ public final class X86RegisterBitmasks {
   /// to xmm7.
   public static final long ARGUMENT_REGISTERS = 0xff_03c6;
 
-  /// The argument registers of a call through a function pointer. They include r10, which passes
-  /// the enclosing function's stack frame to a nested function.
+  /// The registers that may pass arguments in a call through a function pointer: the usual argument
+  /// registers plus r10. GCC uses r10 for a hidden argument to nested functions.
   public static final long INDIRECT_CALL_ARGUMENTS = ARGUMENT_REGISTERS | 1 << 10;
 
   /// The registers that hold return values under the System V ABI: rax, rdx, xmm0 and xmm1.
@@ -30,9 +30,10 @@ public final class X86RegisterBitmasks {
 
   private X86RegisterBitmasks() {}
 
-  /// Returns the bit that represents a [Register] constant in a register mask; for example, 0 for
-  /// `al`, `eax` and `rax`. Returns -1 unless the register is general-purpose or one of the first
-  /// 16 vector registers.
+  /// Returns a register's bit position in a register mask, such as 0 for `al`, `eax` and `rax`.
+  /// Returns -1 for a register that masks do not cover, such as a segment register.
+  ///
+  /// @param register a [Register] constant
   public static int bitIndexOf(int register) {
     if (Register.isGPR(register)) {
       return Register.getNumber(Register.getFullRegister(register));

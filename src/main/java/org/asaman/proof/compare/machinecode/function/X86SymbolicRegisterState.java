@@ -9,8 +9,8 @@ import java.util.Arrays;
 /// The contents of the x86-64 registers and flags during symbolic execution. Each value is the ID
 /// of an expression in a [SymbolicExpressionInterner].
 final class X86SymbolicRegisterState {
-  /// The index of xmm0 in [#slots]. The general-purpose registers come first and take two slots
-  /// each, because two registers often agree only in their lower 32 bits.
+  /// The index in [#slots] of the first vector register, xmm0. The general-purpose registers come
+  /// before it, with one slot for each 32-bit half.
   private static final int FIRST_VECTOR_SLOT = 2 * X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
   /// The index in [#slots] of the instruction that last set the CPU flags. The next three slots
@@ -27,8 +27,8 @@ final class X86SymbolicRegisterState {
 
   /// The instruction that last set the CPU flags.
   ///
-  /// @param changedFlags the bit mask of the flags whose new values depend only on the
-  ///   instruction's operands
+  /// @param widthBytes the size of the instruction's operands
+  /// @param changedFlags a bit mask of the flags that the instruction always overwrites
   private record FlagSetter(int mnemonic, int widthBytes, int changedFlags) {}
 
   /// The condition that an instruction such as `jl` tests: the symbolic expression `term`, or its
@@ -78,6 +78,8 @@ final class X86SymbolicRegisterState {
     if (registerIndex == X86RegisterBitmasks.FLAGS_INDEX) {
       Arrays.fill(slots, FLAG_SETTER_SLOT, SLOT_COUNT, term);
     } else if (registerIndex < X86RegisterBitmasks.GENERAL_REGISTER_COUNT) {
+      // Store the halves separately, because a rebuilt and a published register often agree only in
+      // their lower 32 bits.
       slots[2 * registerIndex] = terms.truncate(term, Integer.BYTES);
       slots[2 * registerIndex + 1] = terms.extractHighHalf(term);
     } else {

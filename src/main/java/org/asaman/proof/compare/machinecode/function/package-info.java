@@ -2,7 +2,7 @@
 /// instructions differ.
 ///
 /// [org.asaman.proof.compare.machinecode.function.X86FunctionEquivalenceProver] executes both
-/// functions symbolically in lockstep. Each register holds a symbolic expression ("term"), and
+/// functions symbolically, side by side. Each register holds a symbolic expression ("term"), and
 /// equal terms have equal values. Each observable action is recorded as an "event": a store, a read
 /// or instruction that can fault, a call, a return or a branch condition. Both functions must
 /// produce the same events in the same order.
@@ -10,19 +10,20 @@
 /// The proof assumes nothing about the published binary. It assumes the following about the rebuilt
 /// binary:
 ///
-/// 1. Calls to other binaries follow the System V calling convention, so the code relies on no
-///    register that such a call may change. A static chain pointer is passed only in internal or
-///    indirect calls. An import named like a CPython or libc function is that function.
-/// 2. The code does not depend on uninitialized stack memory, or on flags that another function
-///    left undefined.
-/// 3. A jump through a table goes only to an entry of the code's own jump tables.
-/// 4. A call at the very end of a function does not return, nor does a call to a function such as
-///    `abort`.
-/// 5. No other thread writes to a function's stack frame between two of the function's stores.
-/// 6. Only calls throw exceptions.
-/// 7. `FunctionPointerArithmeticDetector` finds all arithmetic on function addresses.
-/// 8. Internal calls deviate from the calling convention only through ordinary compiler
-///    optimizations.
+/// - Calls to other binaries follow the System V calling convention, so the code relies on no
+///   register that such a call may change. The hidden argument of nested functions (the static
+///   chain pointer) is passed only in internal or indirect calls. An import named like a CPython or
+///   libc function is that function.
+/// - The code does not depend on uninitialized stack memory, or on flags that another function left
+///   undefined.
+/// - A jump through a table goes only to an entry of the code's own jump tables.
+/// - A call at the very end of a function does not return, nor does a call to a function such as
+///   `abort`.
+/// - No other thread writes to a function's stack frame between two of the function's stores.
+/// - Only calls throw exceptions.
+/// - `FunctionPointerArithmeticDetector` finds all arithmetic on function addresses.
+/// - Internal calls deviate from the calling convention only through ordinary compiler
+///   optimizations.
 ///
 /// Unsupported instructions, such as x87, MMX and AVX, fail the proof.
 package org.asaman.proof.compare.machinecode.function;

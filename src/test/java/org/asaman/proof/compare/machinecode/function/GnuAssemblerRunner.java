@@ -51,10 +51,11 @@ final class GnuAssemblerRunner {
     return functions;
   }
 
-  /// Runs the assembler with one function per source line, so that an error's line number
-  /// identifies the function. In the output, a 2-byte size precedes each function.
+  /// Assembles the given function bodies into `all.o`, where each function is preceded by its size
+  /// in 2 bytes.
   private static ChildProcess.ProcessResult runAssembler(Path directory, List<String> bodies)
       throws Exception {
+    // Put each function on its own line, so that an error's line number identifies the function.
     List<String> lines = new ArrayList<>();
     for (String body : bodies) {
       String resolvedBody =

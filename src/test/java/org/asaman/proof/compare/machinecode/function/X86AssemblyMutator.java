@@ -134,9 +134,8 @@ final class X86AssemblyMutator {
         .orElse(line);
   }
 
-  /// Replaces one register in `lines` with a spare register, copying the value in before and back
-  /// afterwards. To introduce subtle bugs, randomly skips some replacements and omits or narrows
-  /// the copies.
+  /// Rewrites the assembly `lines` to use a spare register in place of a randomly chosen one. The
+  /// rewrite is sometimes wrong on purpose, to produce subtle bugs that the tests must detect.
   private void renameRegister(List<String> lines) {
     String text = String.join("; ", lines);
     List<List<String>> usedRegisters =
@@ -157,6 +156,8 @@ final class X86AssemblyMutator {
         originalRegister.size() == 1
             ? List.of("xmm9")
             : RandomX86FunctionGenerator.REGISTERS.get(10);
+    // A correct rewrite replaces every use, and copies the value to the spare register and back.
+    // Randomly skip some uses, and omit or narrow the copies.
     boolean replacesAllUses = random.nextInt(3) > 0;
     String renamedText =
         WORD.matcher(text)

@@ -15,8 +15,8 @@ final class X86FunctionFixture implements X86Function {
   private static final long CODE_ADDRESS = 0x7654_0000;
   private static final int PAGE_BYTES = 0x1000;
 
-  /// The byte offset from [#CODE_ADDRESS] of each symbol that test functions may use. `helper`
-  /// models a function in the same library that reads rdi and writes rax, rcx and the flags.
+  /// The functions and data that test code may refer to by name, each with its byte offset from
+  /// [#CODE_ADDRESS].
   static final Map<String, Integer> SYMBOL_OFFSETS =
       Map.of("callee", 0x1_0000, "helper", 0x2_0000, "constant", 0x3_0000, "variable", 0x4_0000);
 
@@ -24,6 +24,8 @@ final class X86FunctionFixture implements X86Function {
       Pattern.compile(
           "(2e|3e|65|(64)?(66(?=f0|f[23](4.)?(a|0fb)))?(6[67]|f[023])?)(4.)?(?![23][6e]|6[4-7]|f[023]|4)");
 
+  /// The register usage of called functions. The symbol `helper` models a function in the same
+  /// library that reads rdi and writes rax, rcx and the flags. Every other callee is unknown.
   private static final X86CallingConventions CONVENTIONS =
       new X86CallingConventions() {
         @Override

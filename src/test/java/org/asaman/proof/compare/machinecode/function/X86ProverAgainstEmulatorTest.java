@@ -19,8 +19,8 @@ class X86ProverAgainstEmulatorTest {
   private static final int CASE_COUNT = Integer.getInteger("cases", 300);
   private static final Path PYTHON_SCRIPT_DIRECTORY = Path.of("src/test/python").toAbsolutePath();
 
-  /// The number of rejected function pairs that are also emulated, to confirm that the emulator can
-  /// detect differences.
+  /// How many function pairs to run in the emulator even though they were not proven equivalent.
+  /// They serve as a control, to show that the emulator can detect differences.
   private static final int REJECTED_SAMPLE_SIZE = 40;
 
   private record FunctionPair(X86FunctionFixture rebuilt, X86FunctionFixture published) {
@@ -89,8 +89,8 @@ class X86ProverAgainstEmulatorTest {
             .toList());
   }
 
-  /// Each case computes a value, changes other processor state, repeats the computation and
-  /// subtracts the results. The prover must not assume that the difference is zero.
+  /// Tests that running the same instructions twice is not assumed to give the same value, because
+  /// flags or memory may change in between.
   @Test
   void doesNotAssumeRepeatedInstructionsGiveSameResult() throws Exception {
     List<String> sources = new ArrayList<>();
