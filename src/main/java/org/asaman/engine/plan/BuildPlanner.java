@@ -442,7 +442,7 @@ public record BuildPlanner(
     if (toolchain.spec().rules() == HermeticBuildRules.FIRST) {
       listener.note(
           Message.of(
-              "the build lock uses asaman's older build defaults, so its wheels stay the same",
+              "using asaman's older build defaults, so that your locked wheels do not change",
               toolchainPlanner(request)
                   .upgradeHint(
                       "to get hardened wheels with license files and the current defaults, run")));

@@ -88,7 +88,8 @@ record LocalProjectBuildPlanner(
       staleness.requireUsable(lockFile.file());
       staleness.warnings(file).forEach(listener::warn);
     } else if (lockRequiredBy.isPresent() || lock.toolchain().isPresent()) {
-      throw AsamanException.staleLock(lockFile.file(), "it is for " + lock.interpreter());
+      throw AsamanException.staleLock(
+          lockFile.file(), "it is for another Python: " + lock.interpreter());
     } else {
       listener.warn(
           Message.of(

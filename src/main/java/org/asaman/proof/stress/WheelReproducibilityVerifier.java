@@ -151,7 +151,7 @@ public record WheelReproducibilityVerifier(
         }
       }
       completedRebuilds.add(new RebuildSummary("nothing", builtWheel.digest().hash()));
-      notes.addAll(builtWheel.warnings());
+      notes.addAll(builtWheel.recordedWarnings());
       return createResult(originalBuild, List.of(), Optional.empty());
     }
 
@@ -222,7 +222,7 @@ public record WheelReproducibilityVerifier(
                 BuildDifferenceCause.MACHINE,
                 comparer.findDifferences(originalBuild, rebuildResult)));
       }
-      notes.addAll(builtWheel.warnings());
+      notes.addAll(builtWheel.recordedWarnings());
       return createResult(
           originalBuild, NondeterminismFinding.mergeByCause(causes), Optional.empty());
     }
@@ -274,7 +274,7 @@ public record WheelReproducibilityVerifier(
           checksWithoutAsaman && !builtWheel.source().isFolder()
               ? Optional.of(findCausesWithoutAsaman())
               : Optional.empty();
-      notes.addAll(builtWheel.warnings());
+      notes.addAll(builtWheel.recordedWarnings());
       return createResult(originalBuild, causes, causesWithoutAsaman);
     }
 

@@ -53,7 +53,7 @@ public sealed interface BuildBackendResponse {
         return WheelName.parse(fileName).release();
       } catch (IllegalArgumentException e) {
         throw new AsamanException(
-            new Problem.BadWheel(fileName, "", "is not named like a wheel"), e);
+            new Problem.BadWheel(fileName, "", "the build produced an invalid wheel file name"), e);
       }
     }
 

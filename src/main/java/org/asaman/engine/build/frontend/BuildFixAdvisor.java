@@ -455,7 +455,8 @@ record BuildFixAdvisor(
   private BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
     return suggestion.lists().isEmpty() && suggestion.environment().isEmpty()
         ? BuildFailureHint.alreadyApplied(
-            message + " (the usual fix is already set)", checkSettingsHint("the settings"))
+            message + " (your settings already have the usual fix)",
+            checkSettingsHint("the settings"))
         : BuildFailureHint.of(
             Message.of(message, config.file().suggestionHint("to fix that", suggestion)),
             Optional.of(suggestion).filter(_ -> knownProjects().anyMatch(release.name()::equals)));

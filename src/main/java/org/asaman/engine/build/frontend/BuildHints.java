@@ -11,7 +11,8 @@ public final class BuildHints {
   public static final Hint RAISE_TIMEOUT =
       Hint.of("to allow more time, pass `--timeout` with a number of seconds");
   public static final Hint REPORT_UPSTREAM = Hint.of("report this to the package's maintainers");
-  public static final Hint TEST_MANUALLY = Hint.of("check that it works in your environment");
+  public static final Hint TEST_MANUALLY =
+      Hint.of("install the wheel and test it before you rely on it");
   public static final Hint CHECK_CACHE =
       Hint.of("check the cache's permissions and free space, or pass another `--cache-dir`");
 
@@ -20,6 +21,10 @@ public final class BuildHints {
       List.of(
           new TreeMap<>(
               Map.of("url", "URL", "to", "PATH-IN-SDIST", "hashes", Map.of("sha256", "HASH"))));
+
+  /// The `libraries` and `environment` settings, with placeholders.
+  public static final Map<String, Object> LIBRARY_AND_VARIABLE_TEMPLATE =
+      Map.of("libraries", List.of("CONDA-PACKAGE"), "environment", Map.of("VARIABLE", "VALUE"));
 
   private BuildHints() {}
 

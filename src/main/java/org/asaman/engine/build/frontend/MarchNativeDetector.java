@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.source.crates.VendoredCrates;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// Detects compiler flags such as `-march=native`, which tie a wheel to the CPU of the build
 /// machine.
@@ -26,46 +28,64 @@ public final class MarchNativeDetector {
   private static final Pattern COMPILE_OPTION_PATTERN =
       Pattern.compile("[\\s'\"](?:-c|-o|--emit|--crate-name)(?=[\\s='\"])");
 
+  private static final Hint PATCH_HINT =
+      Hint.of("use the wheel only on this machine, or remove that flag from the package's build");
+
   private MarchNativeDetector() {}
 
   /// Returns a warning if the environment or a compiler command in the log has a flag such as
   /// `-march=native`.
   ///
   /// @param environment the variables that the user's settings pass to the build
-  public static Optional<String> findWarning(String log, Map<String, String> environment) {
+  public static Optional<RecordedBuildWarning> findWarning(
+      String log, Map<String, String> environment) {
     return environment.entrySet().stream()
         .flatMap(variable ->
             findNativeFlag(variable.getValue())
-                .map(flag -> flag + " in " + variable.getKey() + ", as its settings say")
+                .map(flag -> settingWarning(flag + " in " + variable.getKey()))
                 .stream())
         .findFirst()
         .or(() ->
             log.substring(0, Math.min(log.length(), MAX_LOG_CHARS))
                 .lines()
                 .flatMap(line -> findInCompilerCommand(line).stream())
-                .findFirst())
-        .map(MarchNativeDetector::formatWarning);
+                .findFirst());
   }
 
   /// Returns a warning if the package's Cargo configuration sets `target-cpu=native`.
-  public static Optional<String> findWarning(VendoredCrates crates) {
+  public static Optional<RecordedBuildWarning> findWarning(VendoredCrates crates) {
     return crates.targetsNativeCpu()
-        ? Optional.of(formatWarning("target-cpu=native in its .cargo/config.toml"))
+        ? Optional.of(
+            createWarning(
+                "target-cpu=native in its .cargo/config.toml",
+                "its .cargo/config.toml sets target-cpu=native",
+                PATCH_HINT))
         : Optional.empty();
   }
 
-  private static String formatWarning(String evidence) {
-    return "it is compiled for the processor of this machine ("
-        + evidence
-        + "): it may crash on other machines";
+  private static RecordedBuildWarning settingWarning(String setting) {
+    return createWarning(
+        setting + ", as its settings say",
+        "its build settings have " + setting,
+        Hint.of("to get a portable wheel, remove that flag"));
   }
 
-  private static Optional<String> findInCompilerCommand(String fullLine) {
+  private static RecordedBuildWarning createWarning(String evidence, String cause, Hint hint) {
+    return new RecordedBuildWarning(
+        "it is compiled for the processor of this machine ("
+            + evidence
+            + "): it may crash on other machines",
+        Message.of("the wheel is compiled for this machine's CPU, and may crash on others", hint)
+            .withCause(cause));
+  }
+
+  private static Optional<RecordedBuildWarning> findInCompilerCommand(String fullLine) {
     String line = fullLine.substring(0, Math.min(fullLine.length(), MAX_LINE_LENGTH));
     return findNativeFlag(line)
         .filter(_ ->
             COMPILER_PATTERN.matcher(line).find() && COMPILE_OPTION_PATTERN.matcher(line).find())
-        .map(flag -> "its compiler is called with " + flag);
+        .map(flag -> "its compiler is called with " + flag)
+        .map(cause -> createWarning(cause, cause, PATCH_HINT));
   }
 
   private static Optional<String> findNativeFlag(String text) {

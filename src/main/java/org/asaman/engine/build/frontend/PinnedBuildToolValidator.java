@@ -87,7 +87,7 @@ public final class PinnedBuildToolValidator {
           .pinFile()
           .invalidPin(
               source.subject()
-                  + ": nothing requires its locked build dependency "
+                  + " does not need its locked build dependency "
                   + BuildBackendResponse.abbreviate(
                       graph.unreachableTools().stream()
                           .map(tool -> tool.toPin().release().displayName())

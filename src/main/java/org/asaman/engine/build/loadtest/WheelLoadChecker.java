@@ -144,7 +144,10 @@ public record WheelLoadChecker(
     if (failures.isEmpty()) {
       return isDisabled
           ? reportSkipped(
-              source.release(), "its `imports` setting is empty", importedModules, Severity.NOTE)
+              source.release(),
+              "its `imports = []` setting turns the import test off",
+              importedModules,
+              Severity.NOTE)
           : new Verdict(
               new WheelLoadResult(WheelLoadResult.Status.LOADS, "", importedModules),
               Optional.empty());
@@ -441,7 +444,7 @@ public record WheelLoadChecker(
           List.of(
               Hint.of("use another package, as this one works only with the Python that built it"),
               Hint.snippet(
-                  "or, to build with this machine's Python, set in your `asaman sync` settings",
+                  "or, to build with this machine's Python, set in asaman's `sync` settings table",
                   List.of("hermetic = false")));
       case LIBRARY ->
           List.of(
@@ -457,8 +460,10 @@ public record WheelLoadChecker(
       default ->
           List.of(
               logs.workaroundHint(source),
-              Hint.of(
-                  "or set `libraries`, `environment` or `patches` in " + source.settingsLocation()),
+              source.settingsHint(
+                  "to supply a library or set a build option",
+                  BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE),
+              Hint.of("or fix the source with `patches` in the same table"),
               source.settingsHint(
                   "to accept the wheel without the import test", Map.of("imports", List.of())));
     };

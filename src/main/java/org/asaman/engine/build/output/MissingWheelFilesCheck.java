@@ -73,7 +73,7 @@ public final class MissingWheelFilesCheck {
   }
 
   /// The files or libraries that one built wheel is missing for one reason.
-  private record Omission(String subject, String names, Message diagnosis) {}
+  record Omission(String subject, String names, Message diagnosis) {}
 
   /// Compares a built wheel with the wheel published on the index. Collects missing files and
   /// shared libraries for [#groupedMessages].
@@ -132,7 +132,7 @@ public final class MissingWheelFilesCheck {
         .toList();
   }
 
-  private static Stream<Message> groupByCause(List<Omission> omissions, String noun) {
+  static Stream<Message> groupByCause(List<Omission> omissions, String noun) {
     return omissions.stream()
         .distinct()
         .sorted(Comparator.comparing(Omission::subject))
@@ -180,7 +180,7 @@ public final class MissingWheelFilesCheck {
     }
     return pinnedLibraries.get().hasLibrary(library + ".so")
         ? Message.of(
-            "the build had them but did not use them, so a feature may be missing",
+            "they were available, but the build did not use them, so a feature may be missing",
             publishedWheelHint(wheel))
         : Message.of(
             "they were not available to the build, so a feature may be missing",
@@ -200,7 +200,14 @@ public final class MissingWheelFilesCheck {
     if (missingFiles.stream().anyMatch(NormalizedWheelFileList::isExtensionModule)) {
       return Message.of(
           "the build probably needs a library, a compiler or a build option to compile them",
-          system.distroPackageLookup().missingExtensionHint(wheel.source().settingsLocation()),
+          system
+              .distroPackageLookup()
+              .missingExtensionHint(
+                  wheel
+                      .source()
+                      .settingsHint(
+                          "to supply a library or set a build option",
+                          BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE)),
           fallbackHint);
     }
     SourcePackage.SdistFile sdist = wheel.source().sdist();

@@ -2,6 +2,7 @@ package org.asaman.engine.build.output;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -58,10 +59,14 @@ public record WheelWarningReporter(
       warnings.add(
           Message.of(
               "the build had network access, and its downloads were not verified",
-              Hint.of("replace its `allow-network` setting with `sources`, which checks hashes")));
+              wheel
+                  .source()
+                  .settingsHint(
+                      "to verify each download", Map.of("sources", BuildHints.SOURCES_TEMPLATE)),
+              Hint.of("then remove the package's `allow-network` setting")));
     }
 
-    wheel.warnings().forEach(warning -> warnings.add(Message.of(warning)));
+    wheel.warnings().forEach(warning -> warnings.add(warning.message()));
     if (!wheel.prebuiltBinaries().isEmpty()) {
       warnings.add(
           Message.of("the wheel has prebuilt binaries from the sdist, not compiled here")

@@ -191,7 +191,7 @@ public record ProjectSdistBuilder(
         || !source.installer().extraRequires().isEmpty()) {
       listener.warn(
           Message.of("others may be unable to reproduce this release with `asaman verify`")
-              .withCause("that command ignores these settings, and your build uses at least one")
+              .withCause("your build uses at least one of these settings, which it ignores:")
               .withDetail("environment variables, extra build dependencies, `config-settings`,")
               .withDetail("`include`, `system-libraries`, `build-tag`")
               .withHints(Hint.of("move them into the build backend's own configuration")));

@@ -134,7 +134,7 @@ public record BuildRecordFactory(
         wheel.attempt().requirements().undatedProjects().stream().map(Object::toString).toList(),
         wheel.rawDigest().hash(),
         wheel.changes(),
-        wheel.warnings(),
+        wheel.recordedWarnings(),
         wheel.repaired().map(RepairedWheel::originalFileName),
         wheel.repaired().map(RepairedWheel::strippedFiles).orElse(List.of()));
   }

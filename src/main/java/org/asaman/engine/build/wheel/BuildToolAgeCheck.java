@@ -46,7 +46,9 @@ public record BuildToolAgeCheck(
     LockedDistributionVerifier distributionVerifier,
     ProgressListener listener) {
   private static final Hint LATER_DATE_HINT =
-      Hint.of("to allow it, set `exclude-newer` to a later date in your asaman settings");
+      Hint.snippet(
+          "to allow newer packages, set a later date in `[tool.asaman]` or asaman.toml",
+          List.of("exclude-newer = \"YYYY-MM-DD\""));
 
   /// Throws if a build tool of `source` was uploaded to the index after the `exclude-newer` date.
   void checkTool(

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.RecordedBuildWarning;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.execution.action.BuildAction;
@@ -34,7 +35,7 @@ public record BuiltWheel(
     boolean pure,
     List<String> prebuiltBinaries,
     List<WheelNormalizationNote> changes,
-    List<String> warnings,
+    List<RecordedBuildWarning> warnings,
     BuildAction action,
     boolean cached,
     BuildFrontend.Attempt attempt,
@@ -44,6 +45,11 @@ public record BuiltWheel(
   /// Returns the package's name and version for display.
   public String subject() {
     return source.subject();
+  }
+
+  /// Returns the warnings as build records and reports store them.
+  public List<String> recordedWarnings() {
+    return warnings.stream().map(RecordedBuildWarning::recordedText).toList();
   }
 
   public Release release() {

@@ -7,10 +7,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.frontend.MarchNativeDetector;
+import org.asaman.engine.build.frontend.RecordedBuildWarning;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.execution.action.BuildAction;
@@ -24,6 +26,8 @@ import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.wheel.WheelName;
 
 /// Builds one wheel: fetches the source, selects the build tools and calls the build backend. It
@@ -202,7 +206,7 @@ public record WheelBuilder(
 
   /// Returns the warnings about a wheel and its build. Pure wheels do not depend on the CPU, so
   /// they skip the check for `-march=native`.
-  private List<String> collectWarnings(
+  private List<RecordedBuildWarning> collectWarnings(
       SourcePackage source,
       BuildFrontend.Attempt attempt,
       CachingWheelCanonicalizer.CanonicalForm canonicalForm) {
@@ -212,18 +216,38 @@ public record WheelBuilder(
         system.rules().configuresCompilers()
             && source.pins().packages().stream()
                 .noneMatch(condaPackage -> condaPackage.name().startsWith("clang"));
+    List<RecordedBuildWarning> validationWarnings =
+        canonicalForm.remarks().stream().map(WheelBuilder::validationWarning).toList();
     if (canonicalForm.pure() || hasFixedTargetCpu) {
-      return canonicalForm.remarks();
+      return validationWarnings;
     }
     String log = logs.read(attempt.result());
     return Stream.of(
-            canonicalForm.remarks().stream(),
-            Stream.of("has machine code, which asaman makes reproducible only on Linux")
+            validationWarnings.stream(),
+            Stream.of(macOsWarning())
                 .filter(_ -> OperatingSystem.current() == OperatingSystem.MACOS),
             MarchNativeDetector.findWarning(log, source.environment()).stream(),
             attempt.crates().flatMap(MarchNativeDetector::findWarning).stream())
         .flatMap(Function.identity())
         .toList();
+  }
+
+  private static RecordedBuildWarning validationWarning(String remark) {
+    return new RecordedBuildWarning(
+        remark,
+        Message.of("the built wheel may not work everywhere")
+            .withCause(remark)
+            .withHints(
+                Hint.of("test the wheel on the machines that will use it"),
+                BuildHints.REPORT_UPSTREAM));
+  }
+
+  private static RecordedBuildWarning macOsWarning() {
+    return new RecordedBuildWarning(
+        "has machine code, which asaman makes reproducible only on Linux",
+        Message.of("the wheel may get a different hash when it is rebuilt")
+            .withCause("it has native code, which asaman makes reproducible only on Linux")
+            .withHints(Hint.of("keep this wheel if you depend on its hash")));
   }
 
   public boolean executesRemotely() {

@@ -29,6 +29,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -206,7 +207,11 @@ public final class BuildRequirementResolver {
           packageLabel,
           "direct URL requirements are not allowed, because their content can change: "
               + String.join(", ", urlRequirements),
-          Hint.of("list versions from an index in the package's `build-requires` setting"));
+          PackageSettingsFile.DEFAULT.packageHint(
+              "to use versions from an index instead",
+              "PACKAGE",
+              "build-requires",
+              List.of("EACH-BUILD-REQUIREMENT")));
     }
   }
 

@@ -47,7 +47,8 @@ final class BuildPathLeakCheck {
           new Problem.BadWheel(
               wheel.path().substring(wheel.path().indexOf('/') + 1),
               changedFile.get(),
-              "changes with the folder of its build, and another user has the usual one, /tmp/pip-wheel-build; try again when that is gone"));
+              "the file depends on the build directory, so it is not reproducible until another"
+                  + " user's /tmp/pip-wheel-build is deleted"));
     }
   }
 

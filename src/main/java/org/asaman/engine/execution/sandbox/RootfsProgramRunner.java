@@ -275,7 +275,7 @@ public record RootfsProgramRunner(
     in.unread(firstByte);
     ArchiveExtractor extractor = new ArchiveExtractor(new ExtractionDirectory(folder));
     RootfsArchiveReader.readTarStream(
-        in, "what a program of the root made", RootfsArchiveReader.LIMITS, extractor);
+        in, "the output of a sandboxed program", RootfsArchiveReader.LIMITS, extractor);
     try (InputStream stdout =
         Files.newInputStream(folder.resolve(STDOUT_FILE), LinkOption.NOFOLLOW_LINKS)) {
       return ChildProcess.readTruncated(stdout);

@@ -2,11 +2,13 @@ package org.asaman.engine.plan.packagemanager;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
@@ -51,7 +53,11 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
           ignoredSettings.warnIfSet(
               file.tableAt("installer"),
               "build-config-settings",
-              Hint.of("set `config-settings` for the package under `[tool.asaman.packages]`"));
+              PackageSettingsFile.DEFAULT.packageHint(
+                  "to pass settings to a build backend",
+                  "PACKAGE",
+                  "config-settings",
+                  Map.of("KEY", "VALUE")));
           ignoredSettings.warnIfSet(
               file.tableAt("installer"),
               "only-binary",

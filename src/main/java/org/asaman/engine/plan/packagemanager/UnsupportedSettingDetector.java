@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.PipOption;
@@ -18,8 +19,11 @@ import org.asaman.formats.toml.TomlTableReader;
 /// `no-build-isolation`.
 public final class UnsupportedSettingDetector {
   static final Hint BUILD_REQUIRES_HINT =
-      Hint.of(
-          "list what a package needs in its `extra-build-requires` under `[tool.asaman.packages]`");
+      PackageSettingsFile.DEFAULT.packageHint(
+          "if a package needs a specific build dependency",
+          "PACKAGE",
+          "extra-build-requires",
+          List.of("REQUIREMENT"));
   static final Hint ONLY_BINARY_HINT =
       Hint.of("to use a published wheel, pass `--only-binary` with the package name to asaman");
   static final Hint EXCLUDE_NEWER_HINT = Hint.of("pass `--exclude-newer` with a date instead");
@@ -44,13 +48,10 @@ public final class UnsupportedSettingDetector {
           new UnsupportedKey("only-binary", ONLY_BINARY_HINT),
           new UnsupportedKey(
               "require-build-hashes",
-              Hint.of("use asaman's build lock, which has a hash for every build dependency")),
+              Hint.of("commit asaman's lock file, which has a hash for every build dependency")),
           new UnsupportedKey("no-sources", NO_SOURCES_HINT),
           new UnsupportedKey("no-sources-package", NO_SOURCES_HINT),
-          new UnsupportedKey(
-              "dependency-metadata",
-              Hint.of(
-                  "if a build misses a dependency, add it to the package's `extra-build-requires` setting")),
+          new UnsupportedKey("dependency-metadata", BUILD_REQUIRES_HINT),
           new UnsupportedKey("find-links", Hint.of("pass `--find-links` to asaman instead")));
 
   private static final List<UnsupportedKey> UNSUPPORTED_PIP_KEYS =
@@ -78,7 +79,7 @@ public final class UnsupportedSettingDetector {
       if (file.tables("index").stream().anyMatch(index -> index.has("exclude-newer"))) {
         warn(
             Message.of(
-                    "asaman does not apply `exclude-newer` to a single index",
+                    "asaman does not apply a per-index `exclude-newer`",
                     Hint.of("set `exclude-newer-package` for its packages instead"))
                 .at(file.file()));
       }

@@ -146,7 +146,7 @@ public record RemoteServerOptions(
         Hint.of("remove `--sandbox none`, or build locally"));
     throwUsageIf(
         system.rootfs().isEmpty() && (!request.settings().isolation() || needsRepair),
-        "`%s` needs `--root`, because asaman cannot inspect a build server's system"
+        "`%s` needs `--root` on a build server, whose system asaman cannot inspect"
             .formatted(needsRepair ? "--repair" : "--no-isolation"),
         Hint.of("pass a root file system to build in with `--root`, or build locally"));
   }

@@ -231,11 +231,6 @@ public record SourcePackage(
             purpose, List.of("packages", isFolder() ? "YOUR-PROJECT" : name.value()), settings);
   }
 
-  /// Returns the location of this package's settings as `[TABLE] of FILE`, for use in a message.
-  public String settingsLocation() {
-    return "[" + config.file().tableName(name.value()) + "] of " + config.file().path();
-  }
-
   /// Prepends the project's subdirectory, if any, to `path`. For a project in `python/`, `setup.py`
   /// becomes `python/setup.py`.
   public String resolveProjectPath(String path) {

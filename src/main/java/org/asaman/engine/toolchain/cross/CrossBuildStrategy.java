@@ -109,7 +109,7 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements NativeOrCross
 
   @Override
   public Optional<String> findBuildToolProblem(WheelName name) {
-    return Optional.of("its native code must run on x86-64 as a build dependency")
+    return Optional.of("it has native code, but another build must run it on x86-64")
         .filter(_ -> !name.isForAnyPlatform());
   }
 }

@@ -205,7 +205,7 @@ public record CondaDependencyResolver(
         if (!availableVersions.isEmpty()) {
           hints.add(
               Hint.of(
-                  "lock %s==%s, which matches the newest %s on conda-forge"
+                  "require %s==%s, which matches the newest %s on conda-forge"
                       .formatted(source.name(), availableVersions.getLast(), library)));
         }
         hints.add(strategy.onlyBinaryHint(source.name()));
@@ -246,8 +246,9 @@ public record CondaDependencyResolver(
 
   private static Hint[] librariesSettingHints(SourcePackage source) {
     return new Hint[] {
-      Hint.of("check the `libraries` setting in " + source.settingsLocation()),
-      Hint.of("to exclude a library, list it there with a leading `!`")
+      Hint.of("check the names and versions in the package's `libraries` setting, if it has one"),
+      source.settingsHint(
+          "to build without one of the libraries", Map.of("libraries", List.of("!CONDA-PACKAGE")))
     };
   }
 
@@ -256,7 +257,10 @@ public record CondaDependencyResolver(
       CondaSolverResult solution,
       CondaLibraryConsistencyCheck libraryCheck,
       List<CondaRequirement> libraries) {
-    Hint hint = Hint.of("if the build fails, set `libraries` in " + source.settingsLocation());
+    Hint hint =
+        source.settingsHint(
+            "if the build fails for lack of a library",
+            Map.of("libraries", List.of("CONDA-PACKAGE")));
     List<String> unmetRequirements =
         Stream.concat(
                 solution.relaxedRequirements().stream()

@@ -165,9 +165,9 @@ public record MesonWrapFetcher(
       throw AsamanException.badArchive(
           source.sdist().fileName(),
           "",
-          "has more than "
+          "the source has more than "
               + MAX_WRAP_FILES
-              + " .wrap files; remove some with the setting 'patches'");
+              + " Meson .wrap files (the `patches` setting can remove some)");
     }
     List<Download> downloads = new ArrayList<>();
     wrapTexts.forEach((path, text) -> {

@@ -152,34 +152,32 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
   }
 
   /// Returns a hint for a build whose wheel lacks an extension module.
-  public Hint missingExtensionHint(String settingsTable) {
-    return equals(CONDA_FORGE)
-        ? Hint.of("set `libraries` or `environment` in " + settingsTable)
-        : HERMETIC_LOCK_HINT;
+  ///
+  /// @param settingsHint the hint for a build that gets its libraries from conda-forge
+  public Hint missingExtensionHint(Hint settingsHint) {
+    return equals(CONDA_FORGE) ? settingsHint : HERMETIC_LOCK_HINT;
   }
 
-  /// Returns hints on how to install a missing header, library or program.
+  /// Returns hints on how to install a missing header, library or program. The caller names it in
+  /// the message's cause.
   public Hint[] installHints(Kind kind, String name) {
-    String description = kind.describe(name);
+
     Optional<String> command =
         distribution.flatMap(
             distro -> findPackage(distro, kind, name).map(distro.installCommand::concat));
     List<Hint> hints = new ArrayList<>();
     if (command.isPresent()) {
-      hints.add(
-          Hint.command(
-              "to install " + description + ", run as root",
-              List.of(command.get().split(" ", -1))));
+      hints.add(Hint.command("to install it, run as root", List.of(command.get().split(" ", -1))));
       if (findCondaPackage(kind, name).isPresent()) {
         hints.add(HERMETIC_LOCK_HINT);
       }
     } else if (kind == Kind.PROGRAM) {
-      hints.add(Hint.of("install " + description + " so that it is on PATH"));
+      hints.add(Hint.of("install that program, and make sure it is on PATH"));
     } else if (kind == Kind.HEADER) {
-      hints.add(Hint.of("install the development package that has " + description));
+      hints.add(Hint.of("install the system package that provides it (usually *-dev or *-devel)"));
       hints.add(Hint.of("if it is the project's own header, add it to the sdist with MANIFEST.in"));
     } else {
-      hints.add(Hint.of("install the development package of " + description));
+      hints.add(Hint.of("install its development package with your system's package manager"));
     }
     return hints.toArray(Hint[]::new);
   }

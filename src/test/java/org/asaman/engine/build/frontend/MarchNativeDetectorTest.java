@@ -18,7 +18,8 @@ final class MarchNativeDetectorTest {
       })
   void detectsNativeFlagInCompilerCommand(String logLine) {
     assertThat(MarchNativeDetector.findWarning("a\n" + logLine + "\nb", Map.of()))
-        .hasValueSatisfying(warning -> assertThat(warning).contains("native", "processor"));
+        .hasValueSatisfying(
+            warning -> assertThat(warning.recordedText()).contains("native", "processor"));
   }
 
   @ParameterizedTest
@@ -37,7 +38,8 @@ final class MarchNativeDetectorTest {
   @Test
   void warnsIfCflagsContainsMarchNative() {
     assertThat(MarchNativeDetector.findWarning("", Map.of("CFLAGS", "-O3 -march=native")))
-        .hasValueSatisfying(warning -> assertThat(warning).contains("-march=native in CFLAGS"));
+        .hasValueSatisfying(
+            warning -> assertThat(warning.recordedText()).contains("-march=native in CFLAGS"));
   }
 
   @Test

@@ -1,0 +1,43 @@
+package org.asaman.engine.build.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.asaman.engine.build.output.MissingWheelFilesCheck.Omission;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.junit.jupiter.api.Test;
+
+final class MissingWheelFilesCheckTest {
+  @Test
+  void groupsPackagesByCauseAndShowsHintsOfFirstPackage() {
+    List<Omission> omissions =
+        List.of(
+            omission("c", "no compiler"), omission("b", "no plugin"), omission("a", "no compiler"));
+
+    assertThat(MissingWheelFilesCheck.groupByCause(omissions, "files"))
+        .containsExactly(
+            Message.of("2 built wheels are missing files that the published wheels have")
+                .withCause("no compiler")
+                .withDetails(List.of("a 1.0: a.so", "c 1.0: c.so"))
+                .withHints(
+                    Hint.of("fix a"), Hint.of("do the same for the other packages, if needed")),
+            Message.of("a built wheel is missing files that the published wheel has")
+                .withCause("no plugin")
+                .withDetail("b 1.0: b.so")
+                .withHints(Hint.of("fix b")));
+  }
+
+  @Test
+  void listsRepeatedOmissionOnce() {
+    Omission omission = omission("a", "no compiler");
+
+    assertThat(MissingWheelFilesCheck.groupByCause(List.of(omission, omission), "files"))
+        .flatExtracting(Message::details)
+        .containsExactly("a 1.0: a.so");
+  }
+
+  private static Omission omission(String name, String cause) {
+    return new Omission(name + " 1.0", name + ".so", Message.of(cause, Hint.of("fix " + name)));
+  }
+}
