@@ -52,7 +52,7 @@ final class SkippedPackagesFormatter {
       case OWN_MACHINE_CODE ->
           "your own machine code (" + ProblemFormatter.abbreviateList(names, 2) + ")";
       case PYTEST_BYTECODE -> fileCountText + " of pytest's bytecode";
-      case FILE_MANAGER -> fileCountText + " of a file manager";
+      case FILE_MANAGER -> fileCountText + " left by a file manager";
       case OUTSIDE_PATH ->
           "what wheels add to sys.path (" + ProblemFormatter.abbreviateList(names, 3) + ")";
       case NOT_IMPORTED ->

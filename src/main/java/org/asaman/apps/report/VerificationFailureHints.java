@@ -84,8 +84,28 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean ca
             && !group.findings().stream().allMatch(VerificationFinding::existsInReference));
   }
 
+  /// Returns the advice for a repository problem, or empty if the report suggests a setting
+  /// instead.
+  static Optional<Hint> suggestForRepository(GitRepositoryCheckResult.ProblemReason reason) {
+    return Optional.ofNullable(
+            switch (reason) {
+              case OTHER_REPOSITORY ->
+                  "check that the project really moved before you install this release";
+              case NOT_ON_BRANCH -> "review that commit before you install this release";
+              case TAG_MOVED -> "find out why the tag changed before you install this release";
+              case NO_COMMIT -> "ask the maintainers to push the tag of this release";
+              case GENERATED ->
+                  "review the release's files, or ask its maintainers how they are generated";
+              case UNREACHABLE, SUBMODULE -> "check that git can reach the host, and run again";
+              case UNREADABLE -> "report it to the publisher, or use another version";
+              case NO_REPOSITORY, NEW_REPOSITORY, HOST_NOT_ALLOWED, TOO_LARGE -> null;
+            })
+        .map(Hint::of);
+  }
+
   private static List<Hint> suggestRepositorySettings(VerificationReport report) {
     Map<String, String> repositories = new TreeMap<>();
+    Map<String, String> localClones = new TreeMap<>();
     Set<String> hosts = new TreeSet<>();
     for (WheelsWithSameFindings group : report.failures()) {
       String name = group.artifact().normalizedName();
@@ -95,6 +115,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean ca
           case HOST_NOT_ALLOWED ->
               findHttpsHost(problem.detail())
                   .ifPresentOrElse(hosts::add, () -> repositories.put(name, "URL"));
+          case TOO_LARGE -> localClones.put(name, "/path/to/clone");
           default -> {}
         }
       }
@@ -105,6 +126,10 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean ca
       hints.add(
           file.tableHint(
               "if you know the right repository", List.of("verify", "repositories"), repositories));
+    }
+    if (!localClones.isEmpty()) {
+      hints.add(
+          file.tableHint("to use a local clone", List.of("verify", "repositories"), localClones));
     }
     if (!hosts.isEmpty()) {
       hints.add(file.verifyHint("if you trust the host", "repository-hosts", List.copyOf(hosts)));

@@ -215,7 +215,8 @@ record VerificationSummaryFormatter(
   }
 
   private void addImageHint(WheelVerificationResult wheel, String image) {
-    addLineIfAbsent(wheel.displayName() + " names the compiler of the image " + image);
+    addLineIfAbsent(
+        wheel.displayName() + " reports the same compiler as the container image " + image);
     hints.add(
         Hint.snippet(
             "to rebuild in such an image, fill in its REGISTRY and DIGEST and run",
@@ -336,7 +337,7 @@ record VerificationSummaryFormatter(
                 ? "; some generated files do not match the project"
                 : failure.matchLevel() == WheelMatchLevel.DIFFERS
                     ? "; some files belong to no package"
-                    : "; pyvenv.cfg leads to code that was not checked")
+                    : "; pyvenv.cfg lets Python load code that was not checked")
         .distinct()
         .collect(Collectors.joining());
   }
@@ -456,7 +457,7 @@ record VerificationSummaryFormatter(
             .forEach(builderResult -> agreeingBuilders.add(builderResult.builder()));
       }
       for (boolean refused : List.of(true, false)) {
-        String prefix = refused ? "not counted: " : "outvoted: ";
+        String prefix = refused ? "not counted: builder " : "outvoted: builder ";
         builderResults
             .groupDissentersByReason(builderResult -> builderResult.refused() == refused)
             .forEach((description, builderNames) ->

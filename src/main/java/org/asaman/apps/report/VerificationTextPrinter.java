@@ -166,12 +166,13 @@ public record VerificationTextPrinter(TextReportOutput output, boolean quiet, bo
       }
       shownCount++;
     }
-    // The first group's headline has no per-directory count, so count its other files as omitted.
+    // If the summary stands in for the first group's headline, that group's other files are
+    // omitted.
     // The count tells the user how many files they would waive by allowing the wheel.
     List<VerificationFinding> omittedFindings =
         Stream.concat(
                 findingGroups.stream()
-                    .limit(1)
+                    .limit(group.summaryNamesFirstFile() ? 1 : 0)
                     .flatMap(similarFindings -> similarFindings.stream().skip(1)),
                 findingGroups.stream().skip(shownCount).flatMap(List::stream))
             .toList();

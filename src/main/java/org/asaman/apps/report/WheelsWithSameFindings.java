@@ -111,10 +111,7 @@ public record WheelsWithSameFindings(
           VerificationPolicyDecision<GitRepositoryCheckResult> decision =
               groupWheels.getFirst().repositoryDecision().orElseThrow();
           GitRepositoryCheckResult repositoryResult = decision.remainingResult();
-          List<String> problems =
-              repositoryResult.problems().stream()
-                  .map(GitRepositoryCheckResult.RepositoryProblem::describe)
-                  .toList();
+          List<GitRepositoryCheckResult.RepositoryProblem> problems = repositoryResult.problems();
           List<VerificationFinding> findings = repositoryResult.blockingFindings();
           return new WheelsWithSameFindings(
               groupWheels,
@@ -122,8 +119,7 @@ public record WheelsWithSameFindings(
               repositoryResult.label(),
               problems.isEmpty()
                   ? Message.of(repositoryResult.summary())
-                  : Message.of(problems.getFirst())
-                      .withDetails(problems.subList(1, problems.size())),
+                  : describeRepositoryProblems(problems),
               problems.isEmpty() && !findings.isEmpty(),
               findings);
         })
@@ -131,6 +127,19 @@ public record WheelsWithSameFindings(
             Comparator.comparing(
                 group -> VerificationFindingFormatter.findHighestRisk(group.findings)))
         .toList();
+  }
+
+  private static Message describeRepositoryProblems(
+      List<GitRepositoryCheckResult.RepositoryProblem> problems) {
+    return problems
+        .getFirst()
+        .message()
+        .withDetails(problems.stream().skip(1).map(problem -> problem.describe()).toList())
+        .withHints(
+            problems.stream()
+                .flatMap(problem ->
+                    VerificationFailureHints.suggestForRepository(problem.reason()).stream())
+                .toList());
   }
 
   private static WheelsWithSameFindings of(List<WheelWithPolicyDecisions> groupWheels) {
@@ -147,7 +156,6 @@ public record WheelsWithSameFindings(
             && finding.category().matchLevel() == WheelMatchLevel.REPACKED);
     findings.sort(VerificationFinding.WORST_FIRST);
     WheelPolicyViolations violations = decision.violations();
-    // The wheel's own summary could name a finding that the user has accepted.
     // The wheel's original summary could name a finding that the user has accepted, and must then
     // be replaced.
     boolean needsNewSummary =

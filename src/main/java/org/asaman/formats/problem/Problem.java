@@ -62,10 +62,24 @@ public sealed interface Problem {
   }
 
   /// A rejected archive. `member` is the offending entry, or empty if the whole archive is invalid.
-  record BadArchive(String archive, String member, String message) implements Problem {}
+  ///
+  /// @param explanation shown in place of `message`, whose wording is part of finding fingerprints
+  record BadArchive(String archive, String member, String message, Optional<Message> explanation)
+      implements Problem {
+    public BadArchive(String archive, String member, String message) {
+      this(archive, member, message, Optional.empty());
+    }
+  }
 
   /// A rejected wheel. `member` is the offending entry, or empty if the whole wheel is invalid.
-  record BadWheel(String wheel, String member, String message) implements Problem {}
+  ///
+  /// @param explanation shown in place of `message`, whose wording is part of finding fingerprints
+  record BadWheel(String wheel, String member, String message, Optional<Message> explanation)
+      implements Problem {
+    public BadWheel(String wheel, String member, String message) {
+      this(wheel, member, message, Optional.empty());
+    }
+  }
 
   /// A file that matches none of its expected hashes. Hashes have the form `algorithm:hex`.
   record HashMismatch(String file, List<String> expected, String actual) implements Problem {}

@@ -118,8 +118,10 @@ public final class ProblemFormatter {
                       p.column() > 0 && p.message().hints().isEmpty(),
                       "correct this entry, or regenerate the file if a tool wrote it"));
       case Problem.BadFile p -> p.message().at(p.path());
-      case Problem.BadArchive p -> formatForReport(p).withHints(BAD_ARCHIVE_HINT);
-      case Problem.BadWheel p -> formatForReport(p).withHints(BAD_WHEEL_HINT);
+      case Problem.BadArchive p ->
+          p.explanation().orElse(formatForReport(p).withHints(BAD_ARCHIVE_HINT));
+      case Problem.BadWheel p ->
+          p.explanation().orElse(formatForReport(p).withHints(BAD_WHEEL_HINT));
       case Problem.HashMismatch p ->
           Message.of("hash mismatch for " + p.file())
               .withDetail("expected:")

@@ -117,7 +117,8 @@ public final class ValidatedWheel implements AutoCloseable {
         throw e;
       }
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.BadArchive(String archive, String member, String message)
+      throw e.problem()
+              instanceof Problem.BadArchive(String archive, String member, String message, _)
           ? new AsamanException(new Problem.BadWheel(archive, member, message), e)
           : e;
     }

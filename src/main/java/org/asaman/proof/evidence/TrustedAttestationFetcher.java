@@ -95,14 +95,20 @@ public record TrustedAttestationFetcher(
   /// Warns about each reachable builder that had no attestation for any wheel, because its
   /// configured URL or key may be wrong.
   public void warnOfBuildersWithoutAttestations() {
-    trustConfig.builders().stream()
-        .filter(builder ->
-            !unreachableBuilders.contains(builder.name())
-                && !buildersWithAttestations.contains(builder.name()))
-        .forEach(builder ->
-            listener.warn(
-                "trusted builder " + builder.name() + " has no signed results for these wheels",
-                Hint.of("check the builder's `evidence` URL and `key` in your settings")));
+    List<String> builderNames =
+        trustConfig.builders().stream()
+            .map(TrustedBuildersConfig.TrustedBuilder::name)
+            .filter(name ->
+                !unreachableBuilders.contains(name) && !buildersWithAttestations.contains(name))
+            .toList();
+    if (!builderNames.isEmpty()) {
+      String subject =
+          (builderNames.size() == 1 ? "trusted builder %s has" : "trusted builders %s have")
+              .formatted(String.join(", ", builderNames));
+      listener.warn(
+          subject + " no signed results for these wheels",
+          Hint.of("check each builder's `evidence` URL and `key` in your settings"));
+    }
   }
 
   /// The oldest version of asaman's verification rules whose machine code proofs are trusted. Older

@@ -8,6 +8,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedPackageIndex;
@@ -54,7 +57,7 @@ record LockFileHashCheck(
           !sameNameFiles.isEmpty()
               && sameNameFiles.stream().noneMatch(file -> file.mayHaveAnyHash(lockedHashes));
       if (isRenamed || (isReplaced && unconfiguredIndex.isEmpty())) {
-        throw createHashMismatchError(dependency, lockedFile.hash(), name);
+        throw createHashMismatchError(dependency, lockedFile.hash(), Optional.of(name));
       }
       if (isForOtherPlatform) {
         otherPlatformWheels.add(name);
@@ -71,7 +74,7 @@ record LockFileHashCheck(
           && (hasOnlyUnlockedFiles(files, dependency)
               || hasOnlyUnlockedFiles(
                   files.stream().filter(nameMatcher::isInstallable).toList(), dependency))) {
-        throw createHashMismatchError(dependency, unmatchedHashes.getFirst(), "file of it");
+        throw createHashMismatchError(dependency, unmatchedHashes.getFirst(), Optional.empty());
       }
       if (!includesAllPlatforms
           && unconfiguredIndex.isEmpty()
@@ -127,13 +130,24 @@ record LockFileHashCheck(
   }
 
   private static AsamanException createHashMismatchError(
-      DependencyToVerify dependency, Hash hash, String fileDescription) {
+      DependencyToVerify dependency, Hash hash, Optional<String> fileName) {
     String message =
         "is listed with "
             + hash
             + ", which the index has for no "
-            + fileDescription
+            + fileName.orElse("file of it")
             + "; do not install it";
-    return AsamanException.badWheel(dependency.release().displayName(), message);
+    String releaseName = dependency.release().displayName();
+    Message explanation =
+        Message.of("hash mismatch for " + releaseName)
+            .withCause(
+                "the index has no "
+                    + fileName.orElse("file of this version")
+                    + " with the locked hash")
+            .withDetail("locked: " + hash)
+            .withHints(
+                Hint.of("do not install it until you know if your lock file or the index changed"));
+    return new AsamanException(
+        new Problem.BadWheel(releaseName, "", message, Optional.of(explanation)));
   }
 }

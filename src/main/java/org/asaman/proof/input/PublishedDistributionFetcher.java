@@ -19,6 +19,7 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -270,7 +271,15 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .noneMatch(indexFile ->
             indexFile.filename().equals(file.filename()) && indexFile.hashes().contains(hash))) {
       throw new AsamanException(
-          new Problem.BadArchive(file.filename(), "", "is a file that the index does not have"));
+          new Problem.BadArchive(
+              file.filename(),
+              "",
+              "is a file that the index does not have",
+              Optional.of(
+                  Message.of(
+                      "the index has no " + file.filename() + " with the recorded hash",
+                      Hint.of(
+                          "check your index URL, and where the .recipe.json file came from")))));
     }
     URI url = PackageIndexClient.sanitizeUntrustedUrl(file.url());
     return new DistributionFile(file.filename(), url, List.of(hash));
@@ -297,8 +306,16 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     for (DistributionFile wheel : wheels) {
       DistributionFile duplicate = wheelsByName.putIfAbsent(wheel.filename(), wheel);
       if (duplicate != null && !duplicate.hashes().equals(wheel.hashes())) {
-        throw AsamanException.badWheel(
-            wheel.filename(), "is listed twice, with different hashes; do not install it");
+        Message explanation =
+            Message.of(
+                wheel.filename() + " is listed twice on the index, with different hashes",
+                Hint.of("do not install it, and tell the operator of the index"));
+        throw new AsamanException(
+            new Problem.BadWheel(
+                wheel.filename(),
+                "",
+                "is listed twice, with different hashes; do not install it",
+                Optional.of(explanation)));
       }
     }
     return wheels;

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -56,11 +57,14 @@ public record UnlistedDependencyFinder(
     boolean mayDownload = lines.stream().allMatch(line -> line.hashes().isEmpty());
     SortedMap<ProjectName, ProjectName> dependentsByUnlistedName = new TreeMap<>();
     Set<ProjectWithExtras> seen = new HashSet<>(queue);
+    Set<String> unreadableReleases = new TreeSet<>();
     while (!queue.isEmpty()) {
       ProjectWithExtras project = queue.remove();
       List<Requirement> requirements =
           artifactsByProject.getOrDefault(project.name().value(), List.of()).stream()
-              .flatMap(wheel -> readRequirements(wheel, project.extras(), mayDownload).stream())
+              .flatMap(wheel ->
+                  readRequirements(wheel, project.extras(), mayDownload, unreadableReleases)
+                      .stream())
               .toList();
       for (Requirement requirement : requirements) {
         ProjectWithExtras dependency =
@@ -73,11 +77,19 @@ public record UnlistedDependencyFinder(
         }
       }
     }
+    if (!unreadableReleases.isEmpty()) {
+      listener.warn(
+          "cannot read the dependencies of " + String.join(", ", unreadableReleases),
+          Hint.of("check that your requirements list them all, or they will not be verified"));
+    }
     return dependentsByUnlistedName;
   }
 
   private List<Requirement> readRequirements(
-      DistributionFileId wheel, Set<String> extras, boolean mayDownload) {
+      DistributionFileId wheel,
+      Set<String> extras,
+      boolean mayDownload,
+      Set<String> unreadableReleases) {
     if (wheel.sha256().isEmpty() || wheel.wheelName().isEmpty()) {
       return List.of();
     }
@@ -89,9 +101,7 @@ public record UnlistedDependencyFinder(
           .filter(requirement -> requirement.appliesTo(markers, extras))
           .toList();
     } catch (AsamanException | IllegalArgumentException _) {
-      listener.warn(
-          "cannot read the dependencies of " + wheel.displayName(),
-          Hint.of("check that your requirements list them all, or they will not be verified"));
+      unreadableReleases.add(wheel.displayName());
       return List.of();
     }
   }

@@ -7,6 +7,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.Version;
 
 /// The result of comparing a release with its Git repository.
 ///
@@ -93,7 +95,7 @@ public record GitRepositoryCheckResult(
     OTHER_REPOSITORY(Status.DIFFERS, "earlier releases name another repository"),
     NOT_ON_BRANCH(Status.DIFFERS, "the commit is on no branch of the repository"),
     TAG_MOVED(Status.DIFFERS, "the tag has moved"),
-    NO_COMMIT(Status.UNKNOWN, "no tag or commit has this release"),
+    NO_COMMIT(Status.UNKNOWN, "no tag or commit matches this release"),
     GENERATED(
         Status.UNKNOWN,
         "the release seems to be generated: no directory of the repository declares this project"),
@@ -121,10 +123,35 @@ public record GitRepositoryCheckResult(
 
   /// A problem that prevents verifying a release against its repository.
   ///
-  /// @param detail extra information, such as a URL or Git's error message; may be empty
+  /// @param detail extra information, such as a URL or Git's error message; may be empty. SARIF
+  ///   fingerprints hash this text, so its wording must not change
   public record RepositoryProblem(ProblemReason reason, String detail) {
+    private static final String NO_EARLIER_REPOSITORY_SUFFIX =
+        " names none; if it is the right one, add it to [tool.asaman.verify.repositories]";
+
+    /// Creates the problem that an earlier version of the package names no repository.
+    public static RepositoryProblem ofNewRepository(Version earlierVersion) {
+      return new RepositoryProblem(
+          ProblemReason.NEW_REPOSITORY, earlierVersion + NO_EARLIER_REPOSITORY_SUFFIX);
+    }
+
+    /// Returns the problem and its cause. The report adds hints that suit the user's settings file.
+    public Message message() {
+      Message message = Message.of(reason.description);
+      return detail.isEmpty()
+          ? message
+          : message.withCause(
+              switch (reason) {
+                case NEW_REPOSITORY ->
+                    "version "
+                        + detail.replace(NO_EARLIER_REPOSITORY_SUFFIX, " names no repository");
+                case OTHER_REPOSITORY -> "version " + detail;
+                default -> detail;
+              });
+    }
+
     public String describe() {
-      return reason.description + (detail.isEmpty() ? "" : ": " + detail);
+      return message().oneLine();
     }
   }
 

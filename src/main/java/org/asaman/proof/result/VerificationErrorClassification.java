@@ -1,9 +1,11 @@
 package org.asaman.proof.result;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -54,13 +56,18 @@ public record VerificationErrorClassification(
       case CancellationException cancellation -> throw cancellation;
       case AsamanException asamanError -> asamanError.problem();
       case OutOfMemoryError _ -> Problem.tooLarge(release.displayName());
-      default ->
-          new Problem.BadArchive(
-              release.displayName(),
-              "",
-              "could not be checked, for a fault in asaman ("
-                  + DisplayTextSanitizer.truncate(error.toString(), 200)
-                  + "); please report it");
+      default -> {
+        String errorText = DisplayTextSanitizer.truncate(error.toString(), 200);
+        Message explanation =
+            Message.of("a fault in asaman stopped the check of " + release.displayName())
+                .withCause(errorText)
+                .withHints(Hint.of("please report it with the command that you ran"));
+        yield new Problem.BadArchive(
+            release.displayName(),
+            "",
+            "could not be checked, for a fault in asaman (" + errorText + "); please report it",
+            Optional.of(explanation));
+      }
     };
   }
 

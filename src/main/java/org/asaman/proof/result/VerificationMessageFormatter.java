@@ -275,7 +275,7 @@ public final class VerificationMessageFormatter {
               .orElse("");
     }
     return VerificationFinding.findFirstAddedLine(differences)
-        .map(line -> "has a line in another place than " + referenceLabel + ": " + line)
+        .map(line -> "has a line at a different position than in " + referenceLabel + ": " + line)
         .or(() ->
             firstRemovedLine.map(
                 line -> "is missing a line that " + referenceLabel + " has: " + line))

@@ -11,6 +11,6 @@ public record WheelPublisherIdentity(String name, String before) {
 
   @Override
   public String toString() {
-    return name.isEmpty() ? "nobody that the index names" : name;
+    return name.isEmpty() ? "an unidentified publisher" : name;
   }
 }

@@ -176,6 +176,10 @@ final class GitRepositoryCheckRunner {
     }
   }
 
+  void warnOfIgnoredAttestations() {
+    repositoryCheck.warnOfIgnoredAttestations();
+  }
+
   private List<VerificationFinding> findStrayFilesInWheel(
       UncommittedFileInWheelDetector strayFileDetector, WheelToVerify wheel) {
     if (strayFileDetector.findingsByContentHash().isEmpty()) {

@@ -36,7 +36,7 @@ record OnlyBinaryVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel)
     List<Hash> allowedHashes = requirement.hashesOf(wheel.name().fileName());
     boolean isPinnedByHash = !requirement.hashes().isEmpty() || !requirement.files().isEmpty();
     if (isPinnedByHash && !FileHasher.matchesAny(wheel.file(), allowedHashes)) {
-      return createRejectionPlan("matches none of the hashes in " + requirement.origin());
+      return createRejectionPlan("it matches none of the hashes in " + requirement.origin());
     }
     if (!isPinnedByHash
         && requirement.target() instanceof RequirementTarget.ArchivePath localArchive) {
@@ -53,7 +53,7 @@ record OnlyBinaryVerificationPlanner(SyncedWheelsToVerify.OnlyBinaryWheel wheel)
     if (!isFromIndex) {
       return isPinnedByHash
           ? ReleaseVerificationPlan.forWheel(WheelToVerify.OnDisk.of(wheel.file()))
-          : createRejectionPlan("has no locked hash in " + requirement.origin());
+          : createRejectionPlan("it has no locked hash in " + requirement.origin());
     }
     List<Hash> hashes =
         Stream.concat(

@@ -126,7 +126,7 @@ record WheelVerificationPipeline(
                     plan,
                     verifyRelease(plan, quickResults, resultsByRebuildRequest, checkModeSelector));
     if (options.isQuickCheck()) {
-      return flatten(
+      return finishRun(
           ParallelTasks.map(
               MAX_CONCURRENT_DOWNLOADS,
               planIndexes,
@@ -147,7 +147,7 @@ record WheelVerificationPipeline(
     if (!rebuildRequests.isEmpty()) {
       resultsByRebuildRequest.putAll(buildRecordVerifier.verifyAll(rebuildRequests));
     }
-    return flatten(
+    return finishRun(
         SlowestReleaseFirstScheduler.run(
             options.buildRequest().settings().jobs(), plans, fetcher.store(), verifyAndReport));
   }
@@ -165,6 +165,12 @@ record WheelVerificationPipeline(
                         plan.knownResults().stream(),
                         quickCheck.check(plan.wheels()).values().stream())
                     .toList()));
+  }
+
+  private List<WheelVerificationResult> finishRun(
+      List<List<WheelVerificationResult>> resultsByRelease) {
+    repositoryCheckRunner.ifPresent(GitRepositoryCheckRunner::warnOfIgnoredAttestations);
+    return flatten(resultsByRelease);
   }
 
   private static List<WheelVerificationResult> flatten(

@@ -47,7 +47,9 @@ public final class NondeterminismFindingFormatter {
           affectsMachineCode
               ? Hint.snippet(
                   "to keep build paths out of machine code, add to the `Extension` in setup.py",
-                  List.of("extra_compile_args=[f\"-ffile-prefix-map={os.getcwd()}=.\"]"))
+                  List.of(
+                      "extra_compile_args=[f\"-ffile-prefix-map={os.getcwd()}=.\"],"
+                          + "  # needs `import os`"))
               : Hint.of("write paths relative to the project's root");
       case HOME ->
           Hint.of("keep the home directory out of the wheel, and read no settings from it");
@@ -56,7 +58,8 @@ public final class NondeterminismFindingFormatter {
       case UMASK ->
           affectsFileModes
               ? Hint.of(
-                  "use the build backend `asaman.backend`, or a fresh checkout under `umask 022`")
+                  "to keep local permissions out, use `asaman.backend` or a fresh clone"
+                      + " under `umask 022`")
               : Hint.of("set file permissions explicitly instead of relying on the umask");
       case LOCALE ->
           Hint.of("pass `encoding='utf-8'` to `open()`, and do not sort or format by locale");

@@ -30,7 +30,7 @@ final class WheelValidationErrors {
   }
 
   private static String format(Path wheel, Problem problem) {
-    if (problem instanceof Problem.BadWheel(String name, String member, String message)
+    if (problem instanceof Problem.BadWheel(String name, String member, String message, _)
         && name.equals(wheel.toString())) {
       return member.isEmpty() ? message : member + ": " + message;
     }

@@ -222,10 +222,10 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
               problems.stream()
                   .map(nestedProblem -> withOriginalPath(nestedProblem, copyPath, originalPath))
                   .toList());
-      case Problem.BadWheel(String path, String member, String message)
+      case Problem.BadWheel(String path, String member, String message, _)
           when path.equals(copyPath) ->
           new Problem.BadWheel(originalPath, member, message);
-      case Problem.BadArchive(String path, String member, String message)
+      case Problem.BadArchive(String path, String member, String message, _)
           when path.equals(copyPath) ->
           new Problem.BadArchive(originalPath, member, message);
       case Problem.BadFile(String path, Message message) when path.equals(copyPath) ->

@@ -250,12 +250,16 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     while (hashes.stream().anyMatch(database::isRunningOrDue)) {
       Thread.sleep(POLL_INTERVAL_MILLIS);
     }
-    database.findPending(Integer.MAX_VALUE).stream()
-        .filter(wheel -> hashes.contains(wheel.sha256()))
-        .forEach(wheel ->
-            listener.warn(
-                Message.of("failed to verify " + wheel.filename() + ", will retry later")
-                    .withCause(wheel.summary())));
+    List<String> postponedWheels =
+        database.findPending(Integer.MAX_VALUE).stream()
+            .filter(wheel -> hashes.contains(wheel.sha256()))
+            .map(wheel -> wheel.filename() + ": " + wheel.summary())
+            .toList();
+    if (!postponedWheels.isEmpty()) {
+      listener.warn(
+          Message.of("failed to verify these wheels, will retry later")
+              .withDetails(postponedWheels));
+    }
     List<WheelVerificationResult> results =
         hashes.stream()
             .flatMap(hash -> database.findReportJson(hash).stream())

@@ -99,7 +99,7 @@ public record ReproducibleSdistBuilder(
               .file();
       return new BuiltWheelOrSdist(fileName, store.putFile(canonicalFile), rawDigest);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.BadArchive(_, String member, String message)
+      throw e.problem() instanceof Problem.BadArchive(_, String member, String message, _)
           ? new AsamanException(new Problem.BadArchive(fileName, member, message), e)
           : e;
     } catch (IOException e) {

@@ -157,7 +157,7 @@ public record CachingWheelCanonicalizer(DiskCacheStore store, long epoch) {
 
   private static Problem withPackageName(Problem problem, String folder, String subject) {
     return switch (problem) {
-      case Problem.BadWheel(String wheel, String member, String message) ->
+      case Problem.BadWheel(String wheel, String member, String message, _) ->
           new Problem.BadWheel(subject + ": " + wheel.replace(folder, ""), member, message);
       case Problem.Multiple(List<Problem> problems) ->
           new Problem.Multiple(

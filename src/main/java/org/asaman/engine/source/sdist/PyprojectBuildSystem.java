@@ -78,7 +78,7 @@ public record PyprojectBuildSystem(
           .map(file -> read(file, store, ""))
           .orElse(LEGACY);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.BadArchive(_, String location, String message)
+      throw e.problem() instanceof Problem.BadArchive(_, String location, String message, _)
           ? new AsamanException(
               new Problem.BadArchive(
                   displayPath.resolve(location).normalize().toString(), "", message),

@@ -116,7 +116,7 @@ public final class SdistReader implements ArchiveMemberSink {
       store.materialize(content, archive);
       action.accept(archive);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.BadArchive(String _, String member, String message)
+      throw e.problem() instanceof Problem.BadArchive(String _, String member, String message, _)
           ? new AsamanException(new Problem.BadArchive(displayName, member, message), e)
           : e;
     } catch (IOException e) {

@@ -51,9 +51,9 @@ record InspectedPublishedWheel(
   /// Rewrites a problem so that its message shows the wheel's file name instead of a cache path.
   private static Problem withWheelName(Problem problem, WheelName name) {
     return switch (problem) {
-      case Problem.BadArchive(String _, String member, String message) ->
+      case Problem.BadArchive(String _, String member, String message, _) ->
           new Problem.BadWheel(name.fileName(), member, message);
-      case Problem.BadWheel(String _, String member, String message) ->
+      case Problem.BadWheel(String _, String member, String message, _) ->
           new Problem.BadWheel(name.fileName(), member, message);
       default -> problem;
     };

@@ -117,7 +117,7 @@ record RebuildResultFinalizer(
       List<String> remarks) {
     wheel
         .validationProblem()
-        .map(problem -> "the wheel contradicts itself: " + ProblemFormatter.oneLine(problem))
+        .map(problem -> "the wheel is invalid: " + ProblemFormatter.oneLine(problem))
         .ifPresent(remarks::add);
     if (!closestRebuild.omittedRequirements().isEmpty()) {
       String omittedRequirements = String.join(", ", closestRebuild.omittedRequirements());
@@ -179,7 +179,7 @@ record RebuildResultFinalizer(
                         FindingType.NOT_CHECKED, machineCodeFinding.orElseThrow().path())
                     .withHeadlineDetail(
                         new FindingHeadlineDetail.Remark(
-                            "this hermetic release has no pins for its Python"))
+                            "its sdist locks no compilers for this Python version"))
                     .asNote()))
         : comparison.rejectUnverifiedMachineCode();
   }

@@ -223,7 +223,7 @@ public record RebuildingWheelVerifier(
         ? resultCollector.createNotComparedResult(
             MismatchOrFailureCause.OLD_PYTHON,
             false,
-            Message.of("needs build tools that fail on a Python as new as yours")
+            Message.of("its build dependencies fail on a Python as new as yours")
                 .withHints(
                     RebuildResultCollector.suggestOlderPython(
                         resultCollector.suggestedOlderPython.get())),

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -47,6 +49,7 @@ public final class GitRepositoryCheck {
   private final GitRepositoryConfig config;
   private final GitCloneCache cloneCache;
   private final ProgressListener listener;
+  private final Set<String> ignoredAttestations = new ConcurrentSkipListSet<>();
 
   /// A strategy for comparing a release's files with a commit, either with or without building the
   /// commit.
@@ -140,14 +143,22 @@ public final class GitRepositoryCheck {
                 findAttestedFile(request.release(), file), ignoredAttestationReasons::add),
             ignoredAttestationReasons::add);
     for (String reason : ignoredAttestationReasons) {
-      listener.warn(
-          Message.of("the publisher's attestation was not used to find the repository")
-              .at(request.release().displayName())
-              .withCause(reason)
-              .withHints(Hint.of("check that the repository in the report is the project's own")));
+      ignoredAttestations.add(request.release().displayName() + ": " + reason);
       result = result.withAddedRemark("the attestation was not used: " + reason);
     }
     return result;
+  }
+
+  /// Issues one warning for all attestations that were ignored since the last call.
+  public void warnOfIgnoredAttestations() {
+    List<String> details = List.copyOf(ignoredAttestations);
+    details.forEach(ignoredAttestations::remove);
+    if (!details.isEmpty()) {
+      listener.warn(
+          Message.of("the publisher's attestation was not used to find the repository")
+              .withDetails(details)
+              .withHints(Hint.of("check that each repository in the report is the project's own")));
+    }
   }
 
   /// Returns `file` if it has an attestation, or else another file of the same release that has
@@ -203,10 +214,8 @@ public final class GitRepositoryCheck {
     if (!firstResult.lacksProject() || hasProblem(firstResult.result(), ProblemReason.TAG_MOVED)) {
       return firstResult
           .result()
-          .withAddedRemark(
-              "the metadata names "
-                  + claims.getLast().remote()
-                  + "; if you trust that one, add it to [tool.asaman.verify.repositories]");
+          .withAddedRemark("the metadata names another repository: " + claims.getLast().remote())
+          .withAddedRemark("if you trust that one, add it to `[tool.asaman.verify.repositories]`");
     }
     // Some projects publish from a separate repository that holds only the CI workflow.
     onAttestationIgnored.accept(claims.getFirst().remote() + " does not contain the project");

@@ -78,12 +78,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
                   ProblemReason.OTHER_REPOSITORY,
                   version + " names " + GitRemote.withoutCredentials(otherSourceUrl.get())));
         }
-        unconfirmedProblem =
-            Optional.of(
-                new RepositoryProblem(
-                    ProblemReason.NEW_REPOSITORY,
-                    version
-                        + " names none; if it is the right one, add it to [tool.asaman.verify.repositories]"));
+        unconfirmedProblem = Optional.of(RepositoryProblem.ofNewRepository(version));
         continue;
       }
       if (earlierRemotes.stream().map(GitRemote::canonicalUrl).anyMatch(equivalentUrls::contains)) {
@@ -109,7 +104,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
                     + ProblemFormatter.oneLine(e.problem())));
       }
       equivalentUrls.add(oldRemote.canonicalUrl());
-      notes.accept("the repository was renamed or mirrored: " + message);
+      notes.accept("the repository was renamed or mirrored: version " + message);
     }
     if (referenceFiles.isEmpty()) {
       notes.accept("no earlier release confirms the repository");

@@ -95,7 +95,7 @@ public record ArchiveComparer(boolean comparesFunctions) {
     try {
       return DiffableArchive.open(file, ArchiveLimits.DEFAULT);
     } catch (AsamanException e) {
-      if (e.problem() instanceof Problem.BadArchive(String _, String member, String message)) {
+      if (e.problem() instanceof Problem.BadArchive(String _, String member, String message, _)) {
         String memberPrefix = member.isEmpty() ? "" : "member '" + member + "' ";
         throw AsamanException.badFile(
             file,

@@ -109,7 +109,8 @@ record ArchiveMetadataComparer(
                     || left.hashCompressedContent(pair.label())
                         .equals(right.hashCompressedContent(pair.label()))
                 ? pair
-                : new ValuePair(pair.label(), pair.left(), pair.right() + ", other ones"));
+                : new ValuePair(
+                    pair.label(), pair.left(), pair.right() + ", with different compressed bytes"));
   }
 
   private void reportProperty(String propertyName, Stream<ValuePair> pairs) {

@@ -56,7 +56,8 @@ record ElfSectionComparer(PerFileDifferenceCollector differences) {
             name -> comparer.compareSection(name, leftSections.get(name), rightSections.get(name)));
     if (comparer.differences.isEmpty()) {
       int mismatchOffset = Math.max(0, Arrays.mismatch(left, right));
-      List<String> detailLines = List.of("the sections are the same; this lies outside of them");
+      List<String> detailLines =
+          List.of("the ELF sections are the same, but bytes outside them differ");
       comparer.differences.add(
           "byte " + mismatchOffset,
           DifferenceSnippets.formatHex(left, mismatchOffset),

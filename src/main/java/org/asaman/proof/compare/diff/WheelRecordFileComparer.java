@@ -43,7 +43,7 @@ final class WheelRecordFileComparer {
       differences.add("row order", leftOrder.get(mismatchIndex), rightOrder.get(mismatchIndex));
     }
     if (differences.isEmpty() && paths.isEmpty()) {
-      List<String> detailLines = List.of("the same rows, other line ends or quotes");
+      List<String> detailLines = List.of("the same rows, with different line endings or quotes");
       differences.add("form", left.length + " bytes", right.length + " bytes", detailLines);
     }
     return differences.finish("rows");

@@ -257,6 +257,8 @@ final class ElfFunctionAndDataBlocks {
   /// Returns the data section that `relocation` refers to, or null if it does not refer directly to
   /// data.
   @Nullable Block findTargetDataBlock(@Nullable LinkTimeRelocation relocation) {
+    // Look up the section by symbol, because the address itself can lie outside the section, as in
+    // `array - 1`.
     return relocation == null
             || !relocation.isDirect
             || relocation.target.name().equals("__dso_handle")

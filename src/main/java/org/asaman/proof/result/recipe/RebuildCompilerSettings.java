@@ -82,7 +82,7 @@ public record RebuildCompilerSettings(
     // Validate the values, because they come from an untrusted binary or `.recipe.json` file.
     if (!toolchain.equals(IMAGE_TOOLCHAIN)
         && PinnedToolchain.parse(toolchain, packages).spec().isHermetic()) {
-      throw new IllegalArgumentException("only the source's own lock may pin a Python");
+      throw new IllegalArgumentException("only the sdist's own build lock may select a Python");
     }
     checkouts = List.copyOf(checkouts);
     checkouts.forEach(directory -> RebuildRecipe.requireMatch(directory, DIRECTORY_REGEX));

@@ -117,13 +117,16 @@ class GitRepositoryCheckTest {
             .filter(candidate -> candidate.filename().equals("demo-" + version + ".tar.gz"))
             .findFirst()
             .orElseThrow();
-    return new GitRepositoryCheck(
-            store, index, config, gitServer.createEnvironment(""), events::add)
-        .check(
+    GitRepositoryCheck repositoryCheck =
+        new GitRepositoryCheck(store, index, config, gitServer.createEnvironment(""), events::add);
+    GitRepositoryCheckResult result =
+        repositoryCheck.check(
             release,
             file,
             tempDir.resolve(file.filename()),
             ReleaseToCommitComparerFixture::compare);
+    repositoryCheck.warnOfIgnoredAttestations();
+    return result;
   }
 
   private SourceRevision assertVerified(String version) throws Exception {
