@@ -1,6 +1,6 @@
 """A Sphinx extension that makes a page of each JSON report in docs/reports.
 
-It fills asaman's own template as `report/Page.java` does, so the site needs no Java.
+It fills asaman's own template as `report/HtmlReportFormatter.java` does, so the site needs no Java.
 `./check report` tests that both give the same page.
 """
 

@@ -63,7 +63,7 @@ def fields(value, path=""):
 
 
 def has_older_rules(file):
-    """Whether the result in this database is from before the last change of `Rule.VERSION`. The first databases name no rules."""
+    """Whether the result in this database predates the current `FindingType.RULES_VERSION`. The first databases name no rules."""
     current = re.search(r"int RULES_VERSION = (\d+);", (CHECKOUT / "src/main/java/org/asaman/proof/result/FindingType.java").read_text())[1]
     with contextlib.closing(sqlite3.connect(file)) as database:
         database.row_factory = sqlite3.Row

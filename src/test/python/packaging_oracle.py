@@ -1,4 +1,4 @@
-"""What Python's `packaging` answers to questions that `PackagingAnswers` answers too.
+"""What Python's `packaging` answers to questions that `PypaPackagingComparison` answers too.
 
     packaging_oracle.py answer              questions on standard input, one JSON object a line
     packaging_oracle.py fuzz SEED COUNT     random questions with their answers
