@@ -369,7 +369,7 @@ public final class PackageIndexClient {
 
   /// Do not reword this error. The update check quotes it in a finding, which is accepted by hash.
   private static AsamanException withNotFoundHint(AsamanException cause) {
-    return cause.problem() instanceof Problem.NotFound(String subject, String location, _, _)
+    return cause.problem() instanceof Problem.NotFound(String subject, String location, _, _, _)
         ? new AsamanException(
             new Problem.NotFound(
                 subject,

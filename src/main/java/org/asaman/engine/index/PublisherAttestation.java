@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -55,7 +57,12 @@ public record PublisherAttestation(
   }
 
   private static AsamanException invalidProvenance(DistributionFile file, String reason) {
-    return AsamanException.badFile(file.filename(), "its provenance " + reason);
+    return AsamanException.badFile(
+        file.filename(),
+        Message.of(
+            "its attestation on the index (PEP 740) " + reason,
+            Hint.of("report this to the index's administrator")),
+        Message.of("its provenance " + reason));
   }
 
   /// Returns true if `file` is the only file that an attestation covers.

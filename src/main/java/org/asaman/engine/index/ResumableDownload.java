@@ -25,6 +25,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 
 /// Downloads one file to disk and verifies its hashes. A retry resumes the transfer if the server
@@ -126,11 +127,12 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
 
   /// Do not reword this error. The update check quotes it in a finding, which is accepted by hash.
   static AsamanException notFoundError(DistributionFile file, URI url) {
-    return AsamanException.notFound(
-        file.filename(),
-        "at " + Urls.redact(url),
-        Hint.of(
-            "the index lists it but does not have it; try again later, or use another --index-url"));
+    return new AsamanException(
+        new Problem.NotFound(
+                file.filename(),
+                "at " + Urls.redact(url),
+                Hint.of("try again later, or use another --index-url"))
+            .withCause("the index lists it but does not have it"));
   }
 
   private boolean resumesDownload(HttpResponse response) {

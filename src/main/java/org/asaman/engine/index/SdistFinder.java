@@ -211,7 +211,8 @@ public record SdistFinder(PackageIndexClient index) {
           ? new Problem.NotFound(
               subject, page.location(), Hint.of("check the version and the index URL"))
           : Problem.NotFound.missingSdist(
-              subject, page.location(), onlyBinaryHint(page.name().value()));
+                  subject, page.location(), onlyBinaryHint(page.name().value()))
+              .withCause("this version has only wheels");
     }
     List<String> allowedWheels =
         wheels.stream()
@@ -225,13 +226,11 @@ public record SdistFinder(PackageIndexClient index) {
             allowedHashes.stream().map(Hash::toString).toList(),
             String.join(", ", bestSdist.hashes().stream().map(Hash::toString).toList()))
         : Problem.NotFound.missingSdist(
-            subject,
-            page.location()
-                + " (your hashes match only "
-                + joinTruncated(allowedWheels.stream())
-                + ")",
-            Hint.of("add the hash of " + bestSdist.filename() + " to the requirement"),
-            onlyBinaryHint(page.name().value()));
+                subject,
+                page.location(),
+                Hint.of("add the hash of " + bestSdist.filename() + " to the requirement"),
+                onlyBinaryHint(page.name().value()))
+            .withCause("your hashes match only " + joinTruncated(allowedWheels.stream()));
   }
 
   private static Problem explainNoMatch(
@@ -241,20 +240,19 @@ public record SdistFinder(PackageIndexClient index) {
             .map(SdistCandidate::version)
             .distinct()
             .sorted(Comparator.reverseOrder());
-    return new Problem.NotFound(
-        "a source distribution of " + (page.name().value() + " " + specifier).strip(),
-        page.location(),
-        List.of(
-            candidates.isEmpty()
-                ? Hint.of(
-                    "try another Python version or, if it has wheels, pass `--only-binary "
-                        + page.name().value()
-                        + "`")
-                : Hint.of("require a version that has an sdist: " + joinTruncated(versions))),
-        Optional.of(
-            new Problem.NotFound.Sdist(
-                (page.name().value() + " " + specifier).strip(),
-                Problem.NotFound.SdistStatus.NO_MATCH)));
+    String name = page.name().value();
+    String requirement = (name + " " + specifier).strip();
+    return candidates.isEmpty()
+        ? Problem.NotFound.missingSdist(
+                requirement,
+                page.location(),
+                Hint.of("try another Python version"),
+                Hint.of("if it has wheels, pass `--only-binary " + name + "` to use one"))
+            .withCause("it has no sdist that this Python version can use")
+        : Problem.NotFound.missingSdist(
+            requirement,
+            page.location(),
+            Hint.of("require a version that has an sdist: " + joinTruncated(versions)));
   }
 
   private static String joinTruncated(Stream<?> items) {

@@ -161,7 +161,8 @@ public final class RequirementsLockfileGenerator {
             packages,
             requirements,
             plan.config().seeds(),
-            plan.config().allowBinary())
+            plan.config().allowBinary(),
+            plan.config().settingsFile())
         .withToolchain(plan.unlockedPlan().system().toolchain())
         .withPublishedWheels(publishedWheels);
   }

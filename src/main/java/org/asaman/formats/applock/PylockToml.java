@@ -159,7 +159,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
           "subdirectory",
           "`subdirectory` is not supported for the archive of " + name,
           Hint.snippet(
-              "remove it here, and add to pyproject.toml",
+              "remove it here, and add to pyproject.toml (in asaman.toml, omit `tool.asaman.`)",
               List.of(
                   "[tool.asaman.packages." + name + "]",
                   "directory = " + TomlValueFormatter.value(archive.string("subdirectory")))));

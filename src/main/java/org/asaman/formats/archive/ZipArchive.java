@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// A strict ZIP reader, which rejects any archive that two tools could interpret differently.
 ///
@@ -108,7 +110,10 @@ public final class ZipArchive implements AutoCloseable {
 
   static void requireFile(Path file) {
     if (!Files.isRegularFile(file)) {
-      throw AsamanException.badFile(file, "is not a file");
+      throw AsamanException.badFile(
+          file,
+          Message.of("the path is not a file", Hint.of("check the path of the archive")),
+          Message.of("is not a file"));
     }
   }
 

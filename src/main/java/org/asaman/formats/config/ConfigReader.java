@@ -230,7 +230,7 @@ public record ConfigReader(Path folder) {
   private static String validateProjectBuildTag(String text) {
     if (!text.equals("auto")) {
       throw new IllegalArgumentException(
-          "expected \"auto\" (other tags belong in a package's table)");
+          "expected \"auto\" (other build tags can be set only per package)");
     }
     return text;
   }
@@ -285,7 +285,7 @@ public record ConfigReader(Path folder) {
             .orElseThrow(() ->
                 table.error(
                     "quorum",
-                    "`quorum` is missing",
+                    "the `trust` table has no `quorum`",
                     Hint.of("set it to the number of builders that must agree on a wheel")));
     if (quorum < 1 || quorum > maxQuorum) {
       throw table.error(

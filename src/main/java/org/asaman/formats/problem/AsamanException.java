@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /// An error that the user can fix, described by a [Problem].
@@ -12,21 +11,6 @@ import java.util.Objects;
 /// Any exception other than this one and [MachineSetupException] is a bug, and ends the program
 /// with exit code 70.
 public final class AsamanException extends RuntimeException {
-  private static final List<Hint> DISK_FULL_HINTS =
-      List.of(
-          Hint.of("free some space there"), Hint.of("asaman cache --unused 7 removes old results"));
-
-  /// Maps system-wide errors, such as a full disk, to advice for the user. This advice replaces the
-  /// hint that the caller passed.
-  private static final Map<String, List<Hint>> HINTS_BY_OS_ERROR =
-      Map.of(
-          "No space left on device",
-          DISK_FULL_HINTS,
-          "Disk quota exceeded",
-          DISK_FULL_HINTS,
-          "Too many open files",
-          List.of(Hint.of("allow more open files with ulimit -n")));
-
   private static final long serialVersionUID = 1L;
 
   private final transient Problem problem;
@@ -45,17 +29,21 @@ public final class AsamanException extends RuntimeException {
     return badFile(file, "cannot be read", cause);
   }
 
-  /// Returns the error for a failed file operation, with the reason from `cause` appended to
-  /// `message`.
+  /// Returns the error for a failed file operation, with the reason from `cause`.
   public static AsamanException badFile(
       Object file, String message, IOException cause, Hint... hints) {
     String reason = ProblemFormatter.describe(cause);
     return new AsamanException(
         new Problem.BadFile(
             file.toString(),
-            Message.of(message + " (" + reason + ")")
-                .withHints(HINTS_BY_OS_ERROR.getOrDefault(reason, List.of(hints)))),
+            Message.of(message).withCause(reason).withHints(fileErrorHints(reason, hints)),
+            ProblemReportWording.fileError(message, reason, hints)),
         cause);
+  }
+
+  /// Returns an error whose wording in reports must not change. See [Problem.BadFile].
+  public static AsamanException badFile(Object file, Message message, Message reportMessage) {
+    return new AsamanException(new Problem.BadFile(file.toString(), message, reportMessage));
   }
 
   /// Converts an unexpected I/O failure, such as a full disk, to a user-facing error.
@@ -72,6 +60,26 @@ public final class AsamanException extends RuntimeException {
 
   public static AsamanException badFile(Object file, String message, Hint... hints) {
     return badFile(file, Message.of(message, hints));
+  }
+
+  /// Advice for a system-wide error, such as a full disk, replaces the caller's hints.
+  private static List<Hint> fileErrorHints(String reason, Hint... hints) {
+    return switch (reason) {
+      case "No space left on device", "Disk quota exceeded" ->
+          List.of(
+              Hint.of("free some space on that disk"),
+              Hint.command(
+                  "to delete cache entries unused for 7 days, run",
+                  "asaman",
+                  "cache",
+                  "--unused",
+                  7));
+      case "Too many open files" -> List.of(Hint.of("allow more open files with `ulimit -n`"));
+      default ->
+          hints.length == 0
+              ? List.of(Hint.of("check the path and its permissions"))
+              : List.of(hints);
+    };
   }
 
   /// Returns the error for a rejected archive. `member` is the offending entry, or empty if the

@@ -55,7 +55,14 @@ public sealed interface Problem {
   }
 
   /// A file or folder that cannot be read or written, or has the wrong type or content.
-  record BadFile(String path, Message message) implements Problem {
+  ///
+  /// @param reportMessage replaces `message` in reports, where it may be hashed. See
+  ///   [ProblemReportWording].
+  record BadFile(String path, Message message, Message reportMessage) implements Problem {
+    public BadFile(String path, Message message) {
+      this(path, message, message);
+    }
+
     public BadFile(String path, String summary, Hint... hints) {
       this(path, Message.of(summary, hints));
     }
@@ -104,7 +111,13 @@ public sealed interface Problem {
   /// @param description the missing item
   /// @param location a phrase that follows "not found", such as "in this file"
   /// @param sdist present if the release exists but has no usable sdist
-  record NotFound(String description, String location, List<Hint> hints, Optional<Sdist> sdist)
+  /// @param cause why the item is missing, if known
+  record NotFound(
+      String description,
+      String location,
+      List<Hint> hints,
+      Optional<Sdist> sdist,
+      Optional<String> cause)
       implements Problem {
     /// The term that error messages use for an sdist.
     public static final String SDIST = "source distribution";
@@ -123,7 +136,11 @@ public sealed interface Problem {
     }
 
     public NotFound(String description, String location, Hint... hints) {
-      this(description, location, List.of(hints), Optional.empty());
+      this(description, location, List.of(hints), Optional.empty(), Optional.empty());
+    }
+
+    public NotFound withCause(String newCause) {
+      return new NotFound(description, location, hints, sdist, Optional.of(newCause));
     }
 
     public static NotFound missingSdist(String release, String location, Hint... hints) {
@@ -131,7 +148,8 @@ public sealed interface Problem {
           SDIST + " of " + release,
           location,
           List.of(hints),
-          Optional.of(new Sdist(release, SdistStatus.NO_MATCH)));
+          Optional.of(new Sdist(release, SdistStatus.NO_MATCH)),
+          Optional.empty());
     }
 
     /// Returns the error for a requirement whose entry in the user's lock file lists only wheels.
@@ -140,12 +158,17 @@ public sealed interface Problem {
           SDIST + " of " + release,
           "in this file",
           List.of(hints),
-          Optional.of(new Sdist(release, SdistStatus.UNLISTED)));
+          Optional.of(new Sdist(release, SdistStatus.UNLISTED)),
+          Optional.empty());
     }
 
     public static NotFound unpublishedSdist(String release, String location) {
       return new NotFound(
-          SDIST, location, List.of(), Optional.of(new Sdist(release, SdistStatus.UNPUBLISHED)));
+          SDIST,
+          location,
+          List.of(),
+          Optional.of(new Sdist(release, SdistStatus.UNPUBLISHED)),
+          Optional.empty());
     }
 
     public boolean isUnpublishedSdist() {
@@ -209,9 +232,8 @@ public sealed interface Problem {
 
   /// Packages that need each other to build, or one package that needs itself.
   ///
-  /// @param suggestedSeed the project to suggest for `--seed`, which breaks the cycle by starting
-  ///   from a published wheel
-  record DependencyCycle(List<String> packages, String suggestedSeed) implements Problem {}
+  /// @param seedHint suggests the `seed` setting, which breaks the cycle with a published wheel
+  record DependencyCycle(List<String> packages, Hint seedHint) implements Problem {}
 
   /// A failed build.
   ///

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// Turns a [Problem] into messages for display, with control characters escaped.
 ///
 /// [#message] and [#messages] are for the terminal. [#oneLine] and [#lines] are for reports, and
-/// keep a stable wording for problems whose text is hashed.
+/// use [ProblemReportWording].
 public final class ProblemFormatter {
   /// Longer lines are truncated, because the names and versions in them come from untrusted input.
   private static final int MAX_LINE_LENGTH = 10_000;
@@ -24,7 +24,8 @@ public final class ProblemFormatter {
   private static final Hint REBUNDLE_HINT = Hint.command("then run", "asaman", "bundle");
 
   private static final Hint BAD_ARCHIVE_HINT =
-      Hint.of("fix the file if it is yours, or else tell its publisher and use another version");
+      Hint.of(
+          "fix or recreate it if it is yours, or else tell its publisher and use another version");
   private static final Hint BAD_WHEEL_HINT =
       Hint.of("if the wheel itself is faulty, tell its maintainers and use another version");
 
@@ -32,13 +33,13 @@ public final class ProblemFormatter {
 
   /// Returns the problem's summary, causes and hints as one line.
   public static String oneLine(Problem problem) {
-    return escape(formatForReport(problem)).oneLine();
+    return escape(ProblemReportWording.format(problem)).oneLine();
   }
 
   /// Formats each of the problem's messages as a self-contained line followed by details.
   public static List<String> lines(Problem problem) {
     return flatten(problem)
-        .flatMap(part -> escape(formatForReport(part)).lines().stream())
+        .flatMap(part -> escape(ProblemReportWording.format(part)).lines().stream())
         .toList();
   }
 
@@ -84,44 +85,28 @@ public final class ProblemFormatter {
     };
   }
 
-  /// Do not reword these cases. A finding can quote a failure to fetch or read an archive, and
-  /// `asaman-accepted.toml` and SARIF fingerprints identify that finding by a hash of its text.
-  private static Message formatForReport(Problem problem) {
-    return switch (problem) {
-      case Problem.InvalidInput p -> p.message().at(position(p));
-      case Problem.BadArchive p -> Message.of(memberPrefix(p.archive(), p.member()) + p.message());
-      case Problem.BadWheel p -> Message.of(memberPrefix(p.wheel(), p.member()) + p.message());
-      case Problem.HashMismatch p ->
-          Message.of(p.file() + ": hash mismatch")
-              .withCause("expected " + String.join(" or ", p.expected()) + ", got " + p.actual())
-              .withHints(Hint.of("do not use this file: it is not the one that is listed"));
-      case Problem.NotFound p ->
-          Message.of(p.description() + ": not found " + p.location()).withHints(p.hints());
-      case Problem.Quarantined p ->
-          Message.of(
-              p.project() + ": is quarantined by the index" + quarantineReason(p),
-              Hint.of("do not install it"));
-      case Problem.AtLine p -> formatForReport(p.problem()).at(p.file() + ":" + p.line());
-      case Problem.BuildDependencyFailed p -> asBuildDependency(p, formatForReport(p.problem()));
-      case Problem.Multiple p -> formatForReport(p.problems().getFirst());
-      default -> formatUnescaped(problem);
-    };
-  }
-
-  private static Message formatUnescaped(Problem problem) {
+  static Message formatUnescaped(Problem problem) {
     return switch (problem) {
       case Problem.Usage p -> p.message().mapText(SecretRedactor::redact);
       case Problem.InvalidInput p ->
-          formatForReport(p)
+          p.message()
+              .withSummary(SentenceFragments.withSubject("this entry", p.message().summary()))
+              .at(ProblemReportWording.position(p))
               .withHints(
                   Hint.onlyIf(
                       p.column() > 0 && p.message().hints().isEmpty(),
                       "correct this entry, or regenerate the file if a tool wrote it"));
       case Problem.BadFile p -> p.message().at(p.path());
       case Problem.BadArchive p ->
-          p.explanation().orElse(formatForReport(p).withHints(BAD_ARCHIVE_HINT));
+          p.explanation()
+              .orElse(
+                  Message.of("cannot use " + p.archive(), BAD_ARCHIVE_HINT)
+                      .withCause(SentenceFragments.aboutMember(p.member(), p.message())));
       case Problem.BadWheel p ->
-          p.explanation().orElse(formatForReport(p).withHints(BAD_WHEEL_HINT));
+          p.explanation()
+              .orElse(
+                  Message.of("cannot use " + p.wheel(), BAD_WHEEL_HINT)
+                      .withCause(SentenceFragments.aboutMember(p.member(), p.message())));
       case Problem.HashMismatch p ->
           Message.of("hash mismatch for " + p.file())
               .withDetail("expected:")
@@ -136,7 +121,9 @@ public final class ProblemFormatter {
       case Problem.NotFound p -> formatNotFound(p, Optional.empty());
       case Problem.Quarantined p ->
           Message.of(
-              p.project() + " is quarantined by the index as unsafe" + quarantineReason(p),
+              p.project()
+                  + " is quarantined by the index as unsafe"
+                  + ProblemReportWording.quarantineReason(p),
               Hint.of("do not install it, and remove it from your dependencies"));
       case Problem.BadInterpreter p -> p.message().at(p.path());
       case Problem.BadTool p -> p.message().at(p.tool());
@@ -157,9 +144,7 @@ public final class ProblemFormatter {
             String.join(" and ", p.packages())
                 + (isSelfCycle ? " needs itself" : " need each other")
                 + " to be built",
-            Hint.snippet(
-                "to break the cycle with a published wheel, add to pyproject.toml",
-                List.of("[tool.asaman]", "seed = [\"" + p.suggestedSeed() + "\"]")));
+            p.seedHint());
       }
       case Problem.BuildFailed p ->
           Message.of("cannot build " + p.subject())
@@ -172,7 +157,8 @@ public final class ProblemFormatter {
               Hint.of("report it to asaman's maintainers"));
       case Problem.SandboxUnavailable p ->
           p.optional()
-              ? p.message().withHints(Hint.of("to build without protection, pass `--sandbox none`"))
+              ? p.message()
+                  .withHints(Hint.of("to let builds run without a sandbox, pass `--sandbox none`"))
               : p.message();
       case Problem.AtLine(String file, int line, Problem.NotFound missing) ->
           formatNotFound(missing, Optional.of(file + ":" + line));
@@ -185,6 +171,11 @@ public final class ProblemFormatter {
 
   /// Formats a missing item. `origin` is the file and line of the requirement, if known.
   private static Message formatNotFound(Problem.NotFound problem, Optional<String> origin) {
+    Message message = describeMissingItem(problem, origin);
+    return problem.cause().map(message::withCause).orElse(message);
+  }
+
+  private static Message describeMissingItem(Problem.NotFound problem, Optional<String> origin) {
     if (problem.sdist().isEmpty()) {
       Message message =
           Message.of(problem.description() + " was not found " + problem.location())
@@ -202,21 +193,9 @@ public final class ProblemFormatter {
             .withDetails(origin.map("required by "::concat).stream().toList());
   }
 
-  private static Message asBuildDependency(Problem.BuildDependencyFailed problem, Message cause) {
+  static Message asBuildDependency(Problem.BuildDependencyFailed problem, Message cause) {
     Message message = cause.withSummary(cause.summary() + " (other packages need it to build)");
     return cause.summary().contains(problem.subject()) ? message : message.at(problem.subject());
-  }
-
-  private static String position(Problem.InvalidInput problem) {
-    return problem.file()
-        + (problem.line() > 0 ? ":" + problem.line() : "")
-        + (problem.column() > 0 ? ":" + problem.column() : "");
-  }
-
-  private static String quarantineReason(Problem.Quarantined problem) {
-    return problem.reason().isEmpty()
-        ? ""
-        : " (" + DisplayTextSanitizer.truncate(problem.reason(), 500) + ")";
   }
 
   private static String fileKind(PinnedBuildInputsFile file) {
@@ -225,10 +204,6 @@ public final class ProblemFormatter {
       case BUNDLE -> "bundle's build lock";
       case RECORD_OR_RECIPE -> "list of build inputs";
     };
-  }
-
-  private static String memberPrefix(String archive, String member) {
-    return archive + (member.isEmpty() ? ": " : ": member '" + member + "': ");
   }
 
   private static List<Hint> staleLockHints(Problem.StaleLock problem) {

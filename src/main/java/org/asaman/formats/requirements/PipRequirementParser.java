@@ -143,7 +143,7 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
           source);
     }
     if (!ARCHIVE_SCHEMES.contains(scheme) || scheme.equals("ftp")) {
-      throw origin.error("only http, https and file URLs are supported");
+      throw origin.error("only http, https and file URLs are supported", USE_RELEASE_HINT);
     }
     int fragmentStart = text.indexOf('#');
     Optional<ProjectName> eggName =

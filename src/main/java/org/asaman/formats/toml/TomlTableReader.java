@@ -32,6 +32,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.requirements.Hash;
@@ -142,7 +143,11 @@ public final class TomlTableReader {
       result = Toml.parse(truncator.apply(collapser.text()), TomlVersion.V1_1_0);
     } catch (RuntimeException e) {
       // tomlj 2.2 crashes on `[{ a = 1,]` followed by another table.
-      throw AsamanException.badFile(file, "is not TOML: a bracket or brace is not closed", hints);
+      String cause = "a bracket or brace is not closed";
+      throw AsamanException.badFile(
+          file,
+          Message.of("the file is not valid TOML", hints).withCause(cause),
+          Message.of("is not TOML", hints).withCause(cause));
     }
     TomlTableReader root = new TomlTableReader(file, collapser, result, FILE_START);
     if (result.hasErrors()) {

@@ -90,7 +90,7 @@ public record StaticallyAnalyzedProject(
         case Problem.InvalidInput(String file, int line, int column, Message message) ->
             projectFiles.createBadSourceException(
                 file + ":" + line + ":" + column, message.withoutHints().oneLine());
-        case Problem.BadFile(String file, Message message)
+        case Problem.BadFile(String file, _, Message message)
             when projectFiles.requestedPaths.contains(ArchiveMemberPaths.normalize(file)) ->
             projectFiles.createBadSourceException(file, message.withoutHints().oneLine());
         default -> e;

@@ -242,7 +242,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
       boolean releaseHasNativeWheels = wheels.stream().anyMatch(file -> !isPure(file));
       return new WheelAndSdist(wheel, sdist.file(), releaseHasNativeWheels);
     } catch (AsamanException e) {
-      if (!wheels.isEmpty() && e.problem() instanceof Problem.NotFound(_, String location, _, _)) {
+      if (!wheels.isEmpty()
+          && e.problem() instanceof Problem.NotFound(_, String location, _, _, _)) {
         throw new AsamanException(
             Problem.NotFound.unpublishedSdist(release.displayName(), location), e);
       }

@@ -228,8 +228,9 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
       case Problem.BadArchive(String path, String member, String message, _)
           when path.equals(copyPath) ->
           new Problem.BadArchive(originalPath, member, message);
-      case Problem.BadFile(String path, Message message) when path.equals(copyPath) ->
-          new Problem.BadFile(originalPath, message);
+      case Problem.BadFile(String path, Message message, Message reportMessage)
+          when path.equals(copyPath) ->
+          new Problem.BadFile(originalPath, message, reportMessage);
       case Problem other -> other;
     };
   }

@@ -81,9 +81,11 @@ public record OciRegistryClient(
       throw AsamanException.badFile(
           reference,
           "the image needs a digest, because a tag can change",
-          Hint.of(
-              "use `%s%s/%s@sha256:%s` instead"
-                  .formatted(SCHEME, host, client.repository, client.resolveTag(tag))));
+          Hint.snippet(
+              "use this reference instead",
+              List.of(
+                  "%s%s/%s@sha256:%s"
+                      .formatted(SCHEME, host, client.repository, client.resolveTag(tag)))));
     }
     return client;
   }

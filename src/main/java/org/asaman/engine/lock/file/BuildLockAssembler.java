@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -33,7 +34,8 @@ public final class BuildLockAssembler {
       SortedMap<Release, LockedPackage> packages,
       SortedMap<Release, LockedBuildRequirement> requirements,
       Set<ProjectName> seeds,
-      Set<ProjectName> allowedBinaries) {
+      Set<ProjectName> allowedBinaries,
+      PackageSettingsFile settingsFile) {
     Set<Release> requiredReleases = new TreeSet<>();
     packages.values().forEach(entry -> requiredReleases.addAll(entry.buildRequirements()));
     SortedMap<Release, LockedBuildRequirement> usedRequirements = new TreeMap<>(requirements);
@@ -48,7 +50,7 @@ public final class BuildLockAssembler {
     if (!fromSource) {
       return lock;
     }
-    AsamanException.throwIfAny(findUnbrokenCycles(lock, seeds));
+    AsamanException.throwIfAny(findUnbrokenCycles(lock, seeds, settingsFile));
     return markSeeds(lock, seeds);
   }
 
@@ -63,7 +65,8 @@ public final class BuildLockAssembler {
         new TreeMap<>(Map.of(project.release(), project)),
         requirements,
         /* seeds= */ Set.of(),
-        /* allowedBinaries= */ Set.of());
+        /* allowedBinaries= */ Set.of(),
+        PackageSettingsFile.DEFAULT);
   }
 
   /// Returns a copy of `lock` in which the seeds are marked. A seed is a build tool that is
@@ -90,7 +93,8 @@ public final class BuildLockAssembler {
   /// to pass to `--seed`, which breaks the cycle by using the tool's published wheel.
   ///
   /// @param seeds the tools already passed to `--seed`; cycles that contain one are not reported
-  static List<Problem> findUnbrokenCycles(BuildLock lock, Set<ProjectName> seeds) {
+  static List<Problem> findUnbrokenCycles(
+      BuildLock lock, Set<ProjectName> seeds, PackageSettingsFile settingsFile) {
     List<Problem> problems = new ArrayList<>();
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);
     Set<ProjectName> assumedSeeds = new TreeSet<>(seeds);
@@ -110,10 +114,14 @@ public final class BuildLockAssembler {
                           ? 0
                           : graph.dependencies(release).size()))
               .name();
+      assumedSeeds.add(seed);
       problems.add(
           new Problem.DependencyCycle(
-              cycle.stream().map(Release::displayName).toList(), seed.value()));
-      assumedSeeds.add(seed);
+              cycle.stream().map(Release::displayName).toList(),
+              settingsFile.globalHint(
+                  "to break the cycle with a published wheel",
+                  "seed",
+                  assumedSeeds.stream().map(ProjectName::value).toList())));
     }
   }
 }

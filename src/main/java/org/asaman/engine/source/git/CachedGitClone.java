@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree.Entry;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// A cached partial clone of one repository, which fetches objects on demand. Instances are not
 /// thread-safe.
@@ -229,7 +230,9 @@ public final class CachedGitClone implements AutoCloseable {
   }
 
   AsamanException error(String message) {
-    return AsamanException.badFile(remote, message);
+    return remote.error(
+        message,
+        Hint.of("check the URL and the commit, or report this to the repository's maintainers"));
   }
 
   @Override

@@ -2,7 +2,10 @@ package org.asaman.engine.source.git;
 
 import java.util.Locale;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SentenceFragments;
 
 /// The URL or absolute path of a git repository.
 ///
@@ -38,6 +41,15 @@ public record GitRemote(String url, boolean fromUser) {
 
   public static String withoutCredentials(String url) {
     return url.replaceFirst("://[^/]*@", "://");
+  }
+
+  /// Creates an error about this repository. Reports show only `reason`, which findings hash.
+  AsamanException error(String reason, Hint hint) {
+    return AsamanException.badFile(
+        this,
+        Message.of("cannot use this git repository", hint)
+            .withCause(SentenceFragments.withSubject("it", reason)),
+        Message.of(reason));
   }
 
   /// Creates the error for a repository that exceeds a size limit. [#isLimitError] tells this

@@ -20,6 +20,7 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.source.git.GitServerResponse.Kind;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -216,10 +217,20 @@ final class GitRemoteClient implements AutoCloseable {
     Kind visibility = probeVisibility();
     if (visibility == Kind.NOT_FOUND
         || (unauthorized && !isKnownPublic() && visibility != Kind.THROTTLED)) {
-      throw AsamanException.badFile(
-          remote,
-          tokenForbidden ? "refuses the token (status 403)" : "does not exist, or needs a login",
-          Hint.onlyIf(tokenForbidden, "check what the token may read"));
+      throw tokenForbidden
+          ? AsamanException.badFile(
+              remote,
+              Message.of(
+                  "the server denied access with your token (status 403)",
+                  Hint.of(
+                      "let the token in `"
+                          + GitHostTokens.ENVIRONMENT_VARIABLE
+                          + "` read this repository")),
+              Message.of(
+                  "refuses the token (status 403)", Hint.of("check what the token may read")))
+          : remote.error(
+              "does not exist, or needs a login",
+              Hint.of("check the URL, and whether the repository is private"));
     }
     sharedState.rateLimitingServers.add(serverUrl());
     return hasToken() && isKnownPublic();
@@ -231,19 +242,25 @@ final class GitRemoteClient implements AutoCloseable {
     if (withToken && response.kind() == Kind.UNAUTHORIZED) {
       throw rateLimiter.giveUp(
           AsamanException.badFile(
-              host, "refuses the token", Hint.of("check " + GitHostTokens.ENVIRONMENT_VARIABLE)));
+              host,
+              Message.of(
+                  "the git server rejected your access token",
+                  Hint.of("put a valid token into `" + GitHostTokens.ENVIRONMENT_VARIABLE + "`")),
+              Message.of(
+                  "refuses the token", Hint.of("check " + GitHostTokens.ENVIRONMENT_VARIABLE))));
     }
     if (previousPauses == MAX_RETRIES
         || !rateLimiter.tryPause(previousPauses, response.retryAfter())) {
+      Hint hint =
+          sharedState.tokens.hasToken(serverUrl())
+              ? Hint.of("try again later; what was fetched is kept")
+              : Hint.of(
+                  "set %s to %s=TOKEN, or try again later"
+                      .formatted(GitHostTokens.ENVIRONMENT_VARIABLE, host));
+      String reason = "is limiting git requests from this machine";
       throw rateLimiter.giveUp(
           AsamanException.badFile(
-              host,
-              "is limiting git requests from this machine",
-              sharedState.tokens.hasToken(serverUrl())
-                  ? Hint.of("try again later; what was fetched is kept")
-                  : Hint.of(
-                      "set %s to %s=TOKEN, or try again later"
-                          .formatted(GitHostTokens.ENVIRONMENT_VARIABLE, host))));
+              host, Message.of("the server " + reason, hint), Message.of(reason, hint)));
     }
   }
 
@@ -381,8 +398,10 @@ final class GitRemoteClient implements AutoCloseable {
             .map(url -> url.replaceFirst("\\?.*", ""))
             .filter(url -> url.endsWith(suffix))
             .map(url -> url.substring(0, url.length() - suffix.length()))
-            .orElseThrow(
-                () -> AsamanException.badFile(remote, "redirects to a page that is no repository"));
+            .orElseThrow(() ->
+                remote.error(
+                    "redirects to a page that is no repository",
+                    Hint.of("open the URL in a browser to see whether the repository has moved")));
     String server = serverUrl();
     String target = location.matches("/[^/].*") ? server + location.substring(1) : location;
     if (target.startsWith(server)) {
@@ -397,11 +416,11 @@ final class GitRemoteClient implements AutoCloseable {
       remoteUrl = target;
       onGitHub = target.startsWith(GITHUB_URL);
     } else {
-      throw AsamanException.badFile(
-          remote,
+      throw remote.error(
           "redirects to "
               + GitRemote.withoutCredentials(target)
-              + ", which is not on a known code host");
+              + ", which is not on a known code host",
+          Hint.of("if you trust the new location, use its URL instead"));
     }
     // The user's `insteadOf` rules already produced this server's URL. Map the URL to itself, so
     // that git does not rewrite it a second time.

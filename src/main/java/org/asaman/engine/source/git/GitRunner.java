@@ -28,6 +28,7 @@ import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
 /// Runs git with hooks, filters and prompts disabled. Limits git's run time, output size and number
@@ -260,7 +261,11 @@ public record GitRunner(
   }
 
   private static Problem toProblem(Object subject, String reason) {
-    return new Problem.BadFile(subject.toString(), "git failed: " + reason);
+    Message message = Message.of("git failed").withCause(reason);
+    return new Problem.BadFile(
+        subject.toString(),
+        message.withHints(Hint.of("check that git can read this repository from this machine")),
+        message);
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// A [GitCommitTree] that loads folders on demand, so that memory use does not grow with the size
@@ -155,8 +156,11 @@ final class LazyGitCommitTree implements GitCommitTree {
                 .allowedHosts()
                 .resolveSubmodule(repository.remote(), url)
                 .orElseThrow(() ->
-                    AsamanException.badFile(
-                        GitRemote.fromPackage(url), "is not on a known code host")));
+                    GitRemote.fromPackage(url)
+                        .error(
+                            "is not on a known code host",
+                            Hint.of(
+                                "ask the maintainers to move this submodule to a host such as GitHub"))));
     return new RepositoryRoot(
         submoduleClone, gitlink.path(), submoduleClone.fetchPinnedCommit(gitlink.id()).treeId());
   }

@@ -648,7 +648,13 @@ public final class CondaToolchainProvider {
       return result;
     } catch (AsamanException e) {
       if (e.problem()
-              instanceof Problem.NotFound(String description, String location, List<Hint> hints, _)
+              instanceof
+              Problem.NotFound(
+                  String description,
+                  String location,
+                  List<Hint> hints,
+                  _,
+                  Optional<String> cause)
           && arguments.stream().anyMatch(item -> item.startsWith(CUTOFF_PREFIX))) {
         throw new AsamanException(
             new Problem.NotFound(
@@ -657,7 +663,9 @@ public final class CondaToolchainProvider {
                 Stream.concat(
                         Stream.of(Hint.of("pass a later date with `--exclude-newer`")),
                         hints.stream())
-                    .toArray(Hint[]::new)),
+                    .toList(),
+                Optional.empty(),
+                cause),
             e);
       }
       throw e;

@@ -219,9 +219,10 @@ public final class RattlerCondaClient {
                   .withHints(RootfsProgramRunner.UPGRADE_LOCK_HINT));
       case NO_SOLUTION ->
           new Problem.NotFound(
-              "a toolchain with these versions",
-              "in " + redactedLocation() + " (" + reason + ")",
-              OTHER_VERSIONS_HINT);
+                  "a toolchain with these versions",
+                  "in " + redactedLocation(),
+                  OTHER_VERSIONS_HINT)
+              .withCause(reason);
       case FAILED, DONE ->
           new Problem.IndexFailed(
               redactedLocation(),

@@ -182,7 +182,9 @@ public record CondaDependencyResolver(
                               .buildStrategy()
                               .describeFailure("a compatible set of compilers and libraries"),
                       notFound.location(),
-                      librariesSettingHints(source))),
+                      List.of(librariesSettingHints(source)),
+                      Optional.empty(),
+                      notFound.cause())),
           e);
     }
   }

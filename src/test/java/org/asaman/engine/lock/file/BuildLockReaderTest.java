@@ -27,6 +27,7 @@ import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -223,10 +224,13 @@ final class BuildLockReaderTest {
         .containsExactly(Release.parse("b==1"));
     assertThat(new BuildDependencyGraph(cyclicLockWithoutSeed()).findCycle())
         .containsExactlyInAnyOrder(Release.parse("b==1"), Release.parse("c==1"));
-    assertThat(BuildLockAssembler.findUnbrokenCycles(cyclicLockWithoutSeed(), Set.of())).hasSize(1);
     assertThat(
             BuildLockAssembler.findUnbrokenCycles(
-                cyclicLockWithoutSeed(), Set.of(ProjectName.of("c"))))
+                cyclicLockWithoutSeed(), Set.of(), PackageSettingsFile.DEFAULT))
+        .hasSize(1);
+    assertThat(
+            BuildLockAssembler.findUnbrokenCycles(
+                cyclicLockWithoutSeed(), Set.of(ProjectName.of("c")), PackageSettingsFile.DEFAULT))
         .isEmpty();
     assertThat(
             BuildLockAssembler.markSeeds(
