@@ -151,9 +151,9 @@ final class SyncPlanTest {
       delimiter = '|',
       textBlock =
           """
-          build-rules = 2 | platform = ["linux-arm64"]                       | is no platform
-          ["closed"]      | ["closed:linux-arm64"]                           | is no platform
-          build-rules = 2 | platform = "linux-aarch64"~hermetic = false      | only hermetic builds
+          build-rules = 2 | platform = ["linux-arm64"]                       | unsupported platform 'linux-arm64'
+          ["closed"]      | ["closed:linux-arm64"]                           | unsupported platform 'linux-arm64'
+          build-rules = 2 | platform = "linux-aarch64"~hermetic = false      | cannot be used with `hermetic = false`
           """)
   void rejectsUnsupportedTargetPlatform(String oldText, String newText, String expectedMessage)
       throws Exception {
@@ -176,12 +176,12 @@ final class SyncPlanTest {
       textBlock =
           """
           extras = ["db"]          | extras = []           | driver 1.0 is locked
-          only-binary = ["closed"] | only-binary = []      | it takes the published closed
-          ["closed"]               | ["closed", "web"]     | lacks the published wheel of web
-          ["3.11", "3.12"]         | ["3.12"]              | you chose Python 3.12,
-          ["3.11", "3.12"]         | ["3.13", "3.11"]      | you chose Python 3.11 and 3.13
-          build-rules = 2          | platform = "linux-aarch64" | you chose Python 3.11 and 3.12 on linux-aarch64
-          only-binary = ["closed"] | only-binary = ["closed:linux-aarch64"] | it takes the published closed
+          only-binary = ["closed"] | only-binary = []      | it locks the published closed
+          ["closed"]               | ["closed", "web"]     | missing the published wheel of web
+          ["3.11", "3.12"]         | ["3.12"]              | you selected Python 3.12,
+          ["3.11", "3.12"]         | ["3.13", "3.11"]      | you selected Python 3.11 and 3.13
+          build-rules = 2          | platform = "linux-aarch64" | you selected Python 3.11 and 3.12 on linux-aarch64
+          only-binary = ["closed"] | only-binary = ["closed:linux-aarch64"] | it locks the published closed
           build-rules = 2          | build-rules = 1       | build rules 1
           build-rules = 2          | build-deps = "source" | with build tools from source
           """)
@@ -254,7 +254,7 @@ final class SyncPlanTest {
   void rejectsSourcePatchForBinaryOnlyPackage() throws Exception {
     append("fix.patch", "");
     append(PYPROJECT_FILE, "[tool.asaman.packages.closed]\npatches = ['fix.patch']\n");
-    assertThatThrownBy(this::previewSync).hasMessageContaining("has a patch for closed");
+    assertThatThrownBy(this::previewSync).hasMessageContaining("cannot apply the patch for closed");
   }
 
   @Test
@@ -285,7 +285,7 @@ final class SyncPlanTest {
           ["driver"] | ["driver", "x"] | requires of x
           "web",     | "web","driver", | requires of driver
           "web",     | "web>0",        | requires of web
-          "web",     | ''              | has web, which pyproject.toml no longer requires
+          "web",     | ''              | contains web, which pyproject.toml no longer requires
           """)
   void rejectsOutdatedUvLockInLockedMode(String oldText, String newText, String expectedMessage)
       throws Exception {

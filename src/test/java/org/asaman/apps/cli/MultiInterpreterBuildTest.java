@@ -110,7 +110,7 @@ final class MultiInterpreterBuildTest {
             "--python",
             secondPythonPath());
     assertThat(result.exitCode()).isEqualTo(2);
-    assertThat(result.err()).contains("--python is given several times");
+    assertThat(result.err()).contains("accepts only one `--python`", "once for each Python");
   }
 
   @Test
@@ -133,7 +133,7 @@ final class MultiInterpreterBuildTest {
         .contains(sdistHash);
 
     assertThat(run("build", project, "--release", "--python", secondPythonPath()).err())
-        .contains("demo-1.0.tar.gz had different content", "in one run");
+        .contains("demo-1.0.tar.gz, which had different content", "in one run");
     assertThat(LockAndBuildCommandFixture.sha256(sdist)).isNotEqualTo(sdistHash);
   }
 }

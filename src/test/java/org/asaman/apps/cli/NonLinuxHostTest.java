@@ -60,7 +60,8 @@ class NonLinuxHostTest {
     ProcessResult failedRun = run("Mac OS X", "-s", sdist.toString(), "-o", outputDirectory);
     assertThat(failedRun.exitCode()).as(failedRun.output()).isEqualTo(1);
     assertThat(failedRun.output())
-        .containsOnlyOnce("there is no sandbox on macOS; pass --sandbox none to build without");
+        .containsOnlyOnce("builds cannot run in a sandbox on macOS")
+        .containsOnlyOnce("pass `--sandbox none` to build without");
 
     ProcessResult unsandboxedRun =
         run("Mac OS X", "-s", sdist.toString(), "-o", outputDirectory, "--sandbox", "none");
@@ -98,7 +99,7 @@ class NonLinuxHostTest {
         run("Mac OS X", "sync", requirements.toString(), "--no-hash", "--no-install");
     assertThat(failedRun.exitCode()).isEqualTo(2);
     assertThat(failedRun.output())
-        .contains("need x86-64 Linux, and this is macOS", "#complete-a-pull-request")
+        .contains("need x86-64 Linux, but this is macOS", "#complete-a-pull-request")
         .doesNotContain("--sandbox", "--root");
   }
 }

@@ -102,7 +102,7 @@ final class PerPackageBuildSettingsTest {
     Result buildResult = fixture.build();
     assertSucceeds(buildResult);
     assertThat(buildResult.err())
-        .contains("asaman.toml: no package here is demoo, so its settings change nothing");
+        .contains("asaman.toml: the settings for these packages match no requirement\n  demoo\n");
 
     assertThat(readRecordedCacheKey()).isNotEqualTo(defaultCacheKey);
     assertThat(fixture.readBuildRecord(DEMO_WHEEL))
@@ -215,8 +215,8 @@ final class PerPackageBuildSettingsTest {
       Files.delete(tempDir.resolve("requirements.build.toml"));
       Path _ = fixture.writeFile("patches/answer.patch", patch.replace("42", "41"));
       assertThat(fixture.build().err())
-          .contains("the patch 'patches/answer.patch' does not fit demo-1.0.tar.gz")
-          .contains("'module.py': hunk 1 (line 1) does not fit");
+          .contains("failed to apply the patch 'patches/answer.patch' to demo-1.0.tar.gz")
+          .contains("'module.py': hunk 1 (line 1) does not match the file");
     }
   }
 
@@ -256,14 +256,14 @@ final class PerPackageBuildSettingsTest {
     Result result = fixture.build("--sandbox", sandbox);
 
     assertSucceeds(result);
-    assertThat(result.err()).contains("warning: demo 1.0: was built with network access");
+    assertThat(result.err()).contains("warning: demo 1.0: the build had network access");
     assertThat(fixture.readBuildRecord(DEMO_WHEEL)).contains("\"network\" : true", "allow-network");
     assertSucceeds(fixture.lock());
     String bundle = tempDir.resolve("b.tar").toString();
     String requirements = tempDir.resolve("requirements.txt").toString();
     assertSucceeds(fixture.run("bundle", "-r", requirements, "-o", bundle));
     assertThat(fixture.build("--bundle", bundle).err())
-        .contains("allows demo the network, and --bundle uses none");
+        .contains("`allow-network` is set for demo, but `--bundle` builds offline");
   }
 
   @Test
@@ -298,21 +298,21 @@ final class PerPackageBuildSettingsTest {
       quoteCharacter = '^',
       textBlock =
           """
-          [packages.demo]\\ntimeuot = 3 | :2:1: unknown key 'timeuot'; use 'timeout'
+          [packages.demo]\\ntimeuot = 3 | :2:1: unknown key 'timeuot'\\nhint: use 'timeout'
           [packages.demo]\\ntimeout = "3" | :2:1: 'timeout' must be a number
-          [packages.demo]\\ntimeout = 0 | :2:1: 'timeout' is not between
+          [packages.demo]\\ntimeout = 0 | :2:1: `timeout` must be between
           [packages.demo]\\npatches = ["a", 3] | :2:17: 'patches' must hold strings
-          [packages.demo]\\npatches = ["nope"] | :2:1: 'nope' is not a file that can be a patch
+          [packages.demo]\\npatches = ["nope"] | :2:1: the patch 'nope' is missing, not a file
           [packages.demo]\\nextra-build-requires = ["a =="] | :2:1: 'extra-build-requires':
-          [packages.demo]\\nenvironment = { PATH = "/" } | :2:17: PATH is the same in every build
-          [packages.demo]\\nenvironment = { "a-b" = "/" } | :2:17: 'a-b' is not the name of an environment variable
+          [packages.demo]\\nenvironment = { PATH = "/" } | :2:17: cannot set PATH, which asaman keeps the same in every build
+          [packages.demo]\\nenvironment = { "a-b" = "/" } | :2:17: 'a-b' is not a valid environment variable name
           [packages.demo]\\nenvironment = { A = 1 } | :2:17: 'A' must be a string
-          [packages.demo]\\ndirectory = "../up" | :2:1: '../up' is not a plain path inside the source
+          [packages.demo]\\ndirectory = "../up" | :2:1: '../up' is not a path inside the package's source
           [packages.demo]\\nallow-network = "yes" | :2:1: 'allow-network' must be true or false
-          [packages."demo[x]"] | :1:1: 'demo[x]' has more than a name and versions
-          [[packages.demo.sources]]\\nto = "a"\\nurl = "https://h.invalid/a" | :1:1: has no 'hashes'
-          [[packages.demo.sources]]\\nto = "a"\\nurl = "https://h.invalid/a"\\nhashes = {} | :4:1: a source without a sha256 is not taken
-          [[packages.demo.sources]]\\nto = "a"\\nhashes = { sha256 = "00" } | :1:1: a source has either
+          [packages."demo[x]"] | :1:1: 'demo[x]' cannot have extras, a marker or a URL
+          [[packages.demo.sources]]\\nto = "a"\\nurl = "https://h.invalid/a" | :1:1: this entry has no 'hashes'
+          [[packages.demo.sources]]\\nto = "a"\\nurl = "https://h.invalid/a"\\nhashes = {} | :4:1: this entry of `sources` has no sha256 hash
+          [[packages.demo.sources]]\\nto = "a"\\nhashes = { sha256 = "00" } | :1:1: each entry of `sources` must set exactly one of
           [[packages.demo.sources]]\\nto = "a"\\nurl = "ftp://h/a"\\nhashes = {} | :3:1: 'url': 'ftp://h/a' is not an http
           seed = ["a b"] | :1:1: 'seed': 'a b' is not a project name
           [other] | :1:1: unknown key 'other'
@@ -325,7 +325,9 @@ final class PerPackageBuildSettingsTest {
     Result result = fixture.build();
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(result.err()).startsWith("error: " + file + expectedMessage).hasLineCount(1);
+    assertThat(result.err())
+        .startsWith("error: " + file + expectedMessage.replace("\\n", "\n"))
+        .matches("error: .*\nhint: .*\n");
   }
 
   @Test
@@ -338,6 +340,7 @@ final class PerPackageBuildSettingsTest {
     assertSucceeds(fixture.build());
     Path _ = fixture.writeFile("pyproject.toml", "[tool.asaman]\n");
 
-    assertThat(fixture.build().err()).contains("are both there; keep one of them");
+    assertThat(fixture.build().err())
+        .contains("found settings in both", "hint: move all settings into one of them");
   }
 }

@@ -48,7 +48,7 @@ final class PostBuildWheelChecksTest {
         "fails unlinked.*so has the undefined symbol nowhere");
     expectedStatusBySdist.put(
         writeExtensionSdist("plugin", undefinedSymbolCode, "", "host"),
-        "not-tried .*this run has no host.");
+        "not-tried .*tested without host.");
     expectedStatusBySdist.put(
         writeExtensionSdist("alone", "", "import absent", "absent"),
         "not-tried .*the module absent.*");
@@ -74,7 +74,8 @@ final class PostBuildWheelChecksTest {
     expectedStatusBySdist.put(writeExtensionSdist("psycopg", "", "", ""), "loads ");
     expectedStatusBySdist.put(writeExtensionSdist("chosen", crashingCode, "", ""), "loads ");
     expectedStatusBySdist.put(
-        writeExtensionSdist("skipped", crashingCode, "", ""), "not-tried .*names no module");
+        writeExtensionSdist("skipped", crashingCode, "", ""),
+        "not-tried .*turns the import test off");
     expectedStatusBySdist.put(
         new NativeSdist(
                 "linked",
@@ -98,7 +99,7 @@ final class PostBuildWheelChecksTest {
         Commands.Result result =
             fixture.build("--no-hash", "--json", tempDir.resolve("out.json").toString());
         assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.err()).contains("warning: crash 1.0: does not load");
+        assertThat(result.err()).contains("warning: crash 1.0: the built wheel does not load");
         assertThat(result.out())
             .contains(buildStatus + ", does not load", buildStatus + ", not tried");
         assertThat(
@@ -126,7 +127,7 @@ final class PostBuildWheelChecksTest {
           sdist.files().get("backend/own.py").replace("NAME + \".py\"", "\"libcore.so\""));
       fixture.writeRequirements(fixture.publishSdist(sdist, "demo", "1.0"));
       fixture.writeFile("asaman.toml", "packages.demo.build-tag = '2_ssl'");
-      assertThat(fixture.build().err()).contains("nobody here compiled it: libcore.so");
+      assertThat(fixture.build().err()).contains("not compiled here\n  libcore.so");
       try (ValidatedWheel wheel =
           ValidatedWheel.open(
               tempDir.resolve("wheels/demo-1.0-2_ssl-py3-none-any.whl"), ArchiveLimits.DEFAULT)) {

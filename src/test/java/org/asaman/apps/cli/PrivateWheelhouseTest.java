@@ -28,6 +28,8 @@ final class PrivateWheelhouseTest {
   private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
   private static final String OTHER_WHEEL = "other-1.0-py3-none-any.whl";
   private static final String CLOSED_SOURCE_WHEEL = "closed-1.0-py3-none-any.whl";
+  private static final String SINGLE_ERROR_PATTERN =
+      "error: .*\n(  cause: .*\n)?(hint: .*\n(  asaman .*\n)?)*";
 
   @TempDir Path tempDir;
   private SyncedProjectFixture fixture;
@@ -116,15 +118,15 @@ final class PrivateWheelhouseTest {
     assertExitCode(
         1,
         sync("--no-build", "--wheels-from", urlWithToken),
-        "demo==1.0: no answer from",
-        "only files below this address get its token");
+        "demo==1.0: failed to download from",
+        "the token is sent only below this URL");
   }
 
   @Test
   void redactsTokenInUrlWithoutScheme() {
     assertThat(
             assertExitCode(
-                2, sync("--wheels-from", "127.0.0.1/files/?" + SECRET), "is no web address"))
+                2, sync("--wheels-from", "127.0.0.1/files/?" + SECRET), "is not an HTTP URL"))
         .doesNotContain(SECRET);
   }
 
@@ -172,8 +174,10 @@ final class PrivateWheelhouseTest {
             sync("--wheels-from", "https://[" + urlWithoutScheme),
             fixture.buildFixture.run("sync", urlWithToken),
             fixture.buildFixture.run("verify", "--wheels-from=" + urlWithToken))
-        .forEach(
-            result -> assertThat(assertExitCode(2, result)).hasLineCount(1).doesNotContain(SECRET));
+        .forEach(result ->
+            assertThat(assertExitCode(2, result))
+                .matches(SINGLE_ERROR_PATTERN)
+                .doesNotContain(SECRET));
 
     SdistBuilder failingSdist = new SdistBuilder("third", "1.0").backend("raise SystemExit(1)\n");
     fixture.write(
@@ -185,7 +189,10 @@ final class PrivateWheelhouseTest {
                 fixture.buildFixture.publishWheel("third", "1.0")));
     assertThat(
             assertExitCode(
-                1, sync("--wheels-from", urlWithToken), "to go on, run:", wheelhouseUrl + "?TOKEN"))
+                1,
+                sync("--wheels-from", urlWithToken),
+                "to use the published wheel instead, run:",
+                wheelhouseUrl + "?TOKEN"))
         .doesNotContain(SECRET);
   }
 
@@ -198,7 +205,7 @@ final class PrivateWheelhouseTest {
         .reportBug(
             new IllegalStateException(new IllegalArgumentException("at index 7: " + urlWithToken)));
 
-    Path report = Path.of(output.toString(StandardCharsets.UTF_8).strip().split(" with ", 2)[1]);
+    Path report = Path.of(output.toString(StandardCharsets.UTF_8).strip().split(" attach ", 2)[1]);
     assertThat(report).content().contains(wheelhouseUrl).doesNotContain(SECRET);
     Files.delete(report);
   }
@@ -206,19 +213,21 @@ final class PrivateWheelhouseTest {
   @Test
   void distinguishesMissingWheelFromPossibleAuthFailure() {
     String[] fetchOptions = {"--no-build", "--wheels-from", urlWithToken};
+    String notFound = "not found in " + wheelhouseUrl;
     assertThat(
             assertExitCode(
                 1,
                 sync(fetchOptions),
-                "other==1.0: missing from " + wheelhouseUrl + ", or hidden without a"))
-        .doesNotContain("absent", SECRET);
+                "other==1.0: " + notFound + " (status 404)",
+                "whether it needs credentials"))
+        .doesNotContain(notFound + "\n", SECRET);
 
     upload(server, OTHER_WHEEL);
-    assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: absent from " + wheelhouseUrl))
-        .doesNotContain("hidden");
+    assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: " + notFound + "\n"))
+        .doesNotContain("status 404", "credentials");
 
     server.remove("any").page("/store", "text/html", "");
-    assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: absent from " + wheelhouseUrl))
-        .doesNotContain("hidden");
+    assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: " + notFound + "\n"))
+        .doesNotContain("status 404", "credentials");
   }
 }

@@ -56,7 +56,8 @@ class RebuildNeedsOlderPythonTest {
                   PublishedWheelFixture.findPython(),
                   "--tries",
                   "2");
-      assertThat(result.out()).contains("1 unknown", "as new as yours; run uv python install 3.8");
+      assertThat(result.out())
+          .contains("1 unknown", "as new as yours", "run:\n  uv python install 3.8");
       assertThat(result.exitCode()).isEqualTo(1);
     }
   }

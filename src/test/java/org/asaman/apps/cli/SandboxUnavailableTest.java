@@ -65,7 +65,10 @@ final class SandboxUnavailableTest {
   private static void assertFailsWithSandboxError(ChildProcess.ProcessResult result) {
     assertThat(result.stderr())
         .containsOnlyOnce("error:")
-        .contains("error: no sandbox works here", "user.max_user_namespaces=15000")
+        .contains(
+            "error: cannot start the sandbox",
+            "cause: no sandbox works here",
+            "user.max_user_namespaces=15000")
         .doesNotContain("install bubblewrap", "unbuildable");
     assertThat(result.stdout()).isEmpty();
     assertThat(result.exitCode()).isEqualTo(1);

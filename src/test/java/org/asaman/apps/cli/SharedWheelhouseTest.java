@@ -69,13 +69,14 @@ final class SharedWheelhouseTest {
         0,
         syncFromWheelhouse("--dry-run"),
         "would fetch, or else build\n + demo==1.0\n + other==1.0\n");
-    assertExitCode(0, syncFromWheelhouse("--no-build"), "3 fetched (as published: closed)");
+    assertExitCode(
+        0, syncFromWheelhouse("--no-build"), "3 fetched\n  not built from source: closed\n");
     assertThat(fixture.projectDir.resolve(DEMO_WHEEL + ".build.json")).doesNotExist();
 
     assertExitCode(
         0,
         runWithEmptyCache("sync", fixture.projectDir, "--no-install"),
-        "3 kept (as published: closed)");
+        "3 kept\n  not built from source: closed\n");
     assertThat(assertExitCode(0, verifyWheels("-v"), "2 of 2"))
         .containsOnlyOnce("\nbuild  demo 1.0");
     assertNothingToCommit();
@@ -84,7 +85,7 @@ final class SharedWheelhouseTest {
   @Test
   void buildsWheelsMissingFromWheelhouse() throws Exception {
     fixture.runShell("rm ../place/{other,closed}*; cp ../offered/demo* ../place");
-    String[] reasons = {"demo==1.0: another hash in ", "other==1.0: absent from "};
+    String[] reasons = {"demo==1.0: hash mismatch in ", "other==1.0: not found in "};
 
     assertExitCode(1, syncFromWheelhouse("--no-build"), reasons);
     assertThat(fixture.projectDir.resolve(DEMO_WHEEL)).doesNotExist();
@@ -105,7 +106,7 @@ final class SharedWheelhouseTest {
             syncFromWheelhouse("--wheels-from", tempDir.resolve("second").toString()),
             "3 fetched");
 
-    assertThat(output).doesNotContain("building");
+    assertThat(output).doesNotContain("building", "to build");
   }
 
   @Test
@@ -117,7 +118,7 @@ final class SharedWheelhouseTest {
 
     assertExitCode(1, syncFromWheelhouse("--no-build"), LOCK_FILE, "third==1.0 is not locked");
     assertExitCode(
-        0, syncFromWheelhouse(), "keeping 0, fetched 3, building 1", "1 built, 3 fetched");
+        0, syncFromWheelhouse(), "4 packages: 3 fetched, 1 to build", "1 built, 3 fetched");
 
     String verifiedRequirements = fixture.read(VERIFIED_REQUIREMENTS);
     fixture.runShell("rm wheels/*.whl* " + VERIFIED_REQUIREMENTS);
@@ -138,7 +139,7 @@ final class SharedWheelhouseTest {
         0,
         syncFromWheelhouse(),
         "2 built, 1 kept",
-        "demo, other: a new wheel has the name of an old one");
+        "a new wheel has the name of an old one: demo, other");
     fixture.commit();
     fixture.runShell("git checkout -q HEAD~");
     nextCacheNumber--;
@@ -153,7 +154,8 @@ final class SharedWheelhouseTest {
     assertExitCode(
         1,
         verifyWheels("--since", "HEAD"),
-        "does not follow the setting build-tag; run asaman sync");
+        "do not match the `build-tag` setting",
+        "hint: run `asaman sync`");
     assertExitCode(1, syncFromWheelhouse("--locked"), VERIFIED_REQUIREMENTS);
 
     assertExitCode(0, syncFromWheelhouse("--no-build"), "1 fetched, 2 tagged");
@@ -212,7 +214,7 @@ final class SharedWheelhouseTest {
     assertExitCode(0, fixture.verify("--since", "HEAD"));
 
     fixture.write("asaman.toml", "build-tag = 'auto'\n" + fixture.read("asaman.toml"));
-    assertExitCode(1, fixture.verify("--since", "HEAD"), "does not follow the setting build-tag");
+    assertExitCode(1, fixture.verify("--since", "HEAD"), "do not match the `build-tag` setting");
     assertExitCode(0, fixture.sync(), "2 tagged");
     fixture.runShell("ls wheels/other-1.0-1_fix202601011200X*");
   }
@@ -240,13 +242,16 @@ final class SharedWheelhouseTest {
                 "name = \"other\"\n",
                 "name = \"other\"\ncrates = ['rustls 0.23.99 sha256:" + "a".repeat(64) + "']\n"));
 
-    assertExitCode(1, verifyWheels(), "different crates");
+    assertExitCode(1, verifyWheels(), "does not match the locked Rust crates");
   }
 
   @Test
   void writesSameSbomForFetchedAndBuiltWheels() throws Exception {
     String file = tempDir.resolve("fetched.json").toString();
-    assertExitCode(1, runWithEmptyCache("sbom", fixture.projectDir, "-o", file), "lacks wheels");
+    assertExitCode(
+        1,
+        runWithEmptyCache("sbom", fixture.projectDir, "-o", file),
+        "the wheels of some locked packages are missing");
     assertExitCode(
         0, runWithEmptyCache("sbom", fixture.projectDir, "-o", file, "--wheels-from", wheelhouse));
     assertThat(Path.of(file))
@@ -278,14 +283,17 @@ final class SharedWheelhouseTest {
     Files.copy(publishedWheel, Path.of(wheelhouse).resolve(publishedWheel.getFileName()));
 
     assertExitCode(
-        1, syncFromWheelhouse("--no-build"), "demo==1.0: ", "has no hash for the present lock");
+        1,
+        syncFromWheelhouse("--no-build"),
+        "demo==1.0: ",
+        "has no hash for the current build lock");
     assertThat(
             assertExitCode(
-                1, verifyWheels("--since", "HEAD"), "lists another hash than its source gives"))
+                1, verifyWheels("--since", "HEAD"), "a rebuild from source has a different hash"))
         .doesNotContain("1 of 1");
 
     fixture.runShell("sed -i '/# wheel:/d' " + VERIFIED_REQUIREMENTS);
-    assertExitCode(1, syncFromWheelhouse("--no-build"), "lacks demo==1.0");
+    assertExitCode(1, syncFromWheelhouse("--no-build"), "demo==1.0 is missing");
   }
 
   @Test
@@ -343,7 +351,7 @@ final class SharedWheelhouseTest {
         1,
         verifyWheels("--since", "HEAD"),
         "pylock.verified.toml",
-        "asaman-generate --format pylock");
+        "delete this file or regenerate it");
   }
 
   @Test
@@ -354,7 +362,10 @@ final class SharedWheelhouseTest {
 
     assertExitCode(
         1, verifyWheels("--since", "HEAD"), "it has the line '# wheel: demo-1.0-py2.py3-none");
-    assertExitCode(1, syncFromWheelhouse("--locked"), "demo==1.0 has the note of another wheel");
+    assertExitCode(
+        1,
+        syncFromWheelhouse("--locked"),
+        "demo==1.0 has a `# wheel:` comment for a different wheel");
     assertExitCode(0, syncFromWheelhouse());
     assertNothingToCommit();
   }
@@ -372,8 +383,8 @@ final class SharedWheelhouseTest {
 
   @Test
   void failsOnMissingWheelWhenBuildingIsDisabled() {
-    assertExitCode(1, fixture.sync("--no-build", "--dry-run"), "name your wheelhouse");
-    assertThat(assertExitCode(2, verifyWheels("--quick", "-v"), "leave out --quick"))
+    assertExitCode(1, fixture.sync("--no-build", "--dry-run"), "pass that URL to `--wheels-from`");
+    assertThat(assertExitCode(2, verifyWheels("--quick", "-v"), "remove `--quick`"))
         .doesNotContain("build  demo");
   }
 
@@ -389,15 +400,15 @@ final class SharedWheelhouseTest {
   void reportsGitLfsPointerInPlaceOfWheel() throws Exception {
     fixture.write(DEMO_WHEEL, "version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 1\n");
 
-    assertExitCode(2, fixture.sync("--locked"), "is a pointer of Git LFS");
-    assertExitCode(1, verifyWheels(), "is a pointer of Git LFS");
+    assertExitCode(2, fixture.sync("--locked"), "is a Git LFS pointer");
+    assertExitCode(1, verifyWheels(), "is a Git LFS pointer");
     fixture.write(DEMO_WHEEL + ".build.json", "{}");
     assertExitCode(
         2,
         runWithEmptyCache("verify", fixture.projectDir.resolve(DEMO_WHEEL)),
-        "is a pointer of Git LFS");
+        "is a Git LFS pointer");
 
     fixture.runShell("mv " + DEMO_WHEEL + " ../place");
-    assertExitCode(1, syncFromWheelhouse("--no-build"), "a pointer of Git LFS");
+    assertExitCode(1, syncFromWheelhouse("--no-build"), "a Git LFS pointer");
   }
 }

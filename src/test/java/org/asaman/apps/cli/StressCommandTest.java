@@ -172,7 +172,8 @@ final class StressCommandTest {
   void variesOnlyParallelismWhenSandboxIsDisabled() throws IOException {
     JsonNode wheel = runStress(0, new Suspect("clean", "pass"), "--sandbox", "none");
     assertThat(wheel.at("/rebuilds/0/variation").asString()).isEqualTo("jobs=1");
-    assertThat(wheel.at("/notes/0").asString()).startsWith("only the number of jobs was changed");
+    assertThat(wheel.at("/notes/0").asString())
+        .startsWith("only the number of parallel jobs was varied");
   }
 
   @Test
@@ -180,11 +181,13 @@ final class StressCommandTest {
     Commands.Result unknownVariationResult =
         run("stress", "-s", writeDeterministicSdist(), "--vary", "moon");
     assertThat(unknownVariationResult.exitCode()).isEqualTo(2);
-    assertThat(unknownVariationResult.err()).contains("--vary moon is unknown").hasLineCount(1);
+    assertThat(unknownVariationResult.err())
+        .contains("invalid value 'moon' for `--vary`", "asaman stress --help")
+        .hasLineCount(3);
     Commands.Result pathVariationResult =
         run("stress", "-s", writeDeterministicSdist(), "--vary", "path");
     assertThat(pathVariationResult.exitCode()).isEqualTo(2);
-    assertThat(pathVariationResult.err()).contains("--without-asaman").hasLineCount(1);
+    assertThat(pathVariationResult.err()).contains("pass `--without-asaman`").hasLineCount(2);
   }
 
   @Test

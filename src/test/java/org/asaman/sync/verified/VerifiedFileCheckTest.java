@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class VerifiedFileCheckTest {
   private static final String OUTDATED_MESSAGE =
-      "verified: is not up to date; see what changed, then run asaman-generate r.txt";
+      "verified: the file is not up to date; see what changed, then run `asaman-generate r.txt`";
 
   @TempDir private Path tempDir;
   private TestWheelWriter wheelWriter;
@@ -69,7 +69,7 @@ class VerifiedFileCheckTest {
             "  | foo==1.0 must be foo==2.0",
             "  | marked==1.0 has a different marker",
             "  | new==3.0 is missing",
-            "  | bar==1.0 is no longer listed");
+            "  | bar==1.0 is listed, but no longer required");
   }
 
   @Test
@@ -80,7 +80,7 @@ class VerifiedFileCheckTest {
     assertThat(captureErrorLines())
         .containsExactly(
             OUTDATED_MESSAGE,
-            "  | it lists the same wheels with other options or extras, or has text that pip and uv read differently");
+            "  | its options or extras differ, or it has text that pip and uv read differently");
   }
 
   @Test
@@ -88,7 +88,7 @@ class VerifiedFileCheckTest {
     writeRequirements("foo==1.0\n");
 
     assertThat(captureErrorLines())
-        .containsExactly("verified: not found; run asaman-generate r.txt");
+        .containsExactly("verified: the file was not found; run `asaman-generate r.txt`");
   }
 
   @Test
@@ -125,17 +125,17 @@ class VerifiedFileCheckTest {
     writeRequirements("--pre\nfoo[x]==1.0 ; os_name == 'posix'\nbar>=1.5\nfoo==2.0\n");
     assertThat(captureErrorLinesWithoutWheels())
         .containsExactly(
-            "r.txt:3: wheel of bar>=1.5: not found in verified; build it with asaman, then run"
-                + " asaman-generate r.txt",
-            "r.txt:4: wheel of foo==2.0: not found in verified; build it with asaman, then run"
-                + " asaman-generate r.txt");
+            "r.txt:3: wheel of bar>=1.5: not found in verified; build the wheel with asaman,"
+                + " then run `asaman-generate r.txt`",
+            "r.txt:4: wheel of foo==2.0: not found in verified; build the wheel with asaman,"
+                + " then run `asaman-generate r.txt`");
 
     writeRequirements("--pre\nfoo[x]==1.0 ; os_name == 'nt'\nfoo==1.0\n");
     assertThat(captureErrorLinesWithoutWheels())
         .containsExactly(
             OUTDATED_MESSAGE,
             "  | foo==1.0 has a different marker",
-            "  | bar==1.0 is no longer listed");
+            "  | bar==1.0 is listed, but no longer required");
   }
 
   @Test

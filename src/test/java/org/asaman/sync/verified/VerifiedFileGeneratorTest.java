@@ -67,10 +67,10 @@ class VerifiedFileGeneratorTest {
     writeRequirements("foo==1.0\nbar==1.1\n");
     assertThat(captureErrorLines())
         .containsExactly(
-            "r.txt:1: wheel of foo==1.0: not found in wheels; build it with asaman, or name the"
-                + " folder with -w",
-            "r.txt:2: wheel of bar==1.1: not found in wheels; build it with asaman, or name the"
-                + " folder with -w");
+            "r.txt:1: wheel of foo==1.0: not found in wheels; build it with asaman, or pass the"
+                + " directory that contains it with `-w`",
+            "r.txt:2: wheel of bar==1.1: not found in wheels; build it with asaman, or pass the"
+                + " directory that contains it with `-w`");
   }
 
   @Test
@@ -96,7 +96,8 @@ class VerifiedFileGeneratorTest {
     assertThat(captureErrorLines())
         .singleElement()
         .asString()
-        .startsWith("wheels/foo-1.0-py3-none-any.whl: belongs to ");
+        .startsWith("wheels/foo-1.0-py3-none-any.whl: refusing to use")
+        .contains("it belongs to ");
     OtherUser.owns(tempDir.resolve("wheels"));
     assertThat(captureErrorLines()).hasSize(1);
     OtherUser.owns(tempDir.resolve("r.txt"));
@@ -167,7 +168,7 @@ class VerifiedFileGeneratorTest {
         .containsExactly(
             new ProgressEvent.Note(
                 tempDir
-                    + "/r.txt:1: 'foo==1.0' is left out: there is no wheel, and its marker is false"
+                    + "/r.txt:1: 'foo==1.0' is skipped, as it has no wheel and its marker is false"
                     + " here"));
     writeRequirements("foo==1.0 ; os_name == 'posix'\n");
     assertThat(captureErrorLines()).hasSize(1);
@@ -243,8 +244,9 @@ class VerifiedFileGeneratorTest {
     writeRequirements("https://h.example/main.zip\nqux @ https://h.example/archive/main.zip\n");
     assertThat(captureErrorLines())
         .containsExactly(
-            "r.txt:1: 'main.zip' does not say which project it is: write NAME @ URL",
-            "r.txt:2: 'main.zip' does not say which version it is, and wheels holds [3.0, 4.0]");
+            "r.txt:1: 'main.zip' does not say which project it is (expected `NAME @ URL`)",
+            "r.txt:2: 'main.zip' does not say which version it is,"
+                + " and wheels has several: [3.0, 4.0]");
   }
 
   @Test
@@ -267,8 +269,8 @@ class VerifiedFileGeneratorTest {
     writeRequirements("--pre --no-binary foo\n");
     assertThat(captureErrorLines())
         .containsExactly(
-            "r.txt:1: '--no-binary' cannot be kept as it is and must stand on a line of its own;"
-                + " split the line");
+            "r.txt:1: cannot rewrite `--no-binary` on a line that has other options;"
+                + " move the option to a line of its own");
   }
 
   @Test
@@ -314,7 +316,7 @@ class VerifiedFileGeneratorTest {
     Files.writeString(tempDir.resolve("wheels/nonsense.whl"), "");
     writeRequirements("foo==1.0\n");
     generate();
-    assertThat(events).singleElement().asString().contains("nonsense.whl").contains("is ignored");
+    assertThat(events).singleElement().asString().contains("nonsense.whl").contains("ignoring");
   }
 
   private void writeRequirements(String content) throws IOException {
