@@ -31,6 +31,11 @@ public record Commands(Path folder, Optional<FakeIndex> index, Entry entry) {
     }
   }
 
+  /// Joins each indented line to the one before it, so that a phrase matches wherever it wraps.
+  public static String unwrap(String output) {
+    return output.replaceAll("\n +", " ");
+  }
+
   /// Runs a command with the store of the folder.
   public Result run(String... arguments) {
     return runWithStore("store", arguments);

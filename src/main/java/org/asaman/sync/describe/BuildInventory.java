@@ -96,7 +96,7 @@ public record BuildInventory(
             Message.of(
                     "the results for "
                         + output.folder()
-                        + " come from unverified build records (*.whl.json)")
+                        + " come from unverified build records (.build.json)")
                 .withCause("the project has changed since the last `asaman sync`"));
         outdated.add(e.problem());
         files.addAll(content);

@@ -58,9 +58,9 @@ public record GeneratedFile(
     if (format.isPresent() && Files.isSymbolicLink(path)) {
       throw AsamanException.outdated(
           path,
-          "is a link, which may lead elsewhere for an installer",
+          "the file is a link, so an installer may read a different file",
           List.of(),
-          Hint.of("replace it with the file"));
+          Hint.of("replace the link with a regular file"));
     }
     Optional<String> difference =
         format.isPresent()
@@ -72,9 +72,9 @@ public record GeneratedFile(
     if (difference.isPresent()) {
       throw AsamanException.outdated(
           path,
-          "is not as asaman writes it",
+          "the file differs from what asaman generates",
           List.of(difference.get()),
-          Hint.of("see what changed, then run " + command));
+          Hint.of("see what changed, then run `" + command + "`"));
     }
   }
 
@@ -121,7 +121,7 @@ public record GeneratedFile(
     return remaining.stream()
         .filter(line -> !VerifiedNotes.isOptional(line))
         .findFirst()
-        .map(line -> "it lacks the line " + quote(line));
+        .map(line -> "it is missing the line " + quote(line));
   }
 
   /// Git and editors on Windows may add a byte order mark and carriage returns.

@@ -154,7 +154,7 @@ public record VerifiedFileGenerator(
       throw AsamanException.outdated(
           wheel.file(),
           "the origin of this wheel is unknown",
-          List.of("it has neither a build record (*.whl.json) nor a hash from " + line.origin()),
+          List.of("it has neither a build record (.build.json) nor a hash from " + line.origin()),
           Hint.of("delete the wheel, and build it again"));
     }
     return published || wheel.foreign();

@@ -98,9 +98,11 @@ final class SyncedProjectFixture implements AutoCloseable {
   static String assertExitCode(
       int expectedExitCode, Commands.Result result, String... expectedTexts) {
     assertThat(result.exitCode()).as("%s", result).isEqualTo(expectedExitCode);
+    String output = result.out() + result.err();
     Stream.of(expectedTexts)
-        .forEach(text -> assertThat(result.out() + result.err()).contains(text));
-    return result.out() + result.err();
+        .map(Commands::unwrap)
+        .forEach(assertThat(Commands.unwrap(output))::contains);
+    return output;
   }
 
   Commands.Result sync(String... options) {

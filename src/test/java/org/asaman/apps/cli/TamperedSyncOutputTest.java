@@ -149,10 +149,12 @@ final class TamperedSyncOutputTest {
   @Test
   void treatsTamperedWheelAsMissing() throws Exception {
     fixture.runShell("cp ../marked/wheels/demo* wheels");
-    String notFoundMessage = "wheel of demo==1.0: not found";
+    String notFoundMessage = "wheel of demo==1.0 was not found";
     assertExitCode(1, fixture.generate("--check"), notFoundMessage);
     assertExitCode(
-        1, runAffected("tool", "wheels"), "not searched, as no verified file lists them: demo-1.0");
+        1,
+        runAffected("tool", "wheels"),
+        "not searched, because no verified-*.txt lists them\n  demo-1.0");
     assertExitCode(1, fixture.generate("--format", "pylock"), notFoundMessage);
     assertExitCode(
         1,
@@ -174,10 +176,10 @@ final class TamperedSyncOutputTest {
     assertExitCode(
         1,
         fixture.generate("-o", fixture.projectDir.resolve("part.txt").toString()),
-        "run asaman sync");
-    assertExitCode(1, runAffected("tool<2", "wheels"), "built with tool 1.0", "run asaman sync");
+        "run `asaman sync`");
+    assertExitCode(1, runAffected("tool<2", "wheels"), "built with tool 1.0", "run `asaman sync`");
     assertExitCode(
-        1, fixture.buildFixture.run("sbom", fixture.projectDir.toString()), "run asaman sync");
+        1, fixture.buildFixture.run("sbom", fixture.projectDir.toString()), "run `asaman sync`");
     assertThat(fixture.projectDir.resolve("part.txt")).doesNotExist();
   }
 
@@ -189,7 +191,7 @@ final class TamperedSyncOutputTest {
                 1,
                 runAffected("unused", "wheels"),
                 "unverified build records",
-                "not known",
+                "build dependencies are unknown",
                 "demo-1.0"))
         .doesNotContain("built with unused");
   }
@@ -200,8 +202,8 @@ final class TamperedSyncOutputTest {
     assertExitCode(
         1,
         fixture.buildFixture.run("sbom", fixture.projectDir.toString()),
-        "your installer changed",
-        "run asaman sync");
+        "your package manager changed",
+        "run `asaman sync`");
   }
 
   @Test
@@ -215,7 +217,7 @@ final class TamperedSyncOutputTest {
   @Test
   void rejectsTamperedWheelDespiteForgedHashes() throws Exception {
     fixture.runShell(fixture.createWheelForgeryScript());
-    assertExitCode(1, fixture.sync("--locked"), "lists another for the same inputs");
+    assertExitCode(1, fixture.sync("--locked"), "lists another hash for the same inputs");
   }
 
   @Test
@@ -251,7 +253,7 @@ final class TamperedSyncOutputTest {
                     cache, "verify", wheels, "--accept", "--reason=update"),
                 "other-1.0-py3-none-any.whl",
                 "is outdated",
-                "run asaman sync"))
+                "run:\n  asaman sync"))
         .doesNotContain("who ", "changed", "differs");
     assertExitCode(
         0,

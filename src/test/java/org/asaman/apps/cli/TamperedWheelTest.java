@@ -244,7 +244,7 @@ final class TamperedWheelTest {
         wheel
             .path("detail")
             .valueStream()
-            .noneMatch(line -> line.asString().startsWith("contradicts itself: "));
+            .noneMatch(line -> line.asString().startsWith("the wheel is invalid: "));
     assertThat(matchesRecord).isEqualTo(tampering.updatesRecord());
   }
 
@@ -295,8 +295,7 @@ final class TamperedWheelTest {
         .containsExactly(
             "0 of 1 wheel matches its source distribution; 1 differs",
             "",
-            "differs   tool 1.0  tool/core.py has a line that the source does not give: return amount *"
-                + " 2");
+            "differs   tool 1.0  tool/core.py has a line that is not in the source: return amount * 2");
   }
 
   @Test
@@ -305,7 +304,7 @@ final class TamperedWheelTest {
         fixture.tamperAndUpdateRecord(
             files -> put(files, "tool/long.py", dropLinesAndInjectCode(0))));
     assertThat(fixture.verify("tool==1.0").out())
-        .contains("has a line that the source does not give: import os; os.system('evil')");
+        .contains("has a line that is not in the source: import os; os.system('evil')");
   }
 
   @Test

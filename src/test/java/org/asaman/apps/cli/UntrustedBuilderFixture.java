@@ -1,7 +1,5 @@
 package org.asaman.apps.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -165,18 +163,11 @@ final class UntrustedBuilderFixture implements AutoCloseable {
   }
 
   static void assertPasses(Commands.Result result, String... expectedTexts) {
-    assertExitCode(0, result, expectedTexts);
+    SyncedProjectFixture.assertExitCode(0, result, expectedTexts);
   }
 
   static void assertFails(Commands.Result result, String... expectedTexts) {
-    assertExitCode(1, result, expectedTexts);
-  }
-
-  private static void assertExitCode(
-      int exitCode, Commands.Result result, String... expectedTexts) {
-    String output = result.out() + result.err();
-    assertThat(result.exitCode()).as(output).isEqualTo(exitCode);
-    Stream.of(expectedTexts).forEach(assertThat(output)::contains);
+    SyncedProjectFixture.assertExitCode(1, result, expectedTexts);
   }
 
   @Override

@@ -140,7 +140,8 @@ class UvProjectPackageIndexesTest {
       Commands.Result unauthorizedResult =
           build("--with-index", authenticatedIndex.index().toString());
       assertThat(unauthorizedResult.exitCode()).as(unauthorizedResult.err()).isEqualTo(2);
-      assertThat(unauthorizedResult.err()).contains("needs a login (status 401)");
+      assertThat(unauthorizedResult.err())
+          .contains("denied access (status 401)", "check the credentials");
     }
     Commands.Result buildResult = build();
     assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();

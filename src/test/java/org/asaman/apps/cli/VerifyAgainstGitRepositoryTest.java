@@ -112,7 +112,7 @@ final class VerifyAgainstGitRepositoryTest {
         List.of(
             fixture.releaseFixture.createWheel(
                 "1.0-py3-none-any", SinglePackageIndexFixture.CLEAN_MODULE)));
-    assertThat(fixture.verifyExpectingExitCode(0, modeOption, "--repository"))
+    assertThat(Commands.unwrap(fixture.verifyExpectingExitCode(0, modeOption, "--repository")))
         .contains("the commit explains the wheel", "named by the settings");
     fixture.verifyExpectingExitCode(1, modeOption);
     fixture.verifyExpectingExitCode(1, modeOption, "--repository", "--require", "match");
@@ -208,11 +208,11 @@ final class VerifyAgainstGitRepositoryTest {
     fixture.runGit(".", "commit", "-m", "Start");
     fixture.writeSettings(
         "repositories.tool = 'https://me:secret@code.test/a/b'\nallow = [{ package = 'tool', result = 'generated', paths = ['*.c'], reason = 'x' }]");
-    assertThat(fixture.verifyExpectingExitCode(0, "--quick", "--since", "HEAD"))
+    assertThat(Commands.unwrap(fixture.verifyExpectingExitCode(0, "--quick", "--since", "HEAD")))
         .contains(
             "repository turned off",
             "new code host: code.test",
-            "other repository for tool: https://code.test/a/b",
+            "changed repository for tool: https://code.test/a/b",
             "generated, [*.c]")
         .doesNotContain("secret");
   }
@@ -221,10 +221,10 @@ final class VerifyAgainstGitRepositoryTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "repositories.tool = 'helper::x' | use a folder",
+        "repositories.tool = 'helper::x' | expected a directory",
         "repositories.'a b' = 'x' | a b",
         "allow = [{ package = 'tool', result = 'generated', reason = 'x' }] | list the generated files",
-        "allow = [{ package = 'tool', result = 'generated', paths = ['**'], reason = 'x' }] | accepts any file"
+        "allow = [{ package = 'tool', result = 'generated', paths = ['**'], reason = 'x' }] | matches every file"
       })
   void rejectsInvalidRepositorySettings(String line, String message) throws IOException {
     fixture.writeSettings(line);

@@ -179,7 +179,7 @@ class VerifyAllInstallableWheelsTest {
                 PURE_VERSION_AND_TAG, Map.of("tool.py", CLEAN_MODULE, "_fast.py", TAMPERED_MODULE)),
             fixture.createWheel("1.0-cp3MINOR-cp3MINOR-linux_MACHINE", CLEAN_MODULE))) {
       fixture.publish(List.of(createNativeSdist(), wheel));
-      assertThat(fixture.verify("tool==1.0").out()).containsPattern("differs +tool 1.0 +_fast");
+      assertThat(fixture.verify("tool==1.0").out()).containsPattern("differs +tool 1.0\\s+_fast");
     }
   }
 

@@ -49,9 +49,10 @@ final class VerifyBuildInputsTest {
     BuildArtifacts build = fixture.buildWithSettings(settings);
     fixture.buildFixture.writeFile("pyproject.toml", settings);
     fixture.copyIntoProject(build);
-    assertPasses(fixture.verify("--strict"), "versions of tools from the build record");
+    assertPasses(
+        fixture.verify("--strict"), "unlocked build dependencies from the wheel's .build.json");
     fixture.buildFixture.writeFile(LOCK_FILE, build.lock());
-    assertPasses(fixture.verify("--strict"), "inputs of 1 wheel: from your lock");
+    assertPasses(fixture.verify("--strict"), "inputs of 1 wheel: from the build lock");
     assertPasses(fixture.generate());
   }
 
@@ -67,8 +68,8 @@ final class VerifyBuildInputsTest {
                 + "environment = { MODE = 'small' }\nextra-build-requires = ['helper', 'tool<2']");
     fixture.copyIntoProject(mismatchedBuild);
     String[] expectedMessages = {
-      "build tool helper 2.0 is only in the record",
-      "build tool tool is 1.0 in the record, not 2.0",
+      "build dependency helper 2.0 is only in the build record",
+      "build dependency tool is 1.0 in the build record, expected 2.0",
       "patch fix.patch",
       "variable MODE small"
     };
@@ -91,7 +92,7 @@ final class VerifyBuildInputsTest {
     assertPasses(fixture.generate());
     fixture.buildFixture.writeFile("pyproject.toml", PATCH_SETTINGS);
     assertPasses(fixture.buildFixture.lock());
-    assertFails(fixture.generate("--check"), "demo-1.0", "patch fix.patch", "run asaman build");
+    assertFails(fixture.generate("--check"), "demo-1.0", "patch fix.patch", "build it again");
     assertPasses(fixture.buildFixture.build());
     assertPasses(fixture.generate());
     Files.delete(fixture.resolve(DEMO_BUILD_RECORD));
@@ -101,14 +102,14 @@ final class VerifyBuildInputsTest {
   @Test
   void rejectsWheelBuiltWithUndeclaredBuildDependency() throws IOException {
     fixture.copyIntoProject(fixture.buildWithDependencies("tool", "lib", "helper"));
-    assertFails(fixture.verify(), "leads to the build tool helper 2.0");
+    assertFails(fixture.verify(), "does not need its locked build dependency helper 2.0");
     fixture.copyIntoProject(fixture.buildWithDependencies("tool==0.5", "lib"));
-    assertFails(fixture.verify(), "do not meet tool>=1");
+    assertFails(fixture.verify(), "do not satisfy tool>=1");
     fixture.copyIntoProject(fixture.buildWithDependencies("tool==1.0", "lib"));
     assertPasses(fixture.verify());
     fixture.buildFixture.writeFile(
         "pyproject.toml", "[tool.uv]\nbuild-constraint-dependencies = ['tool>=2']\n");
-    assertFails(fixture.verify(), "do not meet tool>=2");
+    assertFails(fixture.verify(), "do not satisfy tool>=2");
   }
 
   @Test
@@ -119,7 +120,7 @@ final class VerifyBuildInputsTest {
     assertPasses(fixture.buildFixture.build());
     assertPasses(
         fixture.verify(),
-        "not in your lock, so compared only with its source on your index: demo 1.0");
+        "not in your lock file, so compared only with its source on your index: demo 1.0");
   }
 
   @Test
@@ -137,10 +138,10 @@ final class VerifyBuildInputsTest {
 
     assertFails(fixture.verify(), "patch fix.patch");
     Files.delete(fixture.resolve(DEMO_BUILD_RECORD));
-    assertFails(fixture.verify(), "has no build record, and");
+    assertFails(fixture.verify(), "has no build record", "requires a build from source");
     fixture.buildFixture.writeFile("wheels/pyvenv.cfg", "home = /usr/bin\n");
     assertThat(fixture.verify().err())
-        .contains("is both a folder of your wheels and a virtual environment");
+        .contains("is both a directory of built wheels and a virtual environment");
   }
 
   @Test
@@ -151,7 +152,7 @@ final class VerifyBuildInputsTest {
         fixture.buildFixture.publishSdist("other", "1.0", "maker"));
     assertPasses(fixture.buildFixture.lock("--build-deps=source"));
     assertPasses(fixture.buildFixture.build("--build-deps=source"));
-    assertPasses(fixture.verify(), "build tools built from source: 1");
+    assertPasses(fixture.verify(), "build dependencies built from source: 1");
   }
 
   @Test
@@ -197,10 +198,11 @@ final class VerifyBuildInputsTest {
             .at("/inputs/build-requirements");
     Map<String, Consumer<ObjectNode>> editsByExpectedError =
         Map.of(
-            "leads to the build tool helper 2.0", editedRecipe -> editedRecipe.set("tools", tools),
-            "has no switch USE_CYTHON",
+            "does not need its locked build dependency helper 2.0",
+                editedRecipe -> editedRecipe.set("tools", tools),
+            "sets USE_CYTHON, which is not a build option",
                 editedRecipe -> editedRecipe.putArray("switches").add("USE_CYTHON"),
-            "runs setup.py", editedRecipe -> editedRecipe.put("front-end", "bdist_wheel"));
+            "builds with setup.py", editedRecipe -> editedRecipe.put("front-end", "bdist_wheel"));
     for (var change : editsByExpectedError.entrySet()) {
       ObjectNode editedRecipe = (ObjectNode) recipe.deepCopy();
       change.getValue().accept(editedRecipe);
@@ -226,9 +228,11 @@ final class VerifyBuildInputsTest {
     assertPasses(fixture.buildFixture.build("--source-date-epoch", "1500000000"));
     assertPasses(
         fixture.verify(),
-        "only the build record asks for --source-date-epoch=1500000000: demo 1.0");
+        "only the wheel's .build.json specifies --source-date-epoch=1500000000: demo 1.0");
     fixture.buildFixture.writeFile("asaman.toml", "source-date-epoch = '1600000000'");
-    assertFails(fixture.verify(), "source-date-epoch is 1500000000 in the record, not 1600000000");
+    assertFails(
+        fixture.verify(),
+        "source-date-epoch is 1500000000 in the build record, expected 1600000000");
     assertPasses(fixture.generate());
   }
 }

@@ -121,7 +121,7 @@ class VerifyChangesSinceCommitTest {
             formatLockFile(name).replace(wheelHash, "0".repeat(64)),
             formatLockFile(name).replace("!=", "=="))) {
       assertThat(listWheelsCheckedAfterChange(name, oldLock, formatLockFile(name))).hasSize(1);
-      assertThat(lastOutput).doesNotContain("counts as new");
+      assertThat(lastOutput).doesNotContain("verifying all packages");
     }
   }
 
@@ -137,7 +137,7 @@ class VerifyChangesSinceCommitTest {
                 + "0".repeat(64)
                 + "'}}")) {
       assertThat(listWheelsCheckedAfterChange("pylock.toml", oldLock, newLock)).hasSize(1);
-      assertThat(lastOutput).doesNotContain("counts as new");
+      assertThat(lastOutput).doesNotContain("verifying all packages");
     }
     assertThat(
             listWheelsCheckedAfterChange(
@@ -152,7 +152,7 @@ class VerifyChangesSinceCommitTest {
                 formatLockFile(REQUIREMENTS_FILE)))
         .hasSize(1);
     assertThat(lastOutput)
-        .contains("other indexes: the default (was -i https://team.invalid/)")
+        .contains("changed indexes: the default (was -i https://team.invalid/)")
         .doesNotContain("secret");
   }
 
@@ -189,14 +189,14 @@ class VerifyChangesSinceCommitTest {
   @Test
   void checksAllWheelsWhenOldLockFileIsUnusable() throws Exception {
     assertThat(listWheelsCheckedAfterChange(REQUIREMENTS_FILE, "tool==1.0", "tool==1.0")).isEmpty();
-    assertThat(lastOutput).contains("unchanged by their version");
+    assertThat(lastOutput).contains("skipped if their version is unchanged");
     assertThat(
             listWheelsCheckedAfterChange(
                 REQUIREMENTS_FILE, formatLockFile(REQUIREMENTS_FILE), "tool==1.0"))
         .hasSize(1);
     assertThat(listWheelsCheckedAfterChange("uv.lock", "<<<<<<<", formatLockFile("uv.lock")))
         .hasSize(1);
-    assertThat(lastOutput).contains("HEAD cannot be compared");
+    assertThat(lastOutput).contains("verifying all packages", "failed to compare with HEAD");
     String absoluteInclude = "-r " + write("pins", formatLockFile(REQUIREMENTS_FILE));
     assertThat(listWheelsCheckedAfterChange(REQUIREMENTS_FILE, absoluteInclude, absoluteInclude))
         .hasSize(1);
@@ -213,7 +213,7 @@ class VerifyChangesSinceCommitTest {
     String currentLockFile = write("uv.lock", formatLockFile("uv.lock"));
     assertThat(verify("uv.lock", write("uv.lock.old", formatLockFile("uv.lock"))).path("wheels"))
         .isEmpty();
-    assertThat(run("uv.lock", currentLockFile).err()).contains("is the file to verify");
+    assertThat(run("uv.lock", currentLockFile).err()).contains("the file to verify with itself");
     assertThat(run("uv.lock", "no-such-name").exitCode()).isEqualTo(2);
   }
 
@@ -326,7 +326,7 @@ class VerifyChangesSinceCommitTest {
     Path json = sharedTempDir.resolve("result.json");
     Files.deleteIfExists(json);
     Commands.Result result = run(name, baseline, "--json=" + json);
-    lastOutput = result.out() + result.err();
+    lastOutput = Commands.unwrap(result.out() + result.err());
     assertThat(json).as(lastOutput).exists();
     return JsonMapper.shared().readTree(json);
   }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.testing.Commands;
 import org.asaman.testing.Commands.Result;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
@@ -103,7 +104,7 @@ final class VerifyCommandTest {
     publishWithProvenance(PublishedWheelFixture.WHEEL_FILE_NAME, "2025-01-02", "else/tool");
     Result result = fixture.verify("tool==1.0");
     assertThat(result.exitCode()).as(result.err()).isZero();
-    assertThat(result.out())
+    assertThat(Commands.unwrap(result.out()))
         .contains(
             "publisher changed: tool 1.0 was published by GitHub else/tool, the release before by"
                 + " GitHub someone/tool");
@@ -114,7 +115,7 @@ final class VerifyCommandTest {
     publishWithProvenance("tool-0.9-py3-none-any.whl", "2025-01-01", "someone/tool");
     publishWithProvenance(PublishedWheelFixture.WHEEL_FILE_NAME, "2025-01-02", "");
     assertThat(fixture.verify("tool==1.0").out())
-        .contains("tool 1.0 was published by nobody that the index names, the release before by");
+        .contains("tool 1.0 was published by an unidentified publisher, the release before by");
   }
 
   /// A malicious index could list the SHA-256 of a clean wheel together with the SHA-512 of a
@@ -158,7 +159,8 @@ final class VerifyCommandTest {
         .isZero();
     Result failedRun = verifyPylockWithWheel("tool-1.0-py2-none-any.whl", hash);
     assertThat(failedRun.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(failedRun.out()).contains("which the index has for no tool-1.0-py2-none-any.whl");
+    assertThat(failedRun.out())
+        .contains("the index has no tool-1.0-py2-none-any.whl with the locked hash");
   }
 
   /// Writes a `pylock.toml` that lists one wheel with the given name and hash, and runs `asaman
@@ -244,7 +246,7 @@ final class VerifyCommandTest {
   void reportsUsageErrorForMissingFileOrUnpinnedVersion(String argument) {
     Result result = fixture.verify(argument);
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(result.err().lines()).hasSize(1);
+    assertThat(result.err()).matches("error: .*\n(  cause: .*\n)?hint: .*\n");
     assertThat(result.err()).contains(argument);
   }
 
@@ -254,7 +256,7 @@ final class VerifyCommandTest {
     Path file = Files.writeString(tempDir.resolve("x.recipe.json"), text);
     Result result = fixture.verify(file.toString());
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(result.err()).contains(file + ": is no recipe");
+    assertThat(result.err()).contains(file + ": the file is not a valid recipe");
   }
 
   @Test
@@ -370,7 +372,8 @@ final class VerifyCommandTest {
             """);
     Result result = fixture.verify(lock.toString());
     assertThat(result.exitCode()).isEqualTo(1);
-    assertThat(result.out()).contains("tool 1.0", "1 unknown", "a file of tool has no hash");
+    assertThat(Commands.unwrap(result.out()))
+        .contains("tool 1.0", "1 unknown", "a file of tool has no hash");
   }
 
   @Test
@@ -453,6 +456,6 @@ final class VerifyCommandTest {
     assertThat(result.out())
         .startsWith("1 of 3 wheels match their source distribution; 2 unknown\n")
         .contains("a      does not come from an index")
-        .contains("is not pinned; write other==VERSION");
+        .contains("is not pinned to an exact version\nhint: write other==VERSION");
   }
 }

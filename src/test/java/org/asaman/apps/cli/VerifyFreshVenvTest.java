@@ -28,7 +28,8 @@ final class VerifyFreshVenvTest {
     assertThat(freshVenvResult.exitCode())
         .as(freshVenvResult.err() + freshVenvResult.out())
         .isZero();
-    assertThat(freshVenvResult.out()).contains("pip ", "of the new environment, unchanged");
+    assertThat(Commands.unwrap(freshVenvResult.out()))
+        .contains("pip ", "(preinstalled and unchanged)");
 
     Path module = VirtualEnvironment.of(venvDir).sitePackages().resolve("pip/__init__.py");
     String originalSource = Files.readString(module);
@@ -40,7 +41,7 @@ final class VerifyFreshVenvTest {
     Files.writeString(module.resolveSibling("marker.py"), "MARKER = 1\n");
     Commands.Result tamperedVenvResult = verify(venvDir);
     assertThat(tamperedVenvResult.exitCode()).isEqualTo(1);
-    assertThat(tamperedVenvResult.out())
+    assertThat(Commands.unwrap(tamperedVenvResult.out()))
         .contains("is not the bytecode of", "pip/marker.py belongs to no package");
   }
 

@@ -56,7 +56,7 @@ final class VerifyLockedBuildDependenciesTest {
   @Test
   void rejectsPrebuiltWheelWhenSettingsRequireSourceBuild() throws Exception {
     forgeLockFile(SET_NO_BINARY_SCRIPT, "rm uv.toml");
-    assertExitCode(1, fixture.verify(), "tool 1.0, which your settings build from source");
+    assertExitCode(1, fixture.verify(), "tool 1.0, which you build from source");
     assertSyncRestoresLockFile();
   }
 
@@ -67,7 +67,7 @@ final class VerifyLockedBuildDependenciesTest {
     forgeLockFile(
         "echo \"packages.tool.patches = ['fix.patch']\" | cat - asaman.toml > new; mv new asaman.toml",
         "sed -i 1d asaman.toml");
-    assertExitCode(1, fixture.verify(), "tool 1.0, which your settings build from source");
+    assertExitCode(1, fixture.verify(), "tool 1.0, which you build from source");
     assertSyncRestoresLockFile();
   }
 
@@ -76,8 +76,7 @@ final class VerifyLockedBuildDependenciesTest {
     forgeLockFile(
         "echo \"build-deps = 'source'\" >> asaman.toml",
         "sed -i \"1i allow-binary = ['tool']\" asaman.toml");
-    assertExitCode(
-        1, fixture.verify(), "tool 1.0, which 'allow-binary' in your settings does not name");
+    assertExitCode(1, fixture.verify(), "tool 1.0, which is not in your `allow-binary` setting");
     assertSyncRestoresLockFile();
     assertExitCode(
         0,
@@ -101,7 +100,7 @@ final class VerifyLockedBuildDependenciesTest {
             + "'] }]\" > uv.toml",
         SET_NO_BINARY_SCRIPT);
     assertExitCode(
-        1, fixture.verify(), "tool-1.0.tar.gz and your build constraint tool==1.0: hash mismatch");
+        1, fixture.verify(), "hash mismatch for tool-1.0.tar.gz (build constraint tool==1.0)");
   }
 
   @Test

@@ -106,7 +106,7 @@ final class VerifyPrebuiltNativeWheelTest {
             "data"));
     assertThat(
             assertExitCode(
-                0, verify("-v"), "without a build", "not proved, only checked by hash: fast 1.0"))
+                0, verify("-v"), "without a build", "not proven, only checked by hash: fast 1.0"))
         .doesNotContain("unexplained");
     Path archive = tempDir.resolve("evidence.zip");
     assertExitCode(
@@ -116,7 +116,7 @@ final class VerifyPrebuiltNativeWheelTest {
     assertThat(ZipArchive.listFileNames(archive).orElseThrow())
         .contains("wheels/" + WHEEL_FILE_NAME, "sources/fast-1.0.tar.gz");
     for (String option : List.of("--strict", "--require=compiled", "--machine-code")) {
-      assertExitCode(1, verify(option), "cannot install its build tools");
+      assertExitCode(1, verify(option), "failed to install the build dependencies");
     }
   }
 
@@ -145,6 +145,6 @@ final class VerifyPrebuiltNativeWheelTest {
         1,
         verify("-v"),
         "(and " + (changedFiles.size() - 1) + " more files)",
-        "run asaman verify fast==1.0");
+        "run:\n  asaman verify fast==1.0");
   }
 }

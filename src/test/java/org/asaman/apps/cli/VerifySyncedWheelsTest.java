@@ -55,7 +55,7 @@ final class VerifySyncedWheelsTest {
     assertExitCode(
         0, fixture.sync("--only-binary", "demo"), "only-binary = [\"closed\", \"demo\"]");
     assertExitCode(
-        1, fixture.verify("--tries", "1"), "1 of 1 wheel matches", "as published: 0 of 1");
+        1, fixture.verify("--tries", "1"), "1 of 1 wheel matches", "published wheels: 0 of 1");
   }
 
   @Test
@@ -78,7 +78,8 @@ final class VerifySyncedWheelsTest {
             + "; sed -i -E 's/(\"version\" *: *\"3\\.[0-9]+\\.)/\\19/' "
             + DEMO_WHEEL
             + ".build.json");
-    assertThat(assertExitCode(1, fixture.verify(), "MARKER = 1")).doesNotContain("was changed:");
+    assertThat(assertExitCode(1, fixture.verify(), "MARKER = 1"))
+        .doesNotContainPattern("was\\s+changed");
   }
 
   @Test
@@ -134,11 +135,15 @@ final class VerifySyncedWheelsTest {
   void checksWheelHashesInLegacyProject() throws Exception {
     fixture.write("asaman.toml", "only-binary = ['closed']\n");
     fixture.runShell("sed -i 's/, from the settings//' " + LOCK_FILE + "; touch wheels/index.html");
-    assertExitCode(0, fixture.verify(), "add this table", "also has index.html");
+    assertExitCode(
+        0,
+        fixture.verify(),
+        "run `asaman sync --fix`, or add to",
+        "no verified-*.txt lists\n  index.html");
     fixture.runShell("cp ../marked/" + VERIFIED_REQUIREMENTS + " .");
     assertExitCode(1, fixture.verify(), "has different hashes");
     fixture.runShell("rm " + LOCK_FILE);
-    assertExitCode(1, fixture.verify(), "permits files that");
+    assertExitCode(1, fixture.verify(), "permits wheels that");
   }
 
   @Test
@@ -157,7 +162,7 @@ final class VerifySyncedWheelsTest {
   @Test
   void ignoresBuildDependencyPlantedInWheelsDirectory() throws Exception {
     new TestWheelWriter(fixture.projectDir.resolve("wheels")).add("tool", "2.0");
-    assertExitCode(0, fixture.sync("--upgrade"), "also has tool-2.0");
+    assertExitCode(0, fixture.sync("--upgrade"), "no verified-*.txt lists\n  tool-2.0");
     assertThat(fixture.read(LOCK_FILE)).doesNotContain("tool-2.0");
   }
 
@@ -195,7 +200,7 @@ final class VerifySyncedWheelsTest {
         0,
         fixture.sync("--dry-run", "--only-binary", "demo"),
         "would write to",
-        "would take as published\n + demo==1.0");
+        "would download the published wheel of\n + demo==1.0");
     assertExitCode(1, fixture.sync("--locked", "--only-binary", "demo"), "asaman.toml");
     fixture.runShell("test -z \"$(git status --porcelain)\"");
   }
@@ -235,8 +240,8 @@ final class VerifySyncedWheelsTest {
         1,
         fixture.verify("--since", "HEAD"),
         file,
-        "is not as asaman writes it",
-        "run asaman sync");
+        "differs from what asaman generates",
+        "run `asaman sync`");
     assertExitCode(0, fixture.sync("--locked"));
     assertExitCode(0, fixture.sync());
     fixture.runShell("git diff --exit-code");
@@ -245,12 +250,12 @@ final class VerifySyncedWheelsTest {
   @Test
   void suggestsWorkingRecoveryStepsForTamperedWheel() throws Exception {
     fixture.runShell("cp ../marked/" + DEMO_WHEEL + " wheels");
-    assertThat(assertExitCode(1, fixture.verify(), "delete it, and run asaman sync"))
+    assertThat(assertExitCode(1, fixture.verify(), "delete it\nhint: then run:\n  asaman sync"))
         .doesNotContain(VERIFIED_REQUIREMENTS);
     fixture.runShell("rm " + DEMO_WHEEL);
     assertExitCode(0, fixture.sync());
     fixture.runShell("git diff --exit-code -- . ':!*.json'; " + fixture.createWheelForgeryScript());
-    assertExitCode(1, fixture.verify(), "delete it and the lines of demo in ");
+    assertExitCode(1, fixture.verify(), "delete it\nhint: delete the lines of demo in ");
     fixture.runShell("rm " + DEMO_WHEEL + "; sed -i '/^demo/,/^$/d' " + VERIFIED_REQUIREMENTS);
     assertExitCode(0, fixture.sync());
     assertExitCode(0, fixture.verify());

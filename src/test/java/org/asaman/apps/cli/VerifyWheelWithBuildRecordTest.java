@@ -51,7 +51,8 @@ final class VerifyWheelWithBuildRecordTest {
             "--find-links",
             emptyDirectory.toString());
     assertThat(missingSdistResult.exitCode()).isEqualTo(1);
-    assertThat(missingSdistResult.out()).contains("the index lacks the source distribution");
+    assertThat(missingSdistResult.out())
+        .contains("the source distribution that the wheel was built from is not on the index");
   }
 
   @Test
@@ -78,11 +79,13 @@ final class VerifyWheelWithBuildRecordTest {
     Path wheel = build(new Suspect("clean", "pass"));
     Path record = Path.of(wheel + ".build.json");
     Files.writeString(wheel, "other");
-    assertThat(run("verify", wheel.toString()).err()).contains("hash mismatch").hasLineCount(1);
+    assertThat(run("verify", wheel.toString()).err())
+        .contains("hash mismatch")
+        .containsOnlyOnce("error:");
     Files.writeString(record, "{]");
     assertThat(run("verify", wheel.toString()).err())
-        .contains("is not a build record")
-        .hasLineCount(1);
+        .contains("is not a valid build record")
+        .containsOnlyOnce("error:");
   }
 
   private static void editBuildRecord(Path wheel, String regex, String replacement)
@@ -121,7 +124,7 @@ final class VerifyWheelWithBuildRecordTest {
     editBuildRecord(wheel, "\"version\" : \"1.0\"", "\"version\" : \"2.0\"");
     Commands.Result result = run("verify", wheel.toString());
     assertThat(result.exitCode()).isEqualTo(2);
-    assertThat(result.err()).contains("has the build record of another release");
+    assertThat(result.err()).contains("describes another package or version");
   }
 
   /// An attacker could record a config setting such as `--build-lib=tests`, which makes setuptools
@@ -136,7 +139,7 @@ final class VerifyWheelWithBuildRecordTest {
         "\"config-settings\" : { \"--global-option\": [\"build\", \"--build-lib=tests\"] }");
     Commands.Result result = run("verify", wheel.toString());
     assertThat(result.exitCode()).isEqualTo(2);
-    assertThat(result.err()).contains("was built with extra settings");
+    assertThat(result.err()).contains("was built with different settings than yours");
   }
 
   @Test
@@ -148,15 +151,15 @@ final class VerifyWheelWithBuildRecordTest {
     Commands.Result renamedWheelResult = run("verify", otherWheel.toString());
     assertThat(renamedWheelResult.exitCode()).isEqualTo(2);
     assertThat(renamedWheelResult.err())
-        .contains("its build record says clean-1.0-py3-none-any.whl")
-        .hasLineCount(1);
+        .contains("rename it back to clean-1.0-py3-none-any.whl")
+        .containsOnlyOnce("error:");
     editBuildRecord(
         otherWheel,
         "\"filename\" : \"clean-1.0-py3-none-any.whl\"",
         "\"filename\" : \"" + name + "\"");
     Commands.Result editedRecordResult = run("verify", otherWheel.toString());
     assertThat(editedRecordResult.exitCode()).isEqualTo(2);
-    assertThat(editedRecordResult.err()).contains("has the build record of another release");
+    assertThat(editedRecordResult.err()).contains("describes another package or version");
   }
 
   @ParameterizedTest
@@ -168,7 +171,7 @@ final class VerifyWheelWithBuildRecordTest {
         wheel, "\"filename\" : \"clean-1.0.tar.gz\"", "\"filename\" : \"" + path + "\"");
     Commands.Result result = run("verify", wheel.toString());
     assertThat(result.exitCode()).isEqualTo(2);
-    assertThat(result.err()).contains("is not a build record").hasLineCount(1);
+    assertThat(result.err()).contains("is not a valid build record").containsOnlyOnce("error:");
     assertThat(tempDir.resolve("planted.tar.gz")).doesNotExist();
   }
 
@@ -182,7 +185,8 @@ final class VerifyWheelWithBuildRecordTest {
       Commands.Result result =
           createRunner(Optional.empty()).runWithStore("other", "verify", wheel.toString());
       assertThat(result.exitCode()).isEqualTo(1);
-      assertThat(result.err() + result.out()).contains("nowhere else with its hash");
+      assertThat(Commands.unwrap(result.err() + result.out()))
+          .contains("nowhere else with its hash");
       assertThat(index.requests()).isEmpty();
     }
   }

@@ -97,8 +97,9 @@ class VerifyWithIndexMirrorTest {
     var result =
         fixture.verify(Files.writeString(tempDir.resolve("r.txt"), requirement).toString());
     assertThat(result.exitCode()).as(result.out()).isZero();
-    assertThat(result.err()).contains("not verified: tool 1.0 " + sha512(OTHER_CONTENT));
-    assertThat(result.out()).contains("left out: 1 hash not in the index");
+    assertThat(result.err())
+        .contains("hashes were not verified", "tool 1.0 " + sha512(OTHER_CONTENT));
+    assertThat(result.out()).contains("skipped: 1 hash not in the index");
     assertThat(verify("r.txt", requirementWithoutWheelHash)).containsExactly("differs");
     fixture.index.add(
         "tool", "tool-1.0-1-py3-none-any.whl", new byte[] {2}, METADATA_WITHOUT_HASHES);
@@ -132,7 +133,9 @@ class VerifyWithIndexMirrorTest {
     String outputDir = tempDir.resolve("out").toString();
     var buildResult = fixture.run("-r", lock, "-o", outputDir);
     assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
-    assertThat(buildResult.err()).contains("2025-01-02").doesNotContain("upload date is not known");
+    assertThat(buildResult.err())
+        .contains("2025-01-02")
+        .doesNotContain("upload date of its sdist is unknown");
     String findLinksDir = fixture.writeLocalWheel(fixture.originalWheel()).getParent().toString();
     assertThat(
             fixture
@@ -146,7 +149,7 @@ class VerifyWithIndexMirrorTest {
                     "--exclude-newer",
                     "2020-01-01")
                 .err())
-        .contains("does not apply to build tools from --find-links: tool 1.0");
+        .contains("does not apply to packages from `--find-links`", "build dependencies: tool 1.0");
   }
 
   private static String sha512(byte[] content) throws Exception {

@@ -67,7 +67,7 @@ final class VerifyWithoutBuildingTest {
     assertThat(fixture.readResults()).isEqualTo(firstResults);
     verifyExpectingExitCode(1, file, "--quick", "--require", "match");
     assertThat(verifyExpectingExitCode(2, file, "--quick", "--sign", "key.pem").err())
-        .contains("no rebuild to sign");
+        .contains("`--sign` requires a rebuild");
   }
 
   @ParameterizedTest
@@ -127,7 +127,7 @@ final class VerifyWithoutBuildingTest {
             fixture.sdist,
             fixture.createWheel(PURE_VERSION_AND_TAG, SinglePackageIndexFixture.TAMPERED_MODULE));
     assertThat(verifyExpectingExitCode(1, file).err())
-        .containsSubsequence("tool 1.0 is unexplained so far", "differs tool");
+        .containsSubsequence("tool 1.0: the wheel differs from its sdist", "differs tool");
     assertThat(readResultFields("/tries")).containsExactly("1");
     assertThat(verifyExpectingExitCode(1, file, "--quick").out()).contains("unexplained tool");
   }

@@ -90,7 +90,7 @@ final class GitRepositoryCheckResultStoreTest {
                   List.of(),
                   Optional.empty())));
       assertThat(findRejectionReasons(database, true))
-          .containsExactly("repository-differs: the commit is on no branch");
+          .containsExactly("repository-differs: the commit is on no branch of the repository");
       assertThat(findRejectionReasons(database, false)).isEmpty();
       assertThat(database.createRequestedWheelQueries().findNonMatching()).hasSize(1);
       assertThat(

@@ -20,6 +20,6 @@ final class SqliteVerificationDatabaseTest extends WheelVerificationDatabaseTest
     assertThatThrownBy(
             () -> WheelVerificationDatabase.open(tempDir.resolve("no/such/folder.db").toString()))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("the database cannot be opened");
+        .hasMessageContaining("failed to open the server's database");
   }
 }
