@@ -130,7 +130,7 @@ final class DependencyFileReaderTest {
                     Requirements.LINUX,
                     GroupAndExtraSelection.toBuild(Set.of("docs"), Set.of())));
     assertThat(ProblemFormatter.oneLine(error.problem()))
-        .contains("has no group 'docs'; it has dev");
+        .contains("has no group 'docs'; use one of: dev");
   }
 
   /// The extras `old` and `new` and the group `dev` each require a different version of `idna`.
@@ -284,17 +284,17 @@ final class DependencyFileReaderTest {
       quoteCharacter = '^',
       textBlock =
           """
-          pylock.toml | lock-version = "2.0" | :1:1: pylock.toml of format 2.0 is not known
+          pylock.toml | lock-version = "2.0" | :1:1: unsupported pylock.toml version 2.0
           pylock.toml | created-by = "x"     | :1:1: has no 'lock-version'
-          pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a"\\nversion = "1"\\nsdist = {}        | :5:1: a file of a has no strong hash
+          pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a"\\nversion = "1"\\nsdist = {}        | :5:1: a file of a has no sha256, sha384 or sha512 hash
           pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a b"                                   | :3:1: 'name': 'a b' is not a project name
           pylock.toml | lock-version = "1.0"\\npackages = 3                                                  | :2:1: 'packages' must be an array of tables
-          uv.lock     | version = 2                                                                          | :1:1: uv.lock of format 2 is not known
-          uv.lock     | version = 1                                                                          | :1:1: no package is the project that was locked
-          uv.lock     | version = 1\\n[[package]]\\nname = "p"\\nsource = { virtual = "." }\\ndependencies = [{ name = "q" }] | :5:19: q is needed, and the lock has no such package
-          pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a"\\n[packages.archive]\\nurl = "https:a.tar.gz"\\nhashes = { sha256 = "%s" } | :5:1: 'url': 'https:a.tar.gz' is not an http or https address
+          uv.lock     | version = 2                                                                          | :1:1: unsupported uv.lock version 2
+          uv.lock     | version = 1                                                                          | :1:1: the lock file has no entry for the project itself
+          uv.lock     | version = 1\\n[[package]]\\nname = "p"\\nsource = { virtual = "." }\\ndependencies = [{ name = "q" }] | :5:19: q is required, but missing from the lock file
+          pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a"\\n[packages.archive]\\nurl = "https:a.tar.gz"\\nhashes = { sha256 = "%s" } | :5:1: 'url': 'https:a.tar.gz' is not an http or https URL
           poetry.lock | x = 1                                                                                | :1:1: has no 'metadata'
-          poetry.lock | [metadata]\\nlock-version = "3.0"                                                    | :2:1: poetry.lock of format 3.0 is not known
+          poetry.lock | [metadata]\\nlock-version = "3.0"                                                    | :2:1: unsupported poetry.lock version 3.0
           """)
   void reportsLineAndColumnOfErrorInLockFile(String fileName, String text, String expectedError)
       throws IOException {

@@ -41,7 +41,8 @@ class BuildRecordTest {
       Path file = Files.writeString(folder.resolve("a.build.json"), invalidJson);
       assertThatThrownBy(() -> BuildRecord.read(file))
           .isInstanceOf(AsamanException.class)
-          .hasMessageStartingWith(file + ": is not a build record")
+          .hasMessageStartingWith(file + ": the file is not a ")
+          .hasMessageContaining("build record")
           .hasMessageNotContaining("\n");
     }
     assertThatThrownBy(() -> BuildRecord.read(folder.resolve("missing")))

@@ -76,7 +76,7 @@ class AcceptedFindingsFileTest {
       delimiter = '|',
       value = {
         "version = 1|version = 2|upgrade asaman",
-        "reason = \"read\"|reason = \" \"|say why",
+        "reason = \"read\"|reason = \" \"|expected an explanation of why",
         "source = \"nothing\"||no 'source'",
         "check =|<<<<<<< HEAD|asaman-accepted.toml:9"
       })

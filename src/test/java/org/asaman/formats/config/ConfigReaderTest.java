@@ -39,7 +39,7 @@ final class ConfigReaderTest {
     OtherUser.owns(settingsFile);
     assertThatThrownBy(() -> readSettings())
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(settingsFile + ": belongs to ");
+        .hasMessageContainingAll(settingsFile + ": refusing to use", "it belongs to ");
     OtherUser.owns(requirements);
     assertThat(readSettings().seeds()).hasSize(1);
   }
@@ -57,6 +57,6 @@ final class ConfigReaderTest {
     OtherUser.owns(settingsFile);
     assertThatThrownBy(() -> readSettings())
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(settingsFile + ": belongs to ");
+        .hasMessageContainingAll(settingsFile + ": refusing to use", "it belongs to ");
   }
 }

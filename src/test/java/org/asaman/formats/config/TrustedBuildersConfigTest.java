@@ -78,16 +78,16 @@ final class TrustedBuildersConfigTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      quoteCharacter = '`',
+      quoteCharacter = '^',
       value = {
-        "name = 'lab'; evidence = 'e'|has no 'key'",
+        "name = 'lab'; evidence = 'e'|has no `key`",
         "name = 'lab'; key = 'no key'; evidence = 'e'|is not a public key",
         "name = 'lab'; key = 'ONE'|evidence",
-        "name = 'this machine'; key = 'ONE'; evidence = 'e'|a rebuild here counts anyway",
+        "name = 'this machine'; key = 'ONE'; evidence = 'e'|is reserved for local rebuilds",
         "name = 'lab'; key = 'ONE'; evidence = 'e'; quorum = 2|quorum",
-        "name = 'lab'; key = 'ONE'; evidence = 'e'; format = 'x'|'x' is none of",
-        "name = 'other'; key = 'TWO'; evidence = 'e'|another builder has the same key",
-        "name = 'second'; key = 'ONE'; evidence = 'e'|there are two builders 'second'"
+        "name = 'lab'; key = 'ONE'; evidence = 'e'; format = 'x'|'x', expected one of",
+        "name = 'other'; key = 'TWO'; evidence = 'e'|the same key is listed twice",
+        "name = 'second'; key = 'ONE'; evidence = 'e'|two trusted builders are named 'second'"
       })
   void rejectsInvalidOrDuplicateBuilder(String lines, String expectedMessage) {
     String validBuilder = builderTable("name = 'second'; key = 'TWO'; evidence = 'e'");
@@ -103,7 +103,6 @@ final class TrustedBuildersConfigTest {
     assertThatThrownBy(() ->
             read(trustTable(quorum) + builderTable("name = 'lab'; key = 'ONE'; evidence = 'e'")))
         .hasMessageContaining(expectedMessage);
-    assertThatThrownBy(() -> read("[tool.asaman.trust]\n"))
-        .hasMessageContaining("'quorum' is missing");
+    assertThatThrownBy(() -> read("[tool.asaman.trust]\n")).hasMessageContaining("has no `quorum`");
   }
 }

@@ -53,7 +53,7 @@ final class SigningKeyTest {
     "rsa.pem, neither a P-256 nor an Ed25519 key",
     "p384.pem, neither a P-256 nor an Ed25519 key",
     "ssh-encrypted.pem, ssh-keygen -p",
-    "SigningKeyTest.class, no private half"
+    "SigningKeyTest.class, contains no private key"
   })
   void explainsWhyKeyIsUnusable(String name, String expectedMessage) {
     assertThatExceptionOfType(AsamanException.class)
@@ -70,7 +70,7 @@ final class SigningKeyTest {
         .isEqualTo(key.verifyingKey());
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> SigningKey.read(file, () -> "other".toCharArray()))
-        .withMessageContaining("has another passphrase");
+        .withMessageContaining("wrong passphrase");
   }
 
   @Test
@@ -78,7 +78,7 @@ final class SigningKeyTest {
     SigningKey key = SigningKey.generate();
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> key.toPem("Käse".toCharArray()))
-        .withMessageContaining("not ASCII");
+        .withMessageContaining("only printable ASCII");
     Path file = folder.resolve("key.pem");
     Files.writeString(file, key.verifyingKey().toPem().replaceFirst("...\n-----END", "\n-----END"));
     assertThatExceptionOfType(AsamanException.class)

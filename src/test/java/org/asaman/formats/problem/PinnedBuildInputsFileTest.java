@@ -9,17 +9,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PinnedBuildInputsFileTest {
   @ParameterizedTest
   @CsvSource({
-    "pyproject.build.toml, PROJECT_LOCK, run asaman lock .",
-    "lib/pyproject.build.toml, PROJECT_LOCK, run asaman lock lib",
-    "pyproject.build.toml, REQUIREMENTS_LOCK, run asaman lock --upgrade a pyproject.txt",
-    "all.toml, BUNDLE, run asaman lock --upgrade a and asaman bundle",
-    "a.json, RECORD_OR_RECIPE, make this file again"
+    "pyproject.build.toml, PROJECT_LOCK, build lock, run `asaman lock .`",
+    "lib/pyproject.build.toml, PROJECT_LOCK, build lock, run `asaman lock lib`",
+    "pyproject.build.toml, REQUIREMENTS_LOCK, build lock, 'run `asaman sync --upgrade a`;"
+        + " if the project does not use `asaman sync`,"
+        + " run instead `asaman lock --upgrade a pyproject.txt`'",
+    "all.toml, BUNDLE, bundle's build lock,"
+        + " run `asaman lock --upgrade a`; then run `asaman bundle`",
+    "a.json, RECORD_OR_RECIPE, list of build inputs, generate this file again"
   })
   void explainsHowToRegenerateOutdatedLockFile(
-      Path path, PinnedBuildInputsFile.Kind kind, String expectedHint) {
+      Path path, PinnedBuildInputsFile.Kind kind, String expectedNoun, String expectedHint) {
     assertThat(
             ProblemFormatter.oneLine(
                 new Problem.StaleLock(new PinnedBuildInputsFile(path, kind), "why", "a")))
-        .isEqualTo(path + ": is out of date: why; check what changed, then " + expectedHint);
+        .isEqualTo(
+            "%s: the %s is out of date: why; check what changed, then %s",
+            path, expectedNoun, expectedHint);
   }
 }

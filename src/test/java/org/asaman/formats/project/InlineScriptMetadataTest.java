@@ -51,7 +51,7 @@ class InlineScriptMetadataTest {
   void rejectsCondaAndPixiDependencyFilesAsUnsupported(String name) throws IOException {
     Path file = Files.createFile(folder.resolve(name));
     assertThatThrownBy(() -> ProjectDependencyFiles.resolveDependencyFile(file))
-        .hasMessageContaining("conda or pixi");
+        .hasMessageContaining("conda and pixi files are not supported");
   }
 
   @ParameterizedTest
@@ -74,7 +74,7 @@ class InlineScriptMetadataTest {
             folder.resolve("tool.py"),
             template.formatted("# [tool.asaman.verify]\n# strict = true\n"));
     assertThatThrownBy(() -> InlineScriptMetadata.read(script))
-        .hasMessageContaining("block of metadata");
+        .hasMessageFindingMatch("inline script metadata|a second `# /// script` block");
   }
 
   @ParameterizedTest

@@ -44,17 +44,21 @@ class RequirementsReaderTest {
         -r missing.txt
         --nonsense
         """);
+    String correctLineHint = "; correct or remove this line";
+    String useReleaseHint =
+        "; require a released version with `==`, or a source archive with its hash";
     assertThat(readErrorMessages())
         .containsExactly(
-            "r.txt:2: 'foo=1.0': expected '==' rather than '=' at '=1.0'",
-            "other.txt:2: an editable requirement cannot be built reproducibly; name a release"
-                + " (NAME==VERSION) or an archive with its hash",
-            "r.txt:4: a checkout from version control can change at any time; pin a whole git commit (@HASH), or name a"
-                + " release (NAME==VERSION) or an archive with its hash",
-            "r.txt:5: a requirements file is not read from the network: it can change; download it"
-                + " and name the file",
-            "r.txt:6: 'missing.txt': not found",
-            "r.txt:7: '--nonsense' is not an option that a requirements file may have");
+            "r.txt:2: 'foo=1.0': expected '==' rather than '=' at '=1.0'" + correctLineHint,
+            "other.txt:2: an editable requirement cannot be built reproducibly" + useReleaseHint,
+            "r.txt:4: the version control URL is not pinned to a Git commit;"
+                + " use a Git URL that ends in `@` and a full commit hash"
+                + useReleaseHint,
+            "r.txt:5: cannot include a requirements file from a URL, because its content can"
+                + " change; download the file, and include it by its path",
+            "r.txt:6: 'missing.txt': file not found; check the path and its permissions",
+            "r.txt:7: '--nonsense' is not a supported option in a requirements file"
+                + correctLineHint);
   }
 
   /// The first `-r` path is quoted because, as in pip, Windows backslashes are lost outside quotes.
@@ -83,7 +87,8 @@ class RequirementsReaderTest {
 
   @Test
   void reportsMissingFile() {
-    assertThat(readErrorMessages()).containsExactly("r.txt: not found");
+    assertThat(readErrorMessages())
+        .containsExactly("r.txt: file not found; check the path and its permissions");
   }
 
   @Test
@@ -111,7 +116,8 @@ class RequirementsReaderTest {
     }
     write("20.txt", "");
     assertThat(readErrorMessages())
-        .anySatisfy(problem -> assertThat(problem).endsWith("more than 1000 files are included"));
+        .anySatisfy(problem ->
+            assertThat(problem).contains("more than 1000 files are included; use fewer"));
     assertThat(readErrorMessages()).hasSizeLessThan(50);
   }
 
@@ -184,9 +190,10 @@ class RequirementsReaderTest {
     write("r.txt", "-c c.txt\nfoo==1 --hash=sha256:" + HASH_A + "\n");
     assertThat(catchThrowableOfType(AsamanException.class, () -> read().applicableLines(POSIX)))
         .hasMessageEndingWith(
-            "r.txt:2: none of the hashes of 'foo==1' is among those of its constraint; see "
+            "r.txt:2: none of the hashes of 'foo==1' is allowed by its constraint;"
+                + " compare them with "
                 + folder
-                + "/c.txt:1");
+                + "/c.txt:1, and correct the wrong ones");
   }
 
   @Test
@@ -231,10 +238,10 @@ class RequirementsReaderTest {
             ProblemFormatter.oneLine(problem).replaceFirst(";.*", "").replace(folder + "/", ""))
         .containsExactly(
             "r.txt:2: 'foo==1.0' has no hash",
-            "r.txt:3: 'foo' has no single version",
-            "r.txt:4: 'foo' has no single version",
+            "r.txt:3: 'foo' is not pinned to an exact version",
+            "r.txt:4: 'foo' is not pinned to an exact version",
             "r.txt:5: 'foo-1.0.tar.gz' has no hash",
-            "r.txt:8: 'foo.tar.lz' is not an archive that can be read");
+            "r.txt:8: 'foo.tar.lz' has an unsupported archive format");
     assertThat(validateForBuild(lines, /* hashesRequired= */ false)).hasSize(1);
   }
 
@@ -282,13 +289,16 @@ class RequirementsReaderTest {
       assertThat(readErrorMessages())
           .singleElement()
           .asString()
-          .startsWith("r.txt: is not a requirements file");
+          .startsWith("r.txt: this is not a requirements file");
     }
   }
 
   @Test
   void rejectsInvalidUtf8OutsideComments() throws IOException {
     Files.writeString(folder.resolve("r.txt"), "-f caf\u00e9\n", ISO_8859_1);
-    assertThat(readErrorMessages()).containsExactly("r.txt: not UTF-8 text; save it as UTF-8");
+    assertThat(readErrorMessages())
+        .containsExactly(
+            "r.txt: the file is not UTF-8 text;"
+                + " check that it is a requirements file, and save it as UTF-8");
   }
 }

@@ -246,7 +246,8 @@ final class TrustedAttestationFetcherTest {
           .isFalse();
     }
     assertThat(events).hasSize(1);
-    assertThat(events.getFirst().toString()).contains("no evidence of gone");
+    assertThat(events.getFirst().toString())
+        .contains("failed to download the signed results of trusted builder gone");
   }
 
   private static byte[] readValidAttestation(BuildType buildType) throws IOException {

@@ -76,7 +76,7 @@ class DiffPreviewSelectorTest {
     assertThat(
             VerificationMessageFormatter.describeFinding(
                 createChangedFileFinding("b\na\n", "a\nb\n")))
-        .isEqualTo("has a line in another place than the source: b");
+        .isEqualTo("has a line at a different position than in the source: b");
   }
 
   @Test

@@ -16,6 +16,6 @@ final class LargeDownloadNoticeTest {
     assertThat(LargeDownloadNotice.forFileSizes(List.of(fileSize, fileSize, OptionalLong.empty())))
         .contains(new ProgressEvent.Note("files to download: 3 (at least 120 MB)"));
     assertThat(LargeDownloadNotice.forFileSizes(Collections.nCopies(200, OptionalLong.empty())))
-        .contains(new ProgressEvent.Note("files to download: 200 (the index states no sizes)"));
+        .contains(new ProgressEvent.Note("files to download: 200 (total size unknown)"));
   }
 }

@@ -348,9 +348,9 @@ class GitRepositoryCheckTest {
     attest("o/jobs", "demo-1.0.tar.gz", hashPublishedSdist());
     assertStatus("1.0", Status.UNKNOWN, ProblemReason.UNREACHABLE);
     gitServer.commit("o/jobs", Map.of("release.yml", ""));
-    assertFallsBackToMetadata("o/jobs does not hold the project");
+    assertFallsBackToMetadata("o/jobs does not contain the project");
     gitServer.commit("o/jobs", Map.of("pyproject.toml", "[project]\nname = 'jobs'\n"));
-    assertFallsBackToMetadata("o/jobs does not hold the project");
+    assertFallsBackToMetadata("o/jobs does not contain the project");
     gitServer.commit("o/jobs", Map.of("setup.py", "setup(name=title())"));
     assertThat(check("1.0").isVerified()).isFalse();
     gitServer.commit("o/jobs", createProjectFiles("lib/", TAMPERED_CODE));

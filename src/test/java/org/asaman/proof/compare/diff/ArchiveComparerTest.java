@@ -211,13 +211,13 @@ final class ArchiveComparerTest {
     ArchiveComparer comparer = new ArchiveComparer();
     assertThatThrownBy(() -> comparer.compare(wheel, sdist))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("neither two wheels nor two sdists");
+        .hasMessageContaining("expected two wheels or two sdists");
     assertThatThrownBy(() -> comparer.compare(wheel, corruptWheel))
         .isInstanceOf(AsamanException.class)
-        .hasMessageStartingWith(corruptWheel + ": cannot be read");
+        .hasMessageStartingWith(corruptWheel + ": failed to read the archive");
     assertThatThrownBy(() -> comparer.compare(wheel, tempDir.resolve("gone.whl")))
         .isInstanceOf(AsamanException.class)
-        .hasMessageEndingWith("gone.whl: not found");
+        .hasMessageContaining("gone.whl: file not found");
   }
 
   @Test

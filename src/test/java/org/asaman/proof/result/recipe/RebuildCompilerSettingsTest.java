@@ -34,6 +34,6 @@ final class RebuildCompilerSettingsTest {
   void rejectsPythonInterpreterAmongCompilerPackages() throws IOException {
     assertThat(loadSettingsFromLock("compilers").parseToolchain()).isPresent();
     assertThatThrownBy(() -> loadSettingsFromLock("hermetic"))
-        .hasMessageContaining("may pin a Python");
+        .hasMessageContaining("may select a Python");
   }
 }
