@@ -103,7 +103,7 @@ record CythonGeneratedFileVerifier(
           jobs.remove(job);
         } else if (fingerprint != null) {
           collector.findings.addUncheckedFile(
-              job.outputPath(), "Cython " + cythonVersion + " generates different content");
+              job.outputPath(), "Cython " + cythonVersion + " gives other content");
         }
       }
       if (jobs.isEmpty()) {

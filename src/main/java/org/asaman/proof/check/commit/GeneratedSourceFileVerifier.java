@@ -160,8 +160,8 @@ record GeneratedSourceFileVerifier(
         remainingFindings.findings.addUncheckedFile(
             path,
             builtFingerprint == null
-                ? "a build of the commit does not produce it"
-                : "a build of the commit produces different content");
+                ? "a build of the commit does not make it"
+                : "a build of the commit gives other content");
       }
     }
   }

@@ -179,7 +179,7 @@ record RebuildResultFinalizer(
                         FindingType.NOT_CHECKED, machineCodeFinding.orElseThrow().path())
                     .withHeadlineDetail(
                         new FindingHeadlineDetail.Remark(
-                            "its sdist locks no compilers for this Python version"))
+                            "this hermetic release has no pins for its Python"))
                     .asNote()))
         : comparison.rejectUnverifiedMachineCode();
   }
