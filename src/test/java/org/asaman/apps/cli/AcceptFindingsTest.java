@@ -80,7 +80,8 @@ final class AcceptFindingsTest {
   private String verifyExpectingExitCode(int exitCode, String... options) throws IOException {
     Commands.Result result = fixture.verify(requirementsFile, options);
     assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
-    return result.out();
+    // Undo line wrapping, so that a phrase is found wherever the report breaks it.
+    return result.out().replaceAll("\\s+", " ");
   }
 
   private void acceptFindings() throws IOException {
@@ -118,7 +119,7 @@ final class AcceptFindingsTest {
         "1.2",
         Map.of("extra.py", EXTRA_MODULE_SOURCE + "print('marker')\n", "other.py", "third = 3\n"));
     assertThat(verifyExpectingExitCode(1, "--quick", "-v"))
-        .contains("the accepted file does not give: print('marker')")
+        .contains("is not in the accepted file: print('marker')")
         .doesNotContain("first = 1", "other.py");
     publishRelease("1.3", Map.of("extra.py", EXTRA_MODULE_SOURCE));
     acceptFindings();
@@ -254,7 +255,7 @@ final class AcceptFindingsTest {
             "1.0" + PURE_WHEEL_TAG_SUFFIX, SinglePackageIndexFixture.TAMPERED_MODULE));
     verifyExpectingExitCode(0);
     assertThat(verifyExpectingExitCode(0, "--quick"))
-        .contains("passes by a rebuild in this machine's cache");
+        .contains("passes because of a cached rebuild");
     acceptFindings();
     assertThat(readAcceptedSubjects()).containsExactly("tool.py");
   }

@@ -2,6 +2,7 @@ package org.asaman.apps.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.asaman.apps.cli.ErrorOutputAssertions.assertOnlyErrors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -93,8 +94,8 @@ final class AsamanCommandTest {
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(result.err())
         .contains(
-            "oddpkg-1.0.tar.gz: member 'PKG-INFO': says it is evil 2.0, but the file is named as"
-                + " oddpkg 1.0\n");
+            "oddpkg-1.0.tar.gz\n",
+            "member 'PKG-INFO' says it is evil 2.0, but the file is named as oddpkg 1.0\n");
     assertThat(tempDir.resolve("wheels")).isEmptyDirectory();
   }
 
@@ -104,17 +105,17 @@ final class AsamanCommandTest {
     Files.setPosixFilePermissions(sharedDirectory, PosixFilePermissions.fromString("rwxrwxrwx"));
     Path sdist = new SdistBuilder("evil", "2.0").write(tempDir);
     String misnamedSdist = Files.move(sdist, tempDir.resolve("oddpkg-1.0.tar.gz")).toString();
-    String warning = "other users can rename folders in " + sharedDirectory;
+    String warning = "they can rename directories in " + sharedDirectory;
     assertThat(run("-s", misnamedSdist, "--store", sharedDirectory + "/a/store").err())
         .containsOnlyOnce(warning);
     assertThat(run("-s", misnamedSdist, "--store", sharedDirectory + "/a/store").err())
         .doesNotContain(warning);
-    assertThat(run("-s", misnamedSdist).err()).doesNotContain("rename folders");
+    assertThat(run("-s", misnamedSdist).err()).doesNotContain("rename directories");
     Map<String, String> ciEnvironment = new HashMap<>(System.getenv());
     ciEnvironment.put("CI", "true");
     assertThat(
             run(ciEnvironment, "-s", misnamedSdist, "--store", sharedDirectory + "/b/store").err())
-        .doesNotContain("rename folders");
+        .doesNotContain("rename directories");
   }
 
   @Test
@@ -195,7 +196,7 @@ final class AsamanCommandTest {
     assertThat(resolveOutputFile("good-1.0-py3-none-any.whl")).exists();
     assertThat(result.err())
         .contains("No module named 'not_there_at_all'")
-        .contains("the build needs not_there_at_all", "'extra-build-requires' in")
+        .contains("the build needs not_there_at_all", "extra-build-requires = [")
         .containsPattern("log: " + tempDir.resolve("store/logs") + "/bad-1\\.0-[0-9a-f]{8}\\.log");
     Path log = Path.of(result.err().replaceFirst("(?s).*log: (\\S+).*", "$1"));
     assertThat(log).content().contains("Traceback");
@@ -256,7 +257,7 @@ final class AsamanCommandTest {
     CommandResult result = run("-d", sdistDirectory.toString());
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.err())
-        .contains("asking 1.0: its build backend asks again for what is installed");
+        .contains("cannot build asking 1.0", "requests dependencies that are already installed");
     assertThat(resolveOutputFile("good-1.0-py3-none-any.whl")).exists();
   }
 
@@ -363,12 +364,16 @@ final class AsamanCommandTest {
     CommandResult result = run("-r", requirementsFile.toString());
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(
-            result.err().lines().map(line -> line.replaceAll(".*requirements.txt:(\\d):.*", "$1")))
+            result
+                .err()
+                .lines()
+                .filter(line -> !line.matches("(  |hint: ).*"))
+                .map(line -> line.replaceAll(".*requirements.txt:(\\d):.*", "$1")))
         .containsExactlyInAnyOrder("1", "2", "3", "4");
   }
 
   @Test
-  void exitsWith2AndOneLineErrorOnInvalidUsage() {
+  void exitsWith2AndOneErrorOnInvalidUsage() {
     for (String[] invalidArguments :
         new String[][] {
           {"--nonsense"},
@@ -387,7 +392,7 @@ final class AsamanCommandTest {
       assertThat(result.exitCode())
           .as(String.join(" ", invalidArguments) + result.err())
           .isEqualTo(2);
-      assertThat(result.err().lines()).as(result.err()).hasSize(1);
+      assertOnlyErrors(1, result.err());
       assertThat(result.err()).startsWith("error: ").doesNotContain("Exception");
     }
   }
@@ -440,9 +445,9 @@ final class AsamanCommandTest {
 
   @Test
   void suggestsCorrectionForTyposAndPipStyleArguments() {
-    assertThat(run("wheel").err()).contains("unknown command 'wheel'; use asaman build; ");
-    assertThat(run("biuld").err()).contains("use build; ");
-    assertThat(run("build", "--wheel-dir", "x").err()).contains("use --output; ");
+    assertThat(run("wheel").err()).contains("unknown command 'wheel'", "\n  asaman build\n");
+    assertThat(run("biuld").err()).contains("did you mean `build`?");
+    assertThat(run("build", "--wheel-dir", "x").err()).contains("did you mean `--output`?");
   }
 
   @Test
@@ -491,9 +496,10 @@ final class AsamanCommandTest {
     assertThat(readRecordedSourceDateEpoch()).isEqualTo("1500000000");
     Files.writeString(settings, "source-date-epoc = 3\n");
     assertThat(run("build", sdist.toString()).err())
-        .contains(settings + ":1:1: unknown key 'source-date-epoc'; use 'source-date-epoch'");
+        .contains(
+            settings + ":1:1: unknown key 'source-date-epoc'", "hint: use 'source-date-epoch'");
     Files.writeString(settings, "python = \"./mine\"\n");
-    assertThat(run("build", sdist.toString()).err()).contains("not the name of a program");
+    assertThat(run("build", sdist.toString()).err()).contains("must be the name of a program");
   }
 
   private String readRecordedSourceDateEpoch() throws IOException {
@@ -512,7 +518,7 @@ final class AsamanCommandTest {
             .write(tempDir);
     CommandResult result = run("-s", sdist.toString());
     assertThat(result.exitCode()).isEqualTo(1);
-    assertThat(result.err()).contains("but demo 1.0 requires >=99; ");
+    assertThat(result.err()).contains("but demo 1.0 requires >=99\n", "`--python`");
   }
 
   @Test
@@ -522,7 +528,8 @@ final class AsamanCommandTest {
     Files.writeString(requirementsFile, "demo==1.0" + hash + "Demo==2.0" + hash);
     assertThat(run("build", requirementsFile.toString()).err())
         .contains(
-            requirementsFile + ":2: demo==2.0 contradicts demo==1.0 in line 1; keep one of them");
+            requirementsFile + ":2: demo==2.0 conflicts with demo==1.0 on line 1",
+            "remove one of the two requirements");
   }
 
   @Test

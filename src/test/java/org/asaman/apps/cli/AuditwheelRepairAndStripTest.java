@@ -126,7 +126,7 @@ final class AuditwheelRepairAndStripTest {
     CommandResult result = runBuild("-s", sdist.toString(), "--repair", "--plat", "manylinux_2_17");
     assertThat(result.exitCode()).as(result.out()).isEqualTo(1);
     assertThat(result.err())
-        .contains("fresh 1.0: cannot be repaired to manylinux_2_17: ")
+        .contains("cannot build fresh 1.0", "cannot make the wheel portable to manylinux_2_17\n")
         .contains("explicit_bzero of GLIBC_2.25 from libc.so.6")
         .contains("nothing newer than GLIBC_2.17");
     assertThat(listBuiltWheels()).isEmpty();
@@ -148,7 +148,7 @@ final class AuditwheelRepairAndStripTest {
     CommandResult result = runBuild("-s", sdist.toString(), "--repair");
     assertThat(result.exitCode()).as(result.out()).isEqualTo(1);
     assertThat(result.err())
-        .contains("lost 1.0: cannot be repaired: lost.c")
+        .contains("cannot build lost 1.0", "cannot make the wheel portable\n  cause: lost.c")
         .contains("needs libgone.so, which is not on this system");
     assertThat(listBuiltWheels()).isEmpty();
   }
@@ -173,7 +173,10 @@ final class AuditwheelRepairAndStripTest {
     CommandResult result = runBuild("-s", sdist.toString(), "--repair");
     assertThat(result.exitCode()).as(result.out()).isEqualTo(1);
     assertThat(result.err())
-        .contains("planted 1.0: cannot be repaired: its build made planted.libs/libbz2-");
+        .contains(
+            "cannot build planted 1.0",
+            "cannot make the wheel portable",
+            "its build made planted.libs/libbz2-");
     assertThat(listBuiltWheels()).isEmpty();
   }
 
@@ -222,7 +225,7 @@ final class AuditwheelRepairAndStripTest {
     assertThat(runBuild("-s", sdist.toString(), "--plat", "manylinux_2_28").err())
         .contains("--repair");
     assertThat(runBuild("-s", sdist.toString(), "--repair", "--plat", "win32").err())
-        .contains("--plat win32 is not a tag");
+        .contains("invalid value 'win32' for `--plat`");
   }
 
   private static NativeSdist createSdistLinkedToBzip2(String name) {
@@ -269,12 +272,6 @@ final class AuditwheelRepairAndStripTest {
     if (!allArguments.contains("-o")) {
       allArguments.addAll(List.of("-o", tempDir.resolve("wheels").toString()));
     }
-    return runAsaman(allArguments);
-  }
-
-  private CommandResult runStress(String... arguments) {
-    List<String> allArguments = new ArrayList<>(List.of("stress"));
-    allArguments.addAll(List.of(arguments));
     return runAsaman(allArguments);
   }
 

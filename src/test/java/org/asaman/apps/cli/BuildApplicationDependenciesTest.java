@@ -67,7 +67,9 @@ final class BuildApplicationDependenciesTest {
             assertSucceeds(fixture.build("--json", tempDir.resolve("report.json").toString()));
         assertThat(result.err())
             .contains(
-                "lacks 2 files of the published wheel: _fast.abi3.so, data.json", "--hermetic");
+                "is missing files that the published wheel has",
+                "demo 1.0: _fast.abi3.so, data.json",
+                "--hermetic");
         assertThat(result.out()).contains(expectedStatus + ", lacks 2 files");
         assertThat(tempDir.resolve("report.json")).content().contains("data.json");
       }
@@ -97,7 +99,7 @@ final class BuildApplicationDependenciesTest {
       Path wheel = fixture.publishWheel("demo", "1.0");
       assertThat(fixture.build().err()).contains("its wheel is empty", "--only-binary demo");
       assertThat(fixture.build("--only-binary", "demo").err())
-          .contains("with a listed hash: not found");
+          .contains("with a listed hash was not found");
       assertThat(tempDir.resolve("wheels/" + DEMO_WHEEL)).doesNotExist();
 
       fixture.writeFile(
@@ -108,7 +110,8 @@ final class BuildApplicationDependenciesTest {
                   LockAndBuildCommandFixture.sha256(otherSdist)));
       assertSucceeds(fixture.lock("--only-binary", "demo"));
       Commands.Result offlineResult = buildFromBundle(fixture);
-      assertThat(offlineResult.err()).containsOnlyOnce("wheels are not compared");
+      assertThat(offlineResult.err())
+          .containsOnlyOnce("cannot check that the built wheels have all modules");
       assertThat(offlineResult.out()).contains("demo 1.0 is the published wheel");
       assertThat(fixture.hashBuiltWheel(DEMO_WHEEL))
           .isEqualTo(LockAndBuildCommandFixture.sha256(wheel));
@@ -118,19 +121,19 @@ final class BuildApplicationDependenciesTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      quoteCharacter = '`',
+      quoteCharacter = '"',
       textBlock =
           """
-          pylock.toml | wheels = [{name='q-1-py3-none-any.whl', hashes.sha256='HASH'}] | 1 | pip lock needs --no-binary :all:
-          pylock.toml | wheels = []                        | 1 | pinned git commit of q 1: not found
-          pylock.toml | vcs = {}                           | 1 | pinned git commit of q 1: not found
-          pylock.toml | directory.path = '../q'            | 0 | left out your own project folders (q)
-          uv.lock     | source.directory = '../q'          | 0 | left out your own project folders (q)
-          uv.lock     | source.git = 'x'                   | 1 | pinned git commit of q 1: not found
+          pylock.toml | wheels = [{name='q-1-py3-none-any.whl', hashes.sha256='HASH'}] | 1 | `pip lock` needs `--no-binary :all:`
+          pylock.toml | wheels = []                        | 1 | pinned git commit of q 1 was not found
+          pylock.toml | vcs = {}                           | 1 | pinned git commit of q 1 was not found
+          pylock.toml | directory.path = '../q'            | 0 | skipped your local projects (q)
+          uv.lock     | source.directory = '../q'          | 0 | skipped your local projects (q)
+          uv.lock     | source.git = 'x'                   | 1 | pinned git commit of q 1 was not found
           uv.lock     | source.registry = 'x'              | 2 | --no-hash
           uv.lock     | source.path = 'q-1-py3-none-any.whl', wheels = [{hash='sha256:HASH'}] | 1 | --only-binary q
           poetry.lock | files = []                         | 2 | --no-hash
-          poetry.lock | source.type = 'git'                | 1 | pinned git commit of q 1: not found
+          poetry.lock | source.type = 'git'                | 1 | pinned git commit of q 1 was not found
           """)
   void reportsLockEntryWithoutUsableSource(
       String lockFileName, String entry, int exitCode, String expectedMessage) {
@@ -184,14 +187,14 @@ final class BuildApplicationDependenciesTest {
 
       fixture.writeRequirements(fixture.publishSdist("circle", "1.0", "plugin"));
       assertThat(fixture.lock("--exclude-newer", "2025-01-01").err())
-          .contains("need each other to be built: plugin, plugin");
+          .contains("need each other to be built", "plugin -> plugin");
     }
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      quoteCharacter = '`',
+      quoteCharacter = '"',
       textBlock =
           """
           exclude-newer = '1 week'                                                 | 2
@@ -246,9 +249,10 @@ final class BuildApplicationDependenciesTest {
           "no-build-isolation = true\nbuild-constraint-dependencies = [{ requirement = 'tool==1.0', hashes = ['sha256:%s'] }]";
       fixture.writeFile("uv.toml", settings.formatted("0".repeat(64)));
       assertThat(assertSucceeds(fixture.build("--locked")).err())
-          .contains("decides, though", "does not apply no-build-isolation");
+          .contains("using the outdated build settings", "does not apply `no-build-isolation`");
       assertThat(fixture.readBuildRecord(DEMO_WHEEL)).contains("tool-2.0");
-      assertThat(fixture.lock().err()).contains("no file has a hash of its build constraint");
+      assertThat(fixture.lock().err())
+          .contains("no file matches the hashes in your build constraints");
 
       fixture.writeFile(
           "uv.toml", settings.formatted(LockAndBuildCommandFixture.sha256(olderToolWheel)));
@@ -258,7 +262,7 @@ final class BuildApplicationDependenciesTest {
 
       fixture.writeFile("pyproject.toml", "[tool.uv.sources]\ntool = { path = 'missing' }");
       assertThat(fixture.build().err())
-          .contains("its build tool tool 1.0 is not the one that your project names");
+          .contains("build dependency tool 1.0 is not the one that your project specifies");
     }
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.apps.cli;
 
+import static org.asaman.apps.cli.ErrorOutputAssertions.assertOnlyErrors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -146,28 +147,28 @@ final class BuildInRootFileSystemTest {
   }
 
   @Test
-  void reportsUnusableRootfsInOneLine() throws IOException {
+  void reportsUnusableRootfsAsOneError() throws IOException {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
       Path emptyDirectory = Files.createDirectory(tempDir.resolve("empty"));
       assertThat(
               buildExpectingError(fixture, sdist, "--root", tempDir.resolve("nowhere").toString()))
-          .contains("nowhere: not found");
+          .contains("nowhere: the root file system to build in was not found");
       assertThat(buildExpectingError(fixture, sdist, "--root", sdist.toString()))
-          .contains("has no program sh");
+          .contains("the program `sh` is missing");
       assertThat(
               buildExpectingError(
                   fixture, sdist, "--root", rootfs.toString(), "--sandbox", "unshare"))
-          .contains("--root works only with bubblewrap");
+          .contains("`--root` works only with the bubblewrap sandbox");
       assertThat(buildExpectingError(fixture, sdist, "--root", emptyDirectory.toString()))
-          .contains("has no program sh, which every build needs");
+          .contains("`sh` is missing, and every build needs it");
       assertThat(
               buildExpectingError(
                   fixture, sdist, "--root", rootfs.toString(), "--python", "python2.7"))
-          .contains("python2.7: not found on PATH");
+          .contains("python2.7: Python interpreter not found on PATH");
       assertThat(
               buildExpectingError(fixture, sdist, "--root", rootfs.toString(), "--sandbox", "none"))
-          .contains("--root and --sandbox none cannot be combined");
+          .contains("`--root` and `--sandbox none` cannot be combined");
     }
   }
 
@@ -210,7 +211,7 @@ final class BuildInRootFileSystemTest {
     arguments.addAll(List.of(options));
     Commands.Result result = fixture.runWithCache("store", arguments.toArray(String[]::new));
     assertThat(result.exitCode()).isIn(1, 2);
-    assertThat(result.err().lines()).as(result.err()).hasSize(1);
+    assertOnlyErrors(1, result.err());
     return result.err();
   }
 

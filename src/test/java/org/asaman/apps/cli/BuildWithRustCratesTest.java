@@ -104,13 +104,15 @@ class BuildWithRustCratesTest {
     fixture.editLock("path = \"Cargo.lock\"", "path = \"module.py\"");
     Result wrongPathResult = fixture.buildWithCache("second", "--locked");
     assertThat(wrongPathResult.exitCode()).isEqualTo(1);
-    assertThat(wrongPathResult.err()).contains("rusty-1.0.tar.gz: has a Cargo.lock of its own");
+    assertThat(wrongPathResult.err())
+        .contains("rusty-1.0.tar.gz: the build lock adds an unexpected Cargo.lock");
     fixture.editLock("path = \"module.py\"", "path = \"Cargo.lock\"");
 
     fixture.editLock("itoa 1.0.11 sha256:", "itoa 1.0.10 sha256:");
     Result staleLockResult = fixture.buildWithCache("third", "--locked");
     assertThat(staleLockResult.exitCode()).isEqualTo(1);
-    assertThat(staleLockResult.err()).contains("rusty 1.0: its Cargo.lock has different crates");
+    assertThat(staleLockResult.err())
+        .contains("rusty 1.0: its Cargo.lock does not match the locked Rust crates");
   }
 
   @Test
@@ -129,7 +131,7 @@ class BuildWithRustCratesTest {
     Result result = fixture.build();
 
     assertThat(result.exitCode()).isEqualTo(1);
-    assertThat(result.err()).contains("rusty 1.0: could not fetch its crates");
+    assertThat(result.err()).contains("cannot build rusty 1.0", "failed to fetch its Rust crates");
   }
 
   /// Builds an sdist whose `Cargo.lock` was generated from `otherManifest` instead of the sdist's
@@ -168,7 +170,7 @@ class BuildWithRustCratesTest {
   void rejectsCargoLockMissingRequiredCrate() throws Exception {
     Result result = buildWithCargoLockFrom(CARGO_TOML.replace("1.0.11", "1.0.10"));
     assertThat(result.exitCode()).isEqualTo(1);
-    assertThat(result.err()).contains("its Cargo.lock does not fit its Cargo.toml");
+    assertThat(result.err()).contains("its Cargo.lock does not match its Cargo.toml");
   }
 
   private Path builtWheelPath() {
@@ -186,7 +188,7 @@ class BuildWithRustCratesTest {
         fixture.run("lock", sdistBuilder.writeProject(tempDir.resolve("project")).toString());
     assertThat(lockResult.exitCode()).as(lockResult.err()).isZero();
     assertThat(lockResult.err())
-        .contains("run cargo generate-lockfile", "include Cargo.lock in your source distribution")
+        .contains("run `cargo generate-lockfile`", "include Cargo.lock in your source distribution")
         .doesNotContain("asaman lock");
     assertThat(lockResult.out()).endsWith(": 1 build tool\n");
 

@@ -1,6 +1,7 @@
 package org.asaman.apps.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.asaman.apps.cli.ErrorOutputAssertions.assertOnlyErrors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -102,7 +103,7 @@ final class CanonicaliseCommandTest {
     assertThat(result.exitCode()).as(result.toString()).isZero();
     assertThat(result.out())
         .contains("rewritten  " + firstSdist)
-        .contains("set the time of 5 members");
+        .contains("normalized the timestamp of 5 members");
     assertThat(Files.mismatch(firstSdist, secondSdist)).isEqualTo(-1);
     assertThat(run("--check", firstSdist.toString()).out()).startsWith("canonical  " + firstSdist);
   }
@@ -170,7 +171,8 @@ final class CanonicaliseCommandTest {
     Path link = Files.createSymbolicLink(tempDir.resolve(SDIST_FILE_NAME), file);
     Result result = run(link.toString());
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(result.err()).contains(link + ": is a link; name the file itself");
+    assertThat(result.err())
+        .contains(link + ": cannot rewrite a symbolic link", "pass the link's target");
     assertThat(file).hasBinaryContent(originalBytes);
     assertThat(run(link.toString(), "-o", tempDir.resolve("other").toString()).exitCode()).isZero();
   }
@@ -221,7 +223,7 @@ final class CanonicaliseCommandTest {
     Path validSdist = writeSdist("one", 1, false, "answer = 42\n");
     Result result = run(corruptSdist.toString(), textFile.toString(), validSdist.toString());
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(result.err().lines()).hasSize(2).allMatch(line -> line.startsWith("error: "));
+    assertOnlyErrors(2, result.err());
     assertThat(result.out()).startsWith("rewritten  " + validSdist);
   }
 

@@ -89,7 +89,9 @@ final class CpuSpecificBuildDetectionTest {
   @Test
   void detectsCpuSpecificBuildFromDebugInfo() throws IOException {
     assertThat(build(false))
-        .contains("warning: demo 1.0: demo.so was compiled for the processor of this machine")
+        .contains(
+            "warning: demo 1.0: the built wheel may not work everywhere",
+            "demo.so was compiled for the processor of this machine")
         .doesNotContain("-march=native");
     assertThat(
             Files.readString(
@@ -100,7 +102,7 @@ final class CpuSpecificBuildDetectionTest {
   @Test
   void detectsCpuSpecificBuildFromBuildLog() throws IOException {
     assertThat(build(true))
-        .contains("it is compiled for the processor of this machine")
+        .contains("the wheel is compiled for this machine's CPU")
         .contains("-march=native")
         .doesNotContain("demo.so was compiled");
   }

@@ -1,6 +1,7 @@
 package org.asaman.apps.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.asaman.apps.cli.ErrorOutputAssertions.assertOnlyErrors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -129,13 +130,14 @@ final class DiffCommandTest {
     for (Path unreadableInput : new Path[] {rightWheel, tempDir.resolve("gone.whl"), tempDir}) {
       Result result = runDiff(leftWheel, unreadableInput);
       assertThat(result.exitCode()).isEqualTo(2);
-      assertThat(result.err()).startsWith("error: ").hasLineCount(1);
+      assertOnlyErrors(1, result.err());
       assertThat(result.out()).isEmpty();
     }
     Files.writeString(Path.of(leftWheel + ".build.json"), "{");
     Files.writeString(Path.of(rightWheel + ".build.json"), "{");
     Files.copy(leftWheel, rightWheel, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-    assertThat(runDiff(leftWheel, rightWheel).err()).contains(".build.json: is not a build record");
+    assertThat(runDiff(leftWheel, rightWheel).err())
+        .contains(".build.json: the file is not a build record");
   }
 
   @Test

@@ -50,7 +50,7 @@ final class HostileBuildBackendTest {
     Result result = fixture.lock();
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.err())
-        .contains("demo 1.0: its build backend built where it was only asked what it requires")
+        .contains("cannot build demo 1.0", "built a wheel when asked only for its requirements")
         .doesNotContain("Exception");
   }
 
@@ -60,7 +60,7 @@ final class HostileBuildBackendTest {
     publishSdistWithRequiresHook("    return [" + requirementExpression + "]\n");
     Result result = fixture.build();
     assertThat(result.exitCode()).isEqualTo(1);
-    assertThat(result.err()).contains("demo 1.0: ").doesNotContain("Exception");
+    assertThat(result.err()).containsPattern("error: .* demo 1\\.0\n").doesNotContain("Exception");
     assertThat(result.err().lines()).allMatch(line -> line.length() < 1000);
   }
 }

@@ -103,7 +103,7 @@ final class InterruptedSyncTest {
       fixture.runShell(script);
       assertThat(assertExitCode(0, fixture.sync()))
           .as(script)
-          .doesNotContain("who changed", "no verified file");
+          .doesNotContain("who changed", "no verified-*.txt");
       fixture.runShell("diff -r -x .git . ../finished # after " + script);
     }
   }

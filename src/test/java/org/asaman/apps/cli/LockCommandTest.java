@@ -1,5 +1,6 @@
 package org.asaman.apps.cli;
 
+import static org.asaman.apps.cli.ErrorOutputAssertions.assertOnlyErrors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -76,9 +77,9 @@ final class LockCommandTest {
     assertSucceeds(fixture.buildWithCache("another", "--locked"));
     long requestCount = fixture.index.requests().size();
     fixture.index.close();
-    Result offlineResult = fixture.buildWithCache("another", "--locked");
+    Result offlineResult = fixture.buildWithCache("another", "--locked", "--verbose");
     assertSucceeds(offlineResult);
-    assertThat(offlineResult.err()).contains("using the build tools pinned in");
+    assertThat(offlineResult.err()).contains("using the build dependencies locked in");
     assertThat(fixture.index.requests()).hasSize((int) requestCount);
     assertThat(fixture.hashBuiltWheel(DEMO_WHEEL)).isEqualTo(hash);
   }
@@ -142,7 +143,9 @@ final class LockCommandTest {
     assertThat(missingSdistResult.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(missingSdistResult.err())
         .contains(
-            "demo-1.0.tar.gz: not found at ", ", and nowhere else with its hash; name a folder");
+            "demo-1.0.tar.gz was not found at ",
+            ", and nowhere else with its hash",
+            "pass `--find-links` with a directory");
   }
 
   @Test
@@ -153,17 +156,19 @@ final class LockCommandTest {
     Result sourceBuildResult = fixture.build("--build-deps=source");
 
     assertThat(lockedBuildResult.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(lockedBuildResult.err()).contains("--locked needs it; make it with asaman lock ");
+    assertThat(lockedBuildResult.err())
+        .contains("`--locked` requires it", "to create it, run:\n  asaman lock ");
     assertThat(sourceBuildResult.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(sourceBuildResult.err()).contains("make it with asaman lock --build-deps=source ");
+    assertThat(sourceBuildResult.err())
+        .contains("to create it, run:\n  asaman lock --build-deps=source ");
     assertSucceeds(fixture.lock());
     assertThat(fixture.build("--build-deps=source").err())
-        .contains("does not say how to build the build tools from source")
+        .contains("the build lock was created without `--build-deps=source`")
         .contains("asaman lock --build-deps=source");
     assertThat(fixture.build("--as-of", "2024-01-01").err())
-        .contains("--exclude-newer has no effect with the lock file");
+        .contains("`--exclude-newer` has no effect on the versions locked in");
     assertThat(fixture.run("-s", tempDir.resolve("demo-1.0.tar.gz").toString(), "--locked").err())
-        .contains("--locked needs a lock file, and a source distribution has none");
+        .contains("`--locked` cannot be used with a source distribution, which has no lock file");
   }
 
   @ParameterizedTest
@@ -172,17 +177,17 @@ final class LockCommandTest {
       textBlock =
           """
           name = "demo"                 | name = "other"          | demo==1.0 is not locked
-          name = "demo"\\nversion = "1.0" | name = "demo"\\nversion = "1.1" | demo 1.1 is locked, and demo==1.0 is asked for
+          name = "demo"\\nversion = "1.0" | name = "demo"\\nversion = "1.1" | demo 1.1 is locked, but demo==1.0 is required
           implementation = "            | implementation = "x     | it is for x
-          requires = ["tool"]           | requires = ["nothing"]  | its sdist requires tool
-          build-backend = "own"         | build-backend = "other" | its sdist has the build backend own
-              "tool==1.0",\\n            |                         | no locked build requirement meets tool
-          dynamic-requires = ["lib>=1"] | dynamic-requires = []   | its backend asks for more: lib>=1
-          lock-version = "1.0"          | lock-version = "1.1"    | has format 1.1, and this asaman knows 1.0
+          requires = ["tool"]           | requires = ["nothing"]  | its build now requires tool
+          build-backend = "own"         | build-backend = "other" | its build backend or `backend-path` changed, and it now uses own
+              "tool==1.0",\\n            |                         | no locked build dependency satisfies tool
+          dynamic-requires = ["lib>=1"] | dynamic-requires = []   | backend has requirements that are not locked: lib>=1
+          lock-version = "1.0"          | lock-version = "1.1"    | unsupported `lock-version` 1.1, expected 1.0
           requested = true              | requsted = true         | unknown key 'requsted'
           [interpreter]                 | [interpreter            | requirements.build.toml:7:
-          name = "lib"                  | name = "lip"            | demo 1.0 needs lib==2.0, which the lock has no files of
-          build-deps = "binary"         | build-deps = "source"   | has no package to be built from
+          name = "lib"                  | name = "lip"            | demo 1.0 needs lib==2.0, but no file is locked for it
+          build-deps = "binary"         | build-deps = "source"   | has no `packages` entry
           """)
   void rejectsInvalidOrOutdatedLockFile(String oldText, String newText, String expectedMessage) {
     fixture.writeRequirements(publishDemoSdist());
@@ -199,7 +204,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void rejectsTruncatedLockFileWithOneLineError() {
+  void rejectsTruncatedLockFileWithOneError() {
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.lock());
     String originalLock = fixture.readLockFile();
@@ -209,7 +214,7 @@ final class LockCommandTest {
       Result result = fixture.build();
 
       assertThat(result.exitCode()).as("cut at %d", end).isIn(1, 2);
-      assertThat(result.err()).as("cut at %d", end).startsWith("error: ").hasLineCount(1);
+      assertOnlyErrors(1, result.err());
     }
   }
 
@@ -228,7 +233,7 @@ final class LockCommandTest {
     Result result = fixture.buildWithCache("another");
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(result.err()).contains("tool-1.0-py3-none-any.whl: hash mismatch");
+    assertThat(result.err()).contains("hash mismatch for tool-1.0-py3-none-any.whl");
     assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
   }
 
@@ -248,7 +253,8 @@ final class LockCommandTest {
     assertThat(fixture.readLockFile().lines()).containsAll(originalLock.lines().toList());
     assertSucceeds(fixture.build());
     fixture.writeRequirements(demoSdist);
-    assertThat(fixture.build().err()).contains("more 3.0 is locked, and no line asks for it");
+    assertThat(fixture.build().err())
+        .contains("more 3.0 is locked, but is not in the selected requirements");
   }
 
   @Test
@@ -281,15 +287,15 @@ final class LockCommandTest {
     Result missingSdistResult = fixture.lock("--build-deps=source");
     assertThat(missingSdistResult.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(missingSdistResult.err())
-        .contains("source distribution of lib 2.0: not found")
-        .contains("--allow-binary tool");
+        .contains("cannot build lib 2.0", "no usable source distribution was found")
+        .contains("allow-binary = [\"tool\"]");
     assertThat(tempDir.resolve("requirements.build.toml")).doesNotExist();
     fixture.publishSdist("tool", "1.0", "lib");
     assertSucceeds(fixture.lock("--build-deps=source", "--allow-binary", "lib"));
     Result allowBinaryResult = fixture.build("--build-deps=source");
     assertSucceeds(allowBinaryResult);
     assertThat(allowBinaryResult.err())
-        .contains("build tools built from source: 1", "lib 2.0 (allowed)");
+        .contains("build dependencies built from source: 1", "lib 2.0 (allowed)");
     fixture.publishSdist("lib", "2.0");
 
     assertSucceeds(fixture.lock("--build-deps=source", "--upgrade"));
@@ -297,7 +303,7 @@ final class LockCommandTest {
 
     assertSucceeds(buildResult);
     assertThat(buildResult.err())
-        .contains("build tools built from source: 2; taken as wheels: none");
+        .contains("build dependencies built from source: 2", "used as prebuilt wheels: none");
     assertThat(fixture.hashBuiltWheel(DEMO_WHEEL)).isEqualTo(hash);
     assertThat(fixture.readBuildRecord(DEMO_WHEEL))
         .contains("\"from\" : \"source\"")
@@ -374,7 +380,7 @@ final class LockCommandTest {
     Result result = fixture.buildWithCache("another", "--bundle", bundle.toString());
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(result.err()).contains("demo-1.0.tar.gz: hash mismatch");
+    assertThat(result.err()).contains("hash mismatch for demo-1.0.tar.gz");
     assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
   }
 
@@ -386,7 +392,7 @@ final class LockCommandTest {
     assertSucceeds(fixture.build("--no-hash"));
     fixture.publishSdist(new SdistBuilder("demo", "1.0").file("more", "1"), "demo", "1.0");
     assertThat(fixture.build("--no-hash").err())
-        .contains("demo 1.0 is locked with another sdist than the requirements name");
+        .contains("demo 1.0 is locked with a different sdist than your requirements specify");
     Path _ =
         fixture.writeFile(
             "requirements.txt", "demo @ " + fixture.index.url("/files/demo-1.0.tar.gz") + "\n");
@@ -395,7 +401,7 @@ final class LockCommandTest {
     Path _ =
         fixture.writeFile(
             "requirements.txt", "demo @ " + fixture.index.url("/other/demo-1.0.tar.gz") + "\n");
-    assertThat(fixture.build("--no-hash").err()).contains("is locked with another sdist");
+    assertThat(fixture.build("--no-hash").err()).contains("is locked with a different sdist");
   }
 
   @Test
@@ -414,7 +420,7 @@ final class LockCommandTest {
 
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(result.err())
-        .contains("tool-1.0-py3-none-any.whl: hash mismatch: expected sha256:abab");
+        .contains("hash mismatch for tool-1.0-py3-none-any.whl", "expected:\n    sha256:abab");
     assertThat(fixture.readLockFile()).isEqualTo(editedLock);
     assertSucceeds(fixture.lock("--upgrade"));
     assertThat(fixture.readLockFile().lines()).containsAll(originalLock.lines().toList());
@@ -426,8 +432,7 @@ final class LockCommandTest {
     assertSucceeds(fixture.lock());
     String originalLock = fixture.readLockFile();
     Path _ = fixture.writeFile("requirements.build.toml", "<<<<<<< ours\n" + originalLock);
-    assertThat(fixture.lock().err())
-        .contains("create the lock file again with asaman lock --upgrade");
+    assertThat(fixture.lock().err()).contains("restore the file from git", "asaman lock --upgrade");
 
     assertSucceeds(fixture.lock("--upgrade"));
 
@@ -462,14 +467,14 @@ final class LockCommandTest {
     assertThat(fixture.readLockFile()).containsOnlyOnce("binary = \"seed\"");
     Result buildResult = fixture.build("--build-deps=source");
     assertSucceeds(buildResult);
-    assertThat(buildResult.err()).contains("as wheels: tool 1.0 (seed)");
+    assertThat(buildResult.err()).contains("as prebuilt wheels: tool 1.0 (seed)");
     String originalLock = fixture.readLockFile();
     assertSucceeds(fixture.lock());
     assertThat(fixture.readLockFile()).as("a seed stays one").isEqualTo(originalLock);
     assertThat(fixture.readBuildRecord(DEMO_WHEEL)).doesNotContain("\"seed\"");
     fixture.editLock("binary = \"seed\"\n", "");
     assertThat(fixture.build("--build-deps=source").err())
-        .contains("need each other to be built, and no seed breaks the cycle");
+        .contains("the build dependencies form a cycle");
   }
 
   @Test
@@ -482,7 +487,7 @@ final class LockCommandTest {
     Result lockResult = fixture.lock("--build-deps=source");
     assertThat(lockResult.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(lockResult.err())
-        .contains("tool 1.0: the build failed", "other packages need it to build");
+        .contains("cannot build tool 1.0", "the build failed", "other packages need it to build");
     fixture.publishSdist(
         new SdistBuilder("tool", "1.0")
             .backend("build_wheel = lambda *a, **k: exec('raise SystemExit(3)')"),
@@ -494,8 +499,8 @@ final class LockCommandTest {
 
     assertThat(buildResult.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(buildResult.err())
-        .contains("tool 1.0: the build failed (exit code 3)")
-        .contains("demo 1.0: was not built, because it needs tool 1.0");
+        .contains("cannot build tool 1.0", "the build failed (exit code 3)")
+        .contains("cannot build demo 1.0\n  cause: it needs tool 1.0");
     assertThat(tempDir.resolve("wheels").resolve("good-1.0-py3-none-any.whl")).exists();
     assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
   }
@@ -505,7 +510,8 @@ final class LockCommandTest {
     fixture.writeRequirements(publishDemoSdist());
     fixture.publishSdist("tool", "1.0", "lib");
     fixture.publishSdist("lib", "2.0");
-    assertThat(fixture.lock("--graph").err()).contains("not found; make it with asaman lock");
+    assertThat(fixture.lock("--graph").err())
+        .contains("the build lock does not exist", "to create it, run:\n  asaman lock");
     assertSucceeds(fixture.lock("--build-deps=source"));
 
     assertThat(fixture.lock("--graph").out())
@@ -517,7 +523,7 @@ final class LockCommandTest {
         .contains("asaman/lock-graph/1", "\"from\" : \"source\"", "\"to\" : \"lib==2.0\"");
     assertThat(fixture.lock("--why", "LIB").out())
         .isEqualTo("lib 2.0\n  demo 1.0 (requested)\n  tool 1.0\n    demo 1.0 (requested)\n");
-    assertThat(fixture.lock("--why", "nobody").err()).contains("nobody: not found in ");
+    assertThat(fixture.lock("--why", "nobody").err()).contains("nobody was not found in ");
   }
 
   @Test
@@ -563,11 +569,11 @@ final class LockCommandTest {
     fixture.publishSdist("tool", "1.0");
     fixture.publishSdist("lib", "2.0");
     Path bundle = tempDir.resolve("bundle.tar");
-    assertThat(bundle(bundle).err()).contains("asaman bundle needs it");
+    assertThat(bundle(bundle).err()).contains("`asaman bundle` requires it");
     assertSucceeds(fixture.lock("--build-deps=source"));
     assertSucceeds(bundle(bundle, "--build-deps=source"));
     assertThat(fixture.buildWithCache("another", "--bundle", bundle.toString()).err())
-        .contains("-py3-none-any.whl: not found in " + bundle);
+        .contains("-py3-none-any.whl was not found in " + bundle);
     byte[] bundleBytes = Files.readAllBytes(bundle);
     for (int length : new int[] {0, 100, 3000, bundleBytes.length / 2}) {
       Files.write(bundle, java.util.Arrays.copyOf(bundleBytes, length));
@@ -576,7 +582,8 @@ final class LockCommandTest {
       assertThat(truncatedBundleResult.exitCode())
           .as("cut to %d", length)
           .isEqualTo(ExitCode.FAILED);
-      assertThat(truncatedBundleResult.err()).startsWith("error: " + bundle).hasLineCount(1);
+      assertThat(truncatedBundleResult.err()).startsWith("error: cannot use " + bundle);
+      assertOnlyErrors(1, truncatedBundleResult.err());
     }
   }
 }

@@ -45,12 +45,12 @@ final class LockFileEntryValidationTest {
         LOCK_FILE, fixture.buildWithDependencies("tool", "lib", tool).lock());
     assertFails(
         fixture.buildFixture.build(),
-        "leads to the build tool " + tool + " 2.0",
+        "does not need its locked build dependency " + tool + " 2.0",
         "asaman lock --upgrade");
     fixture.buildFixture.editLock("[\"lib>=1\"]", "[\"lib>=1\", \"" + tool + "\"]");
     assertFails(
         fixture.buildFixture.run("stress", fixture.resolve("requirements.txt").toString()),
-        "leads to the build tool " + tool);
+        "does not need its locked build dependency " + tool);
     assertThat(fixture.resolve(DEMO_WHEEL)).doesNotExist();
     assertPasses(fixture.buildFixture.lock("--upgrade"));
     assertPasses(fixture.buildFixture.build());
@@ -67,7 +67,7 @@ final class LockFileEntryValidationTest {
   void rejectsLockThatOmitsTransitiveBuildDependency() {
     assertPasses(fixture.buildFixture.lock());
     fixture.buildFixture.editLock("    \"part==2.0\",\n", "");
-    assertFails(fixture.buildFixture.build(), "do not meet part>=2");
+    assertFails(fixture.buildFixture.build(), "do not satisfy part>=2");
   }
 
   @Test
@@ -86,12 +86,10 @@ final class LockFileEntryValidationTest {
     fixture.buildFixture.writeFile(
         "pyproject.toml", BUILD_VARIABLE_SETTINGS.replace("small", "large"));
     assertPasses(
-        fixture.buildFixture.buildWithCache("colleague"),
-        "decides, though the settings of your installer changed");
+        fixture.buildFixture.buildWithCache("colleague"), "using the outdated build settings");
     assertFails(fixture.verify(), "MODE=large", "asaman lock");
     fixture.buildFixture.writeFile("pyproject.toml", "");
-    assertPasses(
-        fixture.buildFixture.build(), "decides, though the settings of your installer changed");
+    assertPasses(fixture.buildFixture.build(), "using the outdated build settings");
   }
 
   /// Tampers with the lock file, so that the build dependency `lib` points to another project's
@@ -133,9 +131,11 @@ final class LockFileEntryValidationTest {
     }
     assertPasses(fixture.buildFixture.build());
     replaceLockedLibWheel("2.0");
-    assertFails(fixture.buildFixture.build(), "the index lacks the wheel " + LIB_WHEEL);
+    assertFails(
+        fixture.buildFixture.build(), "the index does not list the locked file " + LIB_WHEEL);
     fixture.buildFixture.editLock("other-1.0-py3-none-any.whl", LIB_WHEEL);
-    assertFails(fixture.buildFixture.build(), "the index lacks the wheel " + LIB_WHEEL);
+    assertFails(
+        fixture.buildFixture.build(), "the index does not list the locked file " + LIB_WHEEL);
     assertThat(
             fixture
                 .buildFixture
@@ -145,19 +145,20 @@ final class LockFileEntryValidationTest {
                     "-o",
                     fixture.resolve("b.tar").toString())
                 .err())
-        .contains("the index lacks the wheel");
+        .contains("the index does not list the locked file");
     fixture.close();
-    assertFails(fixture.buildFixture.build(), "the index lacks the wheel " + LIB_WHEEL);
+    assertFails(
+        fixture.buildFixture.build(), "the index does not list the locked file " + LIB_WHEEL);
   }
 
   @Test
   void rejectsLockedVersionThatWasNeverPublished() throws IOException {
     assertPasses(fixture.buildFixture.lock());
     replaceLockedLibWheel("2.1");
-    assertFails(fixture.buildFixture.build(), "the index lacks the wheel lib-2.1");
+    assertFails(fixture.buildFixture.build(), "the index does not list the locked file lib-2.1");
     fixture.buildFixture.editLock("other-1.0", "lib-2.1");
-    assertPasses(fixture.buildFixture.build(), "only the lock vouches for lib-2.1");
-    assertFails(fixture.verify(), "the index lacks the wheel lib-2.1");
+    assertPasses(fixture.buildFixture.build(), "cannot confirm the locked file lib-2.1");
+    assertFails(fixture.verify(), "the index does not list the locked file lib-2.1");
   }
 
   @Test
@@ -176,7 +177,8 @@ final class LockFileEntryValidationTest {
   void buildsFromLockWithWarningWhenIndexIsOffline() {
     assertPasses(fixture.buildFixture.lock());
     fixture.close();
-    assertPasses(fixture.buildFixture.build(), "no index confirms its files");
+    assertPasses(
+        fixture.buildFixture.build(), "cannot confirm that the locked files are on the index");
   }
 
   @Test
@@ -185,7 +187,9 @@ final class LockFileEntryValidationTest {
     assertPasses(fixture.buildFixture.build());
     assertThat(fixture.buildFixture.build("--no-index").err()).doesNotContain("warning");
     replaceLockedLibWheel("2.0");
-    assertFails(fixture.buildFixture.build("--no-index"), "the index lacks the wheel " + LIB_WHEEL);
+    assertFails(
+        fixture.buildFixture.build("--no-index"),
+        "the index does not list the locked file " + LIB_WHEEL);
   }
 
   @Test
@@ -206,7 +210,8 @@ final class LockFileEntryValidationTest {
             .formatted(
                 LockAndBuildCommandFixture.sha256(fixture.sdist),
                 LockAndBuildCommandFixture.sha256(tamperedSdist)));
-    assertFails(fixture.buildFixture.build(), "the index lacks the source distribution");
+    assertFails(
+        fixture.buildFixture.build(), "the index does not list the locked file demo-1.0.tar.gz");
   }
 
   @Test

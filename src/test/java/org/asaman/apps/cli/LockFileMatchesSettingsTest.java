@@ -62,7 +62,7 @@ final class LockFileMatchesSettingsTest {
     Files.delete(fixture.projectDir.resolve(VERIFIED_REQUIREMENTS));
     assertExitCode(0, fixture.sync("--upgrade", "--exclude-newer", "2025-01-01"));
     prependLine(file, setting);
-    assertExitCode(1, fixture.verify(), "was uploaded on " + LATE_UPLOAD_TIME, "run asaman sync");
+    assertExitCode(1, fixture.verify(), "uploaded on " + LATE_UPLOAD_TIME, "asaman sync");
     assertExitCode(0, fixture.sync());
     assertExitCode(0, fixture.verify());
   }
@@ -76,7 +76,7 @@ final class LockFileMatchesSettingsTest {
     assertExitCode(
         0, fixture.sync("--upgrade", "--exclude-newer", "2025-01-01", "--build-deps", buildDeps));
     prependLine("uv.toml", "exclude-newer = '2024-02-10'");
-    assertExitCode(1, fixture.verify(), "tool 2.0 was uploaded on");
+    assertExitCode(1, fixture.verify(), "tool 2.0, uploaded on");
     prependLine("asaman.toml", "exclude-newer = '2025-01-01'");
     assertExitCode(0, fixture.verify());
   }
@@ -88,16 +88,16 @@ final class LockFileMatchesSettingsTest {
     assertExitCode(0, fixture.sync("--upgrade"));
     fixture.runShell(
         "rm wheels/demo*; sed -i 's/02-25/02-10/; s/02-20/02-02/' uv.toml " + LOCK_FILE);
-    assertThat(fixture.sync().err()).contains("tool 2.0 was uploaded on " + LATE_UPLOAD_TIME);
+    assertThat(fixture.sync().err()).contains("tool 2.0, uploaded on " + LATE_UPLOAD_TIME);
   }
 
   @Test
   void warnsWhenDependencyIsNewerThanRelativeCutoffDate() {
     fixture.write("uv.toml", "exclude-newer = '7 days'\n");
     assertExitCode(0, fixture.sync());
-    assertThat(assertExitCode(0, fixture.verify())).doesNotContain("rules out");
+    assertThat(assertExitCode(0, fixture.verify())).doesNotContain("exclude-newer");
     fixture.write("uv.toml", "exclude-newer = '9000 weeks'\n");
-    assertExitCode(0, fixture.verify(), "which exclude-newer rules out");
+    assertExitCode(0, fixture.verify(), "newer than `exclude-newer` allows");
   }
 
   private Commands createRunnerWithVariable(String name, String value) {
@@ -118,7 +118,7 @@ final class LockFileMatchesSettingsTest {
         1,
         createRunnerWithVariable(name, value)
             .run("verify", fixture.projectDir.resolve("wheels").toString()),
-        "which exclude-newer rules out");
+        "newer than `exclude-newer` allows");
   }
 
   @Test
@@ -127,7 +127,7 @@ final class LockFileMatchesSettingsTest {
     assertExitCode(
         0,
         commands.run("verify", fixture.projectDir.resolve("wheels").toString()),
-        "which exclude-newer rules out");
+        "newer than `exclude-newer` allows");
     assertExitCode(0, commands.run("sbom", fixture.projectDir.toString()), "pkg:pypi/demo@1.0");
   }
 
@@ -150,7 +150,7 @@ final class LockFileMatchesSettingsTest {
   @Test
   void failsVerificationWhenToolchainSettingChanges() throws Exception {
     prependLine("asaman.toml", "toolchain = 'gcc=14'");
-    assertExitCode(1, fixture.verify(), "has another toolchain");
+    assertExitCode(1, fixture.verify(), "a different toolchain");
   }
 
   @Test
@@ -162,15 +162,15 @@ final class LockFileMatchesSettingsTest {
     expectedErrorsByWheel.put(
         publishClosedSourceWheel("py3-none-manylinux2014_" + architecture), "");
     expectedErrorsByWheel.put(
-        publishClosedSourceWheel("py3-none-musllinux_1_2_" + architecture), "does not fit");
+        publishClosedSourceWheel("py3-none-musllinux_1_2_" + architecture), "is incompatible");
     expectedErrorsByWheel.put(
-        publishClosedSourceWheel("cp399-abi3-manylinux2014_" + architecture), "does not fit");
+        publishClosedSourceWheel("cp399-abi3-manylinux2014_" + architecture), "is incompatible");
     expectedErrorsByWheel.put(
         publishClosedSourceWheel("cp36-cp36m-manylinux2014_" + architecture),
-        "lacks the published wheel");
+        "is missing the published wheel");
     expectedErrorsByWheel.put(
-        publishClosedSourceWheel("py3-none-win_amd64"), "lacks the published wheel");
-    expectedErrorsByWheel.put(publishClosedSourceWheel("py30-none-any"), "fits better");
+        publishClosedSourceWheel("py3-none-win_amd64"), "is missing the published wheel");
+    expectedErrorsByWheel.put(publishClosedSourceWheel("py30-none-any"), "is a better match");
     fixture.write(
         "requirements.txt",
         SyncedProjectFixture.formatPinnedRequirement(
@@ -248,6 +248,6 @@ final class LockFileMatchesSettingsTest {
             .read(LOCK_FILE)
             .replace("\nversion = \"1.0", "\nversion = \"2.0")
             .replace("name = \"demo-1.0", "name = \"demo-2.0"));
-    assertThat(fixture.sync().err()).contains("its sdist is demo 1.0");
+    assertThat(fixture.sync().err()).contains("its sdist contains demo 1.0");
   }
 }

@@ -25,6 +25,7 @@ final class BuildInputOptionsTest {
     Files.setAttribute(tempDir, "unix:mode", 01777);
     assertThatThrownBy(options::listSdists)
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(otherUsersSdist + ": belongs to ");
+        .hasMessageContaining(otherUsersSdist + ": refusing to use")
+        .hasMessageContaining("it belongs to ");
   }
 }

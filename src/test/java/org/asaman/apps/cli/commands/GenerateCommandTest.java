@@ -134,7 +134,7 @@ class GenerateCommandTest {
     for (String file : List.of("r.txt", "n.txt")) {
       assertThatExceptionOfType(AsamanException.class)
           .isThrownBy(() -> generate("-o", tempDir.resolve(file).toString()))
-          .withMessageContaining("is one of the files to be read");
+          .withMessageContaining("refusing to overwrite the input file");
     }
   }
 
@@ -156,7 +156,8 @@ class GenerateCommandTest {
                 .formatted("0".repeat(64)));
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generateFrom("pylock.toml", "-o", tempDir + "/verified-r.txt"))
-        .withMessageContaining("verified-r.txt: cannot be written so that pip can read it");
+        .withMessageContaining(
+            "verified-r.txt: the file cannot be written so that pip can read it");
     assertThat(tempDir.resolve("verified-r.txt")).doesNotExist();
     assertNoTemporaryFile();
   }
@@ -167,7 +168,7 @@ class GenerateCommandTest {
     writeRequirements("foo==1.0\n");
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("-o", tempDir.resolve("no/out.txt").toString()))
-        .withMessageContaining("no/out.txt: cannot be written");
+        .withMessageContaining("no/out.txt: the file cannot be written");
   }
 
   @Test
@@ -204,7 +205,7 @@ class GenerateCommandTest {
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(
             () -> generate("--format", "PYLOCK", "-o", tempDir.resolve("x.toml").toString()))
-        .withMessageContaining("'x.toml' is not the name of a pylock.toml");
+        .withMessageContaining("'x.toml' is not a valid name for a pylock.toml");
     assertThat(generate("--format", "PYLOCK", "-o", tempDir.resolve("pylock.x.toml").toString()))
         .isEqualTo(ExitCode.OK);
     assertThat(OutputFormat.PYLOCK.nameFor("pylock.dev.toml"))
@@ -232,7 +233,7 @@ class GenerateCommandTest {
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("--check", "-s", "qux", secondRequirements.toString()))
         .withMessage(
-            "%s: not found; run asaman-generate -w %s -s qux '%s'",
+            "%s: the file was not found; run `asaman-generate -w %s -s qux '%s'`",
             tempDir.resolve("verified-second file.txt"),
             tempDir.resolve("wheels"),
             secondRequirements);
@@ -251,10 +252,10 @@ class GenerateCommandTest {
     writeRequirements("");
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("other.txt"))
-        .withMessageContaining("asaman-generate takes one requirements file, except with --check");
+        .withMessageContaining("accepts only one requirements file, except with `--check`");
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("--check", "-o", "x", "other.txt"))
-        .withMessageContaining("-o names one file");
+        .withMessageContaining("`--output` cannot be used when checking several files");
   }
 
   @Test
@@ -266,7 +267,7 @@ class GenerateCommandTest {
     Files.delete(tempDir.resolve("wheels"));
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("--check"))
-        .withMessageContaining("wheels: not found");
+        .withMessageContaining("wheels: the directory was not found");
   }
 
   @Test
@@ -280,7 +281,8 @@ class GenerateCommandTest {
     Files.setAttribute(tempDir, "unix:mode", 01777);
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> generate("--check"))
-        .withMessageContaining(generatedFile + ": belongs to ");
+        .withMessageContaining(generatedFile + ": refusing to use")
+        .withMessageContaining("it belongs to ");
   }
 
   /// Installs a `pylock.toml` into the `target` directory by running the real `uv pip sync`

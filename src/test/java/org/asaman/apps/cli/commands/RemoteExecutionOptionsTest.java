@@ -121,7 +121,8 @@ final class RemoteExecutionOptionsTest {
             selectServer(REMOTE_SETTINGS, Map.of("ASAMAN_REMOTE" + variableSuffix, "a=s3cret")))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining(
-            "names a server, and ASAMAN_REMOTE" + variableSuffix + " is set; name the")
+            "refusing to use `ASAMAN_REMOTE" + variableSuffix + "` with a server chosen by")
+        .hasMessageContaining("pass its URL with `--remote`")
         .hasMessageNotContaining("s3cret");
   }
 
@@ -137,33 +138,32 @@ final class RemoteExecutionOptionsTest {
     String pem = Files.writeString(tempDir.resolve("some.pem"), "").toString();
     String remoteOption = "--remote=grpc://a:1";
     assertRejected("", "cannot be combined", remoteOption, "--remote-cache", "grpc://b:1");
-    assertRejected("", "given several times", remoteOption, "--remote", "grpc://b:1");
-    assertRejected("", "options of a server are given, and no server", "--remote-jobs", "3");
-    assertRejected("", "is not between 1 and 10000", remoteOption, "--remote-jobs", "0");
+    assertRejected("", "only one `--remote`", remoteOption, "--remote", "grpc://b:1");
+    assertRejected("", "were passed, but no server URL", "--remote-jobs", "3");
+    assertRejected("", "must be between 1 and 10000", remoteOption, "--remote-jobs", "0");
     assertRejected(
-        "", "--remote-header holds no NAME=VALUE", remoteOption, "--remote-header", "s3cret");
+        "", "`--remote-header`: expected NAME=VALUE", remoteOption, "--remote-header", "s3cret");
+    assertRejected("", "invalid header name", remoteOption, "--remote-header", "a b=s3cret");
+    assertRejected("", "must be printable ASCII", remoteOption, "--remote-header", "a=s3cret\n");
+    assertRejected("", "contains credentials", "--remote", "grpc://user:s3cret@a:1");
+    assertRejected("", "the scheme is not `grpc` or `grpcs`", "--remote", "https://a:1");
     assertRejected(
-        "", "is not the name of a header", remoteOption, "--remote-header", "a b=s3cret");
+        "", "certificates with the unencrypted server", remoteOption, "--remote-ca", pem);
+    assertRejected("", "requires `--remote-cert`", "--remote=grpcs://a:1", "--remote-key", pem);
+    assertRejected("", "cannot read the TLS", "--remote=grpcs://a:1", "--remote-ca", "/nowhere");
+    assertRejected("", "cannot read the TLS", "--remote=grpcs://a:1", "--remote-ca", "/dev/zero");
     assertRejected(
-        "", "holds what is not plain ASCII", remoteOption, "--remote-header", "a=s3cret\n");
-    assertRejected("", "holds credentials", "--remote", "grpc://user:s3cret@a:1");
-    assertRejected("", "is not the address of such a server", "--remote", "https://a:1");
-    assertRejected("", "is not encrypted, and certificates", remoteOption, "--remote-ca", pem);
-    assertRejected("", "is without --remote-cert", "--remote=grpcs://a:1", "--remote-key", pem);
-    assertRejected("", "cannot be read", "--remote=grpcs://a:1", "--remote-ca", "/nowhere");
-    assertRejected("", "cannot be read", "--remote=grpcs://a:1", "--remote-ca", "/dev/zero");
-    assertRejected(
-        "", "is one that asaman sets", remoteOption, "--remote-property", "chrootRootDigest=x");
-    assertRejected("", "is one that asaman sets", remoteOption, "--remote-property", "network=on");
+        "", "is reserved for asaman", remoteOption, "--remote-property", "chrootRootDigest=x");
+    assertRejected("", "is reserved for asaman", remoteOption, "--remote-property", "network=on");
   }
 
   @Test
   void rejectsInvalidRemoteTableInSettingsFile() {
     assertRejected("[remote]\nadress = 'grpc://a:1'\n", "asaman.toml:2:");
-    assertRejected("[remote]\njobs = 1\n", "either an 'address' or a 'cache'");
+    assertRejected("[remote]\njobs = 1\n", "exactly one of `address` and `cache`");
     assertRejected(
         "[remote]\naddress = 'grpc://a:1'\ncache = 'grpc://b:1'\n",
-        "either an 'address' or a 'cache'");
+        "exactly one of `address` and `cache`");
     assertRejected("[remote]\naddress = 'grpc://a:1'\nheaders = { a = 1 }\n", "asaman.toml:3:");
   }
 
@@ -176,12 +176,12 @@ final class RemoteExecutionOptionsTest {
                 .toServerOptions(Map.of())
                 .selectServer(
                     parseBuildRequest("--no-isolation"), createTargetSystem(), emptySettings))
-        .hasMessageContaining("--no-isolation on a server needs --root");
+        .hasMessageContaining("`--no-isolation` needs `--root` on a build server");
     assertThatThrownBy(() ->
             options
                 .toServerOptions(Map.of())
                 .selectServer(parseBuildRequest("--repair"), createTargetSystem(), emptySettings))
-        .hasMessageContaining("--repair on a server needs --root");
+        .hasMessageContaining("`--repair` needs `--root` on a build server");
   }
 
   private static BuildRequest parseBuildRequest(String... options) {
@@ -201,13 +201,13 @@ final class RemoteExecutionOptionsTest {
             parseOptions("--remote=grpc://a:1", "--remote=grpc://b:1", "--remote-header=a=s3cret")
                 .toServerOptions(Map.of())
                 .selectRebuildServers(REQUEST, createTargetSystem()))
-        .hasMessageContaining("credentials are given for several servers")
+        .hasMessageContaining("cannot use credentials with several servers")
         .hasMessageNotContaining("s3cret");
     assertThatThrownBy(() ->
             parseOptions("--remote-cache=grpc://a:1")
                 .toServerOptions(Map.of())
                 .selectRebuildServers(REQUEST, createTargetSystem()))
-        .hasMessageContaining("--remote-cache cannot be used to compare builds");
+        .hasMessageContaining("`--remote-cache` cannot be used to compare builds");
   }
 
   private TargetSystem createTargetSystem() {
