@@ -170,7 +170,7 @@ final class GrpcRetrier {
               failure
                   .withCause("the server does not support this request")
                   .withHints(Hint.of("use a server that implements the Remote Execution API"));
-          case INTERNAL, UNKNOWN, DATA_LOSS, CANCELLED ->
+          case INTERNAL, UNKNOWN, DATA_LOSS, CANCELLED, ABORTED ->
               failure.withHints(RETRY_HINT, REPORT_HINT);
           default -> failure.withCause("the server rejected the request").withHints(REPORT_HINT);
         };

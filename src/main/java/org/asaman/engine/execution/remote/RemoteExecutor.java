@@ -68,7 +68,7 @@ record RemoteExecutor(
         skipCacheLookup = true;
         server.retrier.backOffOrThrow(
             "keep the build's files in the server's cache",
-            GrpcRetrier.statusException(Status.ABORTED, String.valueOf(e.getMessage())),
+            GrpcRetrier.statusException(Status.ABORTED, "a file was lost: " + e.getMessage()),
             failures);
       }
     }

@@ -177,7 +177,7 @@ final class PemCertificates {
       throw AsamanException.badFile(
           file,
           "the client certificate file has no unencrypted private key",
-          Hint.of("decrypt the key with `openssl pkcs8 -topk8 -nodes`"),
+          Hint.of("decrypt the key with `openssl pkcs8 -topk8 -nocrypt`"),
           Hint.of("put both the key and the certificate into this file"));
     }
     byte[] content = Base64.getMimeDecoder().decode(block.group(2));
