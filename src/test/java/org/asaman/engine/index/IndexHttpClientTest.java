@@ -126,7 +126,7 @@ class IndexHttpClientTest {
 
     assertThatThrownBy(() -> httpClient.get(server.url(PAGE_PATH), new ExpiredRequest()))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("sends too slowly");
+        .hasMessageContaining("the download is too slow");
     assertThat(server.requestsFor(PAGE_PATH)).as("one try").isOne();
   }
 
@@ -161,7 +161,7 @@ class IndexHttpClientTest {
 
     assertThatThrownBy(this::canFindProject)
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("status 503 (tried 6 times)")
+        .hasMessageContaining("(tried 6 times): the server returned HTTP status 503")
         .hasMessageContaining(server.url(PAGE_PATH).toString());
     assertThat(server.requestsFor(PAGE_PATH)).isEqualTo(6);
   }
@@ -173,7 +173,7 @@ class IndexHttpClientTest {
 
     assertThatThrownBy(() -> createClient(shortTimeout, Map.of()).findProject(FOO))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("sends nothing for")
+        .hasMessageContainingAll("timed out after", "without data")
         .hasMessageContaining("tried 2 times");
   }
 
@@ -213,7 +213,7 @@ class IndexHttpClientTest {
 
     assertThatThrownBy(() -> createClient(url, Map.of()).findProject(FOO))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("cannot be reached (tried 6 times)");
+        .hasMessageContaining("(tried 6 times): the server cannot be reached");
   }
 
   @Test
@@ -331,7 +331,8 @@ class IndexHttpClientTest {
 
     assertThatThrownBy(this::canFindProject)
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("redirects to something");
+        .message()
+        .containsAnyOf("redirects to an invalid URL", "redirect is not a valid http or https URL");
   }
 
   @Test

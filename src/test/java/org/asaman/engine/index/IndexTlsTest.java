@@ -111,7 +111,7 @@ class IndexTlsTest {
 
     assertThatThrownBy(() -> canFindProject(server, ClientSettings.DEFAULT, Map.of()))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("no secure connection")
+        .hasMessageContaining("the TLS connection failed")
         .hasMessageContaining("SSL_CERT_FILE")
         .hasMessageNotContaining("tried");
     assertThat(server.requests()).hasSize(requestCount);
@@ -179,7 +179,7 @@ class IndexTlsTest {
 
     assertThatThrownBy(() -> canFindProject(server, settings, Map.of()))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("no secure connection");
+        .hasMessageContaining("the TLS connection failed");
   }
 
   @Test
@@ -232,7 +232,7 @@ class IndexTlsTest {
           .isTrue();
       assertThatThrownBy(
               () -> canFindProject(server, settings.withTrustedHosts(proxy.authority()), Map.of()))
-          .hasMessageContaining("no secure connection");
+          .hasMessageContaining("the TLS connection failed");
     }
   }
 
@@ -244,7 +244,7 @@ class IndexTlsTest {
                   server,
                   ClientSettings.DEFAULT.withProxy("http://" + proxy.authority()),
                   Map.of()))
-          .hasMessageContaining("the proxy refuses the tunnel");
+          .hasMessageContaining("the proxy refused the HTTPS tunnel");
     }
   }
 
@@ -257,7 +257,7 @@ class IndexTlsTest {
       server.redirecting("/simple/foo/", location);
       assertThatThrownBy(() -> canFindProject(server, settings, Map.of()))
           .isInstanceOf(AsamanException.class)
-          .hasMessageContaining("redirects from https to http");
+          .hasMessageContaining("redirects from https to insecure http");
       assertThat(httpServer.requests()).isEmpty();
 
       server.redirecting("/simple/foo/", location);

@@ -76,7 +76,7 @@ class PackageIndexClientTest {
         "foo", "foo-1.0.tar.gz", CONTENT, Map.of("url", "../../files/foo-1.0-py3-none-any.whl"));
     assertThatThrownBy(this::listFiles)
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("it lists foo-1.0.tar.gz at ");
+        .hasMessageContaining("the file name foo-1.0.tar.gz does not match its URL ");
   }
 
   /// A link with thousands of path segments must be skipped, because resolving it could take
@@ -98,9 +98,9 @@ class PackageIndexClientTest {
         "application/vnd.pypi.simple.v2+json | {} | version 2",
         "application/vnd.pypi.simple.v1+json | {\"meta\":{\"api-version\":\"2.0\"},\"files\":[]} | version 2",
         "text/html | <meta name='pypi:repository-version' content='2.1'> | version 2",
-        "application/vnd.pypi.simple.v1+json | {\"files\": {}} | lists no files",
-        "application/vnd.pypi.simple.v1+json | {\"files\": [ | not JSON",
-        "application/vnd.pypi.simple.v1+json | '' | lists no files",
+        "application/vnd.pypi.simple.v1+json | {\"files\": {}} | `files` list is missing",
+        "application/vnd.pypi.simple.v1+json | {\"files\": [ | invalid JSON",
+        "application/vnd.pypi.simple.v1+json | '' | `files` list is missing",
         "application/zip | PK | content type",
       })
   void rejectsMalformedOrUnsupportedPage(
@@ -120,7 +120,7 @@ class PackageIndexClientTest {
 
     assertThatThrownBy(this::listFiles)
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("not JSON");
+        .hasMessageContaining("invalid JSON");
   }
 
   @Test
@@ -183,7 +183,7 @@ class PackageIndexClientTest {
     Files.setAttribute(folder, "unix:mode", 01777);
     assertThatThrownBy(() -> listFindLinksFiles(folder.toString()))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(otherUsersFile + ": belongs to ");
+        .hasMessageContainingAll(otherUsersFile + ": refusing to use", "it belongs to ");
     assertThat(listFindLinksFiles(otherUsersFile.toString())).as("it is named itself").hasSize(1);
   }
 

@@ -143,7 +143,7 @@ class PipConfigurationTest {
         .forEach((name, value) ->
             assertThatThrownBy(() -> loadWithPipConf("[global]\n" + name + " = " + value))
                 .isInstanceOf(AsamanException.class)
-                .hasMessageContaining(name + " is not a"));
+                .hasMessageContaining("invalid `" + name + "` in pip's configuration, expected a"));
   }
 
   @Test

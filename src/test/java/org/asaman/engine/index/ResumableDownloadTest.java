@@ -142,7 +142,7 @@ class ResumableDownloadTest {
 
     assertThatThrownBy(() -> download(Map.of(), CORRECT_HASH))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining("more than the 300000 bytes");
+        .hasMessageContaining("larger than the expected 300000 bytes");
     assertNoFilesRemain();
     assertThat(server.requestsFor(FILE_PATH)).isOne();
   }
@@ -218,7 +218,7 @@ class ResumableDownloadTest {
               index.download(
                   DistributionFile.of(URI.create(url)), List.of(), folder.resolve("target")))
           .isInstanceOf(AsamanException.class)
-          .hasMessageContaining("is not an http, https or file address");
+          .hasMessageContaining("expected an http, https or file URL");
     }
   }
 

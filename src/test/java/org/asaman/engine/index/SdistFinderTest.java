@@ -213,7 +213,7 @@ class SdistFinderTest {
             () ->
                 createFinder()
                     .findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0-py3-none-any.whl"))))
-        .hasMessageContaining("only wheels are listed (foo-1.0-py3-none-any.whl)")
+        .hasMessageContaining("your hashes match only foo-1.0-py3-none-any.whl")
         .hasMessageContaining("foo-1.0.tar.gz");
   }
 
@@ -225,7 +225,7 @@ class SdistFinderTest {
             Problem.NotFound.class,
             () -> createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("x"))))
         .hasMessageContaining("source distribution of foo 1.0")
-        .hasMessageContaining("it has only wheels");
+        .hasMessageContaining("this version has only wheels");
   }
 
   @Test
@@ -316,8 +316,8 @@ class SdistFinderTest {
                         PrereleaseMode.IF_NEEDED,
                         PYTHON,
                         List.of()))
-        .hasMessageContaining("a source distribution of foo >=2")
-        .hasMessageContaining("there are 1.9, 1.0");
+        .hasMessageContaining("source distribution of foo >=2")
+        .hasMessageContaining("a version that has an sdist: 1.9, 1.0");
   }
 
   private static org.assertj.core.api.AbstractThrowableAssert<?, ?> assertProblem(

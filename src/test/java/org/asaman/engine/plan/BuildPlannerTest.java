@@ -220,7 +220,7 @@ final class BuildPlannerTest {
     assertThat(planner.findMissingLocks(request).keySet())
         .isEqualTo(Set.of(BuildLockFile.pathFor(unlockedFile)));
     assertThatThrownBy(() -> planner.planBuild(request))
-        .hasMessageContaining("has no hermetic pins");
+        .hasMessageContaining("was created without `--hermetic`");
   }
 
   @Test

@@ -44,7 +44,8 @@ final class ProjectPythonFinderTest {
         .isInstanceOfSatisfying(
             AsamanException.class,
             e ->
-                assertThat(ProblemFormatter.oneLine(e.problem())).contains("asks for Python 3.99"));
+                assertThat(ProblemFormatter.oneLine(e.problem()))
+                    .contains("no interpreter found for the requested Python 3.99"));
   }
 
   @Test

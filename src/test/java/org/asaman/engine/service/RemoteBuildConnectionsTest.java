@@ -59,7 +59,10 @@ class RemoteBuildConnectionsTest {
           .isTrue();
       assertThat(canConnect(server, Map.of("PATH", path, "PIP_CERT", certificate))).isTrue();
       assertThat(canConnect(server, Map.of())).isFalse();
-      assertThat(events).last().asString().contains("no trusted connection", "--remote-ca");
+      assertThat(events)
+          .last()
+          .asString()
+          .contains("failed to establish a trusted TLS connection", "--remote-ca");
     }
   }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.asaman.engine.build.frontend.BuildFixAdvisor.BuildToolSource;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
-import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,8 +19,13 @@ final class BuildFailureExplanationTest {
   private static final DistroPackageLookup DEBIAN =
       DistroPackageLookup.fromOsRelease("PRETTY_NAME=\"x\"\nID=debian\nVERSION_ID=\"12\"\n");
 
-  private static String hintFor(String log) {
-    return Hint.join(explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().hints());
+  private static String diagnose(String log) {
+    return diagnosisOf(explain(log, DEBIAN, BuildToolSource.PACKAGE));
+  }
+
+  /// Returns the cause and its hints as one line, or an empty string if the cause is unknown.
+  private static String diagnosisOf(BuildFailureExplanation explanation) {
+    return explanation.hint().diagnosis().map(Message::oneLine).orElse("");
   }
 
   private static BuildFailureExplanation explain(
@@ -45,9 +50,11 @@ final class BuildFailureExplanationTest {
             DEBIAN,
             BuildToolSource.PACKAGE);
     assertThat(explanation.lines()).last().asString().contains("zlib.h");
-    assertThat(Hint.join(explanation.hint().hints()))
+    assertThat(diagnosisOf(explanation))
         .isEqualTo(
-            "it needs the header zlib.h; get it with asaman lock --hermetic, or run: apt install zlib1g-dev");
+            "it needs the header zlib.h; to install it, run as root `apt install zlib1g-dev`;"
+                + " to use compilers and libraries from conda-forge in the next build,"
+                + " run `asaman lock --hermetic`");
   }
 
   @ParameterizedTest
@@ -65,31 +72,26 @@ final class BuildFailureExplanationTest {
   void suggestsInstallCommandForEachDistro(String osRelease, String installCommand) {
     DistroPackageLookup distro = DistroPackageLookup.fromOsRelease(osRelease.replace("\\n", "\n"));
     assertThat(
-            Hint.join(
+            diagnosisOf(
                 explain(
-                        "fatal error: ffi.h: No such file or directory",
-                        distro,
-                        BuildToolSource.PACKAGE)
-                    .hint()
-                    .hints()))
-        .isEqualTo(
-            "it needs the header ffi.h; get it with asaman lock --hermetic, or run: "
-                + installCommand);
+                    "fatal error: ffi.h: No such file or directory",
+                    distro,
+                    BuildToolSource.PACKAGE)))
+        .startsWith("it needs the header ffi.h;")
+        .contains("`" + installCommand + "`", "`asaman lock --hermetic`");
   }
 
   @Test
   void givesGenericHintForUnknownDistroOrHeader() {
     assertThat(
-            Hint.join(
+            diagnosisOf(
                 explain(
-                        "fatal error: ffi.h: No such file or directory",
-                        DistroPackageLookup.fromOsRelease("ID=nixos"),
-                        BuildToolSource.PACKAGE)
-                    .hint()
-                    .hints()))
-        .startsWith("install the development package that has the header ffi.h");
-    assertThat(hintFor("fatal error: nobody/has/this.h: No such file or directory"))
-        .startsWith("install the development package that has the header nobody/has/this.h");
+                    "fatal error: ffi.h: No such file or directory",
+                    DistroPackageLookup.fromOsRelease("ID=nixos"),
+                    BuildToolSource.PACKAGE)))
+        .startsWith("it needs the header ffi.h; install the system package");
+    assertThat(diagnose("fatal error: nobody/has/this.h: No such file or directory"))
+        .startsWith("it needs the header nobody/has/this.h; install the system package");
   }
 
   @ParameterizedTest
@@ -124,28 +126,28 @@ final class BuildFailureExplanationTest {
           error: command 'swig' failed: No such file or directory | swig
           """)
   void mapsMissingDependencyToDebianPackage(String logLine, String debianPackage) {
-    assertThat(hintFor("before\n" + logLine + "\nafter\n"))
-        .endsWith(": apt install " + debianPackage);
+    assertThat(diagnose("before\n" + logLine + "\nafter\n"))
+        .contains("`apt install " + debianPackage + "`");
   }
 
   @Test
   void matchesErrorWrappedAcrossTwoLines() {
     assertThat(
-            hintFor(
+            diagnose(
                 "CMake Error at CMakeLists.txt:3 (find_package):\n"
                     + "  Could not find a package configuration file provided by\n  \"Eigen3\" with"
                     + " any of the following names:\n"))
-        .endsWith("apt install libeigen3-dev");
+        .contains("`apt install libeigen3-dev`");
   }
 
   @Test
   void ignoresCmakeStatusLines() {
-    assertThat(hintFor("-- Could NOT find GDAL (missing: GDAL_LIBRARY)\n")).isEmpty();
+    assertThat(diagnose("-- Could NOT find GDAL (missing: GDAL_LIBRARY)\n")).isEmpty();
   }
 
   @Test
   void suggestsBuildRequirementForMissingNumpyHeader() {
-    assertThat(hintFor("fatal error: numpy/arrayobject.h: No such file or directory"))
+    assertThat(diagnose("fatal error: numpy/arrayobject.h: No such file or directory"))
         .contains("extra-build-requires")
         .doesNotContain("apt");
   }
@@ -153,14 +155,12 @@ final class BuildFailureExplanationTest {
   @Test
   void suggestsApacheDevPackageIfApxsCommandIsMissing() {
     assertThat(
-            Hint.join(
+            diagnosisOf(
                 explain(
-                        "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
-                        DistroPackageLookup.fromOsRelease("ID=debian"),
-                        BuildFixAdvisor.BuildToolSource.PACKAGE)
-                    .hint()
-                    .hints()))
-        .endsWith("apt install apache2-dev");
+                    "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
+                    DistroPackageLookup.fromOsRelease("ID=debian"),
+                    BuildFixAdvisor.BuildToolSource.PACKAGE)))
+        .contains("`apt install apache2-dev`");
   }
 
   @Test
@@ -171,25 +171,22 @@ final class BuildFailureExplanationTest {
           pyo3@0.26.0 requires rustc 1.74
           indexmap@2.12.0 requires rustc 1.82
         """;
-    assertThat(hintFor(log))
-        .startsWith("it needs Rust 1.82 or newer, and 1.63.0 is installed: ")
+    assertThat(diagnose(log))
+        .startsWith("it needs Rust 1.82 or newer, but 1.63.0 is installed; ")
         .contains("apt install rustc-web cargo-web");
     assertThat(
-            Hint.join(
+            diagnosisOf(
                 explain(
-                        log,
-                        DistroPackageLookup.fromOsRelease("ID=fedora"),
-                        BuildToolSource.PACKAGE)
-                    .hint()
-                    .hints()))
+                    log, DistroPackageLookup.fromOsRelease("ID=fedora"), BuildToolSource.PACKAGE)))
         .doesNotContain("apt");
     assertThat(
-            hintFor(
+            diagnose(
                 "error: package `x v1.0` cannot be built because it requires rustc 1.83 or newer,"
                     + " while the currently active rustc version is 1.63.0"))
-        .startsWith("it needs Rust 1.83 or newer, and 1.63.0 is installed");
-    assertThat(hintFor("error: lock file version 4 requires `-Znext-lockfile-bump`"))
-        .startsWith("it needs Rust 1.85 or newer: add --toolchain rust=1.85 ");
+        .startsWith("it needs Rust 1.83 or newer, but 1.63.0 is installed");
+    assertThat(diagnose("error: lock file version 4 requires `-Znext-lockfile-bump`"))
+        .startsWith("it needs Rust 1.85 or newer; ")
+        .contains("`--toolchain rust=1.85`");
   }
 
   @ParameterizedTest
@@ -203,26 +200,27 @@ final class BuildFailureExplanationTest {
           ERROR: Git command failed: ['/usr/bin/git', 'clone', 'https://example.org/zs.git', 'zs'] | https://example.org/zs.git
           fatal: unable to access 'https://example.org/x.git/': Could not resolve host: example.org | https://example.org/x.git/
           ERROR: Subproject zs is buildable: NO\\nERROR: Automatic wrap-based subproject downloading is disabled | the subproject zs
-          status: [6;"Couldn't resolve host name"]\\nfor file: [/tmp/b/a.tar.gz] | a file a.tar.gz
+          status: [6;"Couldn't resolve host name"]\\nfor file: [/tmp/b/a.tar.gz] | the file a.tar.gz
           curl: (6) Could not resolve host: example.org | something from example.org
           urlretrieve("https://example.org/x.tgz", "x")\\nurlopen error [Errno -3] Temporary failure in name resolution | https://example.org/x.tgz
           """)
   void reportsWhatBuildTriedToDownloadWithoutNetwork(String log, String expectedDownload) {
-    assertThat(hintFor(log.replace("\\n", "\n")))
-        .startsWith("the build downloads " + expectedDownload + ", and builds have no network")
+    assertThat(diagnose(log.replace("\\n", "\n")))
+        .startsWith("builds have no network access, but it downloads " + expectedDownload + ";")
         .contains("[tool.asaman.packages.demo");
   }
 
   @Test
   void explainsWhereToAddMissingBuildRequirement() {
     String log = "ModuleNotFoundError: No module named 'numpy'";
-    assertThat(Hint.join(explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().hints()))
+    assertThat(diagnosisOf(explain(log, DEBIAN, BuildToolSource.PACKAGE)))
         .contains(
-            "the package does not declare\nadd to pyproject.toml:\n  [tool.asaman.packages.demo]\n");
-    assertThat(Hint.join(explain(log, DEBIAN, BuildToolSource.PROJECT).hint().hints()))
-        .endsWith("the project does not declare: add it to 'requires' in [build-system]");
-    assertThat(Hint.join(explain(log, DEBIAN, BuildToolSource.INTERPRETER).hint().hints()))
-        .endsWith("--no-isolation installs no build tools; install it, or leave that option out");
+            "the package does not declare", "add to pyproject.toml: [tool.asaman.packages.demo]");
+    assertThat(diagnosisOf(explain(log, DEBIAN, BuildToolSource.PROJECT)))
+        .contains("the project does not declare; add it to `requires` in [build-system]");
+    assertThat(diagnosisOf(explain(log, DEBIAN, BuildToolSource.INTERPRETER)))
+        .contains("`--no-isolation` installs no build dependencies")
+        .endsWith("install it yourself, or remove `--no-isolation`");
   }
 
   @Test
@@ -230,30 +228,31 @@ final class BuildFailureExplanationTest {
     BuildFailureExplanation explanation =
         explain("cargo".repeat(10_000_000), DEBIAN, BuildToolSource.PACKAGE);
     assertThat(explanation.lines()).singleElement().asString().hasSize(1000);
-    assertThat(Hint.join(explanation.hint().hints())).isEmpty();
+    assertThat(diagnosisOf(explanation)).isEmpty();
   }
 
   @Test
   void suggestsCacheRepairForCorruptBytecode() {
-    assertThat(hintFor("EOFError: marshal data too short")).endsWith("run asaman cache --repair");
+    assertThat(diagnose("EOFError: marshal data too short"))
+        .endsWith("run `asaman cache --repair`");
   }
 
   @Test
   void reportsMissingTransitivePkgConfigDependency() {
     assertThat(
-            hintFor(
+            diagnose(
                 "ERROR: Dependency lookup for cairo with method 'pkgconfig' failed\nPackage 'xproto', required by 'xau', not found"))
-        .endsWith("apt install x11proto-dev");
+        .contains("`apt install x11proto-dev`");
   }
 
   @Test
   void suggestsFpermissiveOnlyIfGccRejectsOldCCode() {
     assertThat(
-            hintFor(
+            diagnose(
                 "a.c:3:5: error: implicit declaration of function 'f' [-Wimplicit-function-declaration]"))
         .contains("-fpermissive");
     assertThat(
-            hintFor(
+            diagnose(
                 "a.c:3:5: warning: implicit declaration of function 'f' [-Wimplicit-function-declaration]"))
         .isEmpty();
   }
@@ -272,7 +271,7 @@ final class BuildFailureExplanationTest {
           ../meson.build:3:0: ERROR: File core.c does not exist.                                        | core.c
           """)
   void explainsHowToSupplyFileMissingFromSdist(String logLine, String file) {
-    assertThat(hintFor(logLine)).contains("lacks " + file + ";", "the setting 'sources'");
+    assertThat(diagnose(logLine)).contains("is missing " + file + ";", "sources = ");
   }
 
   @ParameterizedTest
@@ -286,7 +285,7 @@ final class BuildFailureExplanationTest {
         "help: set ORACLE_HOME=1 to go on"
       })
   void explainsHowToSetMissingEnvironmentVariable(String log) {
-    assertThat(hintFor(log)).contains("set ORACLE_HOME with the setting 'environment'");
+    assertThat(diagnose(log)).contains("environment = { ORACLE_HOME = ");
   }
 
   @ParameterizedTest
@@ -296,6 +295,6 @@ final class BuildFailureExplanationTest {
         "FileNotFoundError: [Errno 2] No such file or directory: '/etc/hosts.conf'"
       })
   void givesNoHintForGenericKeyErrorOrFileNotFoundError(String log) {
-    assertThat(hintFor(log)).isEmpty();
+    assertThat(diagnose(log)).isEmpty();
   }
 }

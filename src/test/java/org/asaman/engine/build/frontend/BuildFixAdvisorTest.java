@@ -11,7 +11,7 @@ import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettingsFile;
-import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -51,7 +51,7 @@ final class BuildFixAdvisorTest {
                     DistroPackageLookup.CONDA_FORGE,
                     applicationPackages))
             .hint();
-    assertThat(Hint.join(hint.hints())).doesNotContain("...");
+    assertThat(hint.diagnosis().map(Message::oneLine).orElse("")).doesNotContain("...");
     return hint.suggestedSettings();
   }
 

@@ -10,6 +10,7 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +51,9 @@ final class MissingRuntimeDependencyCheckTest {
             MissingRuntimeDependencyCheck.warning(
                 new BuildResult.InterpreterResult(python, outcomes))
                 .stream())
-        .map(Message::oneLine)
-        .containsExactly("app needs six, which you did not list: pip cannot install it");
+        .containsExactly(
+            Message.of("some dependencies are not in your requirements, so they have no wheel")
+                .withDetail("app needs six")
+                .withHints(Hint.of("add them, so that pip can install from these wheels alone")));
   }
 }

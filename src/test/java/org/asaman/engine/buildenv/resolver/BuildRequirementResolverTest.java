@@ -389,10 +389,12 @@ class BuildRequirementResolverTest {
 
     assertThat(missingProblem.resolverOutput().getFirst()).startsWith("error: No solution found");
     assertThat(Hint.join(missingProblem.hints())).contains("--find-links");
-    assertThat(Hint.join(sdistOnlyProblem.hints())).contains("has no wheel for this Python");
+    assertThat(Hint.join(sdistOnlyProblem.hints()))
+        .contains("a `--python` that the dependency has a wheel for");
     assertThat(String.join("\n", sdistOnlyProblem.resolverOutput())).doesNotContain("--no-build");
     assertThat(urlProblem.resolverOutput())
-        .containsExactly("required from an address instead of an index: low");
+        .containsExactly(
+            "direct URL requirements are not allowed, because their content can change: low");
   }
 
   @Test
@@ -450,7 +452,7 @@ class BuildRequirementResolverTest {
               () -> cutoffs,
               RequirementResolverFixture.NO_CONSTRAINTS);
       assertThat(resolvedPastCutoff.missingUploadTimeWarning().orElseThrow().oneLine())
-          .contains("back 2022.0", "--exclude-newer 2020-01-01");
+          .contains("back 2022.0", "`--exclude-newer` date 2020-01-01");
     }
   }
 }

@@ -279,8 +279,9 @@ class BuildEnvironmentFactoryTest {
               problem -> {
                 assertThat(problem.subject()).isEqualTo("foo 1.0");
                 assertThat(problem.resolverOutput())
-                    .containsExactly("low 2.0: no file has a hash that was resolved");
-                assertThat(Hint.join(problem.hints())).contains("not the one that was resolved");
+                    .containsExactly("low 2.0: no file on the index has the expected hash");
+                assertThat(Hint.join(problem.hints()))
+                    .contains("do not use the file", "may have been replaced");
               });
     }
   }
@@ -381,7 +382,7 @@ class BuildEnvironmentFactoryTest {
                         sitePackages + "/package/module.py", /* executable= */ false, module)));
         assertThatThrownBy(
                 () -> newFactoryWithoutUv(store).materialize("foo 1.0", environment, List.of()))
-            .hasMessageContaining("cannot create a build environment there");
+            .hasMessageContaining("failed to create a build environment in the cache");
       }
       assertThat(outsideFolder).isEmptyDirectory();
     }
@@ -395,7 +396,7 @@ class BuildEnvironmentFactoryTest {
     try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       List<BuildToolWheel> wheels = downloadWheels(store);
       assertThatThrownBy(() -> newFactory(store).create("foo 1.0", wheels))
-          .hasMessage("foo 1.0: cannot install its build tools");
+          .hasMessage("failed to install the build dependencies of foo 1.0");
     }
   }
 

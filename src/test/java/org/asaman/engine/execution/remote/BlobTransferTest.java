@@ -59,7 +59,7 @@ final class BlobTransferTest {
     assertThat(
             fixture.expectServerError(
                 () -> fixture.executor(server, CachePolicy.USE).execute(fixture.action(), _ -> {})))
-        .contains("has no room for more", "(disk full)", "try later");
+        .contains("out of capacity", ": disk full;", "try again later");
     assertThat(fakeServer.count("BatchUpdateBlobs")).isEqualTo(5);
     assertThat(fakeServer.count("Execute")).isZero();
   }
@@ -78,7 +78,7 @@ final class BlobTransferTest {
     fakeServer.cas.altered = corruption.transform;
     ContentAddressableStorageClient cas = newCasClient();
     assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
-        .contains("it sends other bytes than those of " + digest.hash());
+        .contains("hash mismatch for sha256:" + digest.hash());
     assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(5);
     assertThat(fixture.store.has(digest)).isFalse();
   }
@@ -152,7 +152,7 @@ final class BlobTransferTest {
   void givesUpOnUploadAfterFiveAttempts() throws Exception {
     fakeServer.fail("Write", Status.UNAVAILABLE.withDescription("no"));
     assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
-        .contains("does not answer (no)");
+        .contains("does not answer: no;");
     assertThat(fakeServer.count("Write")).isEqualTo(5);
   }
 
@@ -177,7 +177,7 @@ final class BlobTransferTest {
         new ContentAddressableStorageClient(
             connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
-        .contains("gave no answer in time when asked for content");
+        .contains("failed to download a file: the request timed out");
     assertThat(fakeServer.count("Read")).isLessThanOrEqualTo(2);
   }
 
@@ -188,7 +188,7 @@ final class BlobTransferTest {
         new ContentAddressableStorageClient(
             connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.expectServerError(() -> cas.upload(List.of(blob(LARGE_BLOB)))))
-        .contains("no answer in time");
+        .contains("the request timed out");
     assertThat(fakeServer.count("Write")).isLessThanOrEqualTo(2);
   }
 
@@ -205,7 +205,7 @@ final class BlobTransferTest {
     assertThat(fixture.warnings)
         .singleElement()
         .asString()
-        .startsWith("building without shared results: ");
+        .startsWith("building without the remote cache: ");
   }
 
   /// The client resumes a timed-out download as long as each attempt receives at least 1 MB.
@@ -250,7 +250,7 @@ final class BlobTransferTest {
     Digest _ = fakeServer.cas.put(LARGE_BLOB);
     fakeServer.cas.early = 17;
     assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
-        .contains("it kept 17 of 5000000 bytes");
+        .contains("the server stored only 17 of 5000000 bytes");
     assertThat(fakeServer.count("Write")).isEqualTo(5);
   }
 
@@ -288,7 +288,7 @@ final class BlobTransferTest {
     fakeServer.fail("BatchUpdateBlobs", 1, Status.PERMISSION_DENIED);
     UploadableBlob blob = UploadableBlob.of("content".getBytes(UTF_8));
     assertThat(fixture.expectServerError(() -> server.uploader.uploadMissing(List.of(blob))))
-        .contains("does not allow this");
+        .contains("permission denied");
     server.uploader.uploadMissing(List.of(blob));
     assertThat(fakeServer.cas.blobs).containsKey(blob.digest());
   }
@@ -319,7 +319,7 @@ final class BlobTransferTest {
         capabilitiesWith(
             FakeServer.usual().getCacheCapabilities().toBuilder().setMaxCasBlobSizeBytes(1000));
     assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
-        .contains("takes no content of 5000000 bytes, only up to 1000");
+        .contains("too large for the server", "has 5000000 bytes, and the limit is 1000");
     assertThat(fakeServer.count("Write")).isZero();
   }
 
@@ -369,7 +369,7 @@ final class BlobTransferTest {
     Digest largeDigest = fakeServer.cas.put(LARGE_BLOB);
     fakeServer.cas.altered = _ -> badZstd.bytes;
     assertThat(fixture.expectServerError(() -> cas.download(List.of(smallDigest))))
-        .contains("it sends other bytes than those of " + smallDigest.hash());
+        .contains("hash mismatch for sha256:" + smallDigest.hash());
     assertThat(fixture.expectServerError(() -> cas.download(List.of(largeDigest))))
         .contains("content");
     assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(5);

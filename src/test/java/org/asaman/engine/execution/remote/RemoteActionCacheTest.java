@@ -102,7 +102,9 @@ final class RemoteActionCacheTest {
         .singleElement()
         .asString()
         .startsWith(
-            "building without shared results: " + fakeServer.address() + ": does not answer");
+            "building without the remote cache: "
+                + fakeServer.address()
+                + ": the server does not answer");
   }
 
   @Test
@@ -111,7 +113,7 @@ final class RemoteActionCacheTest {
     fakeServer.results.put(action.digest(), fixture.wheelResult());
     fakeServer.cas.altered = content -> new byte[content.length];
     assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
-    assertThat(fixture.warnings).singleElement().asString().contains("it sends other bytes");
+    assertThat(fixture.warnings).singleElement().asString().contains("hash mismatch");
     assertThat(fixture.store.has(Digest.of(RemoteServerFixture.WHEEL_BYTES))).isFalse();
   }
 
@@ -134,8 +136,8 @@ final class RemoteActionCacheTest {
     assertThat(fixture.warnings)
         .singleElement()
         .asString()
-        .startsWith("results are not shared: ")
-        .contains("does not allow this", "(read only)");
+        .startsWith("build results will not be uploaded to the remote cache: ")
+        .contains("permission denied: read only");
     assertThat(fakeServer.count("UpdateActionResult")).isEqualTo(1);
     // Uploads are now disabled, but lookups still reach the server.
     assertThat(remoteCache.get(fixture.action())).isEmpty();
@@ -166,15 +168,15 @@ final class RemoteActionCacheTest {
     assertRejected(
         capabilitiesWith(
             CacheCapabilities.newBuilder().addDigestFunctions(DigestFunction.Value.UNKNOWN)),
-        "does not support SHA-256");
+        "does not support SHA-256;");
     assertRejected(
         FakeServer.usual().toBuilder().clearExecutionCapabilities().build(),
-        "cannot build, it only shares results; use it with --remote-cache instead");
+        "is only a cache, and cannot run builds; pass its URL to `--remote-cache` instead");
     assertRejected(
         FakeServer.usual().toBuilder()
             .setExecutionCapabilities(ExecutionCapabilities.newBuilder().setExecEnabled(true))
             .build(),
-        "cannot build with SHA-256");
+        "does not support SHA-256 for remote builds");
     assertRejected(
         FakeServer.usual().toBuilder().setLowApiVersion(SemVer.newBuilder().setMajor(3)).build(),
         "does not support version 2 of the Remote Execution API");

@@ -46,13 +46,13 @@ final class RemoteBuildResultDownloaderTest {
   void rejectsUnsafeOutputPath(String path) throws Exception {
     Digest wheel = fakeServer.cas.put("other".getBytes(UTF_8));
     fakeServer.work = _ -> RemoteServerFixture.resultWithFile(path, wheel);
-    assertRejected("an output file that lies nowhere");
+    assertRejected("an output file has the unsafe path");
     MerkleTreeDirectory directory =
         new MerkleTreeDirectory(
             new TreeMap<>(Map.of(path, new MerkleTreeDirectory.Node.File(wheel))));
     if (!path.equals("out//x") && !path.startsWith("out/")) {
       fakeServer.work = _ -> resultWithDirectory(directory.toBytes());
-      assertRejected("an output file that lies nowhere");
+      assertRejected("an output file has the unsafe path");
     }
   }
 
@@ -65,16 +65,16 @@ final class RemoteBuildResultDownloaderTest {
             ActionResult.newBuilder()
                 .addOutputFiles(OutputFile.newBuilder().setPath("out/a").setDigest(invalidDigest))
                 .build();
-    assertRejected("a digest that is none");
+    assertRejected("a file's hash or size is malformed");
     fakeServer.work =
         _ ->
             ActionResult.newBuilder()
                 .addOutputDirectories(
                     OutputDirectory.newBuilder().setPath("out").setTreeDigest(invalidDigest))
                 .build();
-    assertRejected("a digest that is none");
+    assertRejected("a file's hash or size is malformed");
     fakeServer.work = _ -> ActionResult.newBuilder().setStdoutDigest(invalidDigest).build();
-    assertRejected("a digest that is none");
+    assertRejected("a file's hash or size is malformed");
   }
 
   @Test
@@ -89,9 +89,9 @@ final class RemoteBuildResultDownloaderTest {
                         .setPath("out")
                         .setTreeDigest(FakeCas.message(tree)))
                 .build();
-    assertRejected("an output folder that is none: out");
+    assertRejected("the listing of the directory 'out' is malformed");
     fakeServer.work = _ -> resultWithDirectory(garbage);
-    assertRejected("an output folder that is none: out");
+    assertRejected("the listing of the directory 'out' is malformed");
   }
 
   @Test
@@ -103,7 +103,7 @@ final class RemoteBuildResultDownloaderTest {
           OutputFile.newBuilder().setPath("out/" + i).setDigest(FakeCas.message(smallBlob)));
     }
     fakeServer.work = _ -> manyOutputs.build();
-    assertRejected("more output than a build may write");
+    assertRejected("the output exceeds the limit");
     for (long size : List.of(5L << 30, Long.MAX_VALUE - 3, Long.MAX_VALUE)) {
       ActionResult oversizedResult =
           RemoteServerFixture.resultWithFile("out/a", smallBlob).toBuilder()
@@ -112,7 +112,7 @@ final class RemoteBuildResultDownloaderTest {
                       .getOutputFiles(0))
               .build();
       fakeServer.work = _ -> oversizedResult;
-      assertRejected("more output than a build may write");
+      assertRejected("the output exceeds the limit");
       Digest tree = new Digest(smallBlob.hash(), size);
       fakeServer.work =
           _ ->
@@ -122,7 +122,7 @@ final class RemoteBuildResultDownloaderTest {
                           .setPath("out")
                           .setTreeDigest(FakeCas.message(tree)))
                   .build();
-      assertRejected("more output than a build may write");
+      assertRejected("a directory listing is larger than");
     }
     assertThat(fakeServer.count("BatchReadBlobs") + fakeServer.count("Read")).isZero();
   }
@@ -187,7 +187,7 @@ final class RemoteBuildResultDownloaderTest {
   private void assertRejected(String reason) throws Exception {
     fakeServer.results.clear();
     assertThat(fixture.expectServerError(() -> fixture.execute()))
-        .contains("answers with " + reason)
+        .contains("the server sent an invalid build result: " + reason)
         .doesNotContain("\0");
   }
 }

@@ -139,7 +139,7 @@ final class RemoteExecutionFailureTest {
     fakeServer.stop();
     assertThat(fixture.expectServerError(() -> fixture.executor()))
         .contains("does not answer")
-        .contains("is it running");
+        .contains("check that the server is running");
   }
 
   @Test
@@ -147,7 +147,7 @@ final class RemoteExecutionFailureTest {
     BuildActionExecutor executor = fixture.executor();
     fakeServer.fail("Execute", Status.UNAVAILABLE.withDescription("down for a while"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
-        .contains("does not answer (down for a while)");
+        .contains("does not answer: down for a while");
     assertThat(fakeServer.count("Execute")).isEqualTo(5);
   }
 
@@ -155,7 +155,7 @@ final class RemoteExecutionFailureTest {
   void givesUpAfterRequestTimesOutTwice() {
     fakeServer.fail("GetCapabilities", Status.DEADLINE_EXCEEDED);
     assertThat(fixture.expectServerError(() -> fixture.executor()))
-        .contains("gave no answer in time");
+        .contains("the request timed out");
     assertThat(fakeServer.count("GetCapabilities")).isEqualTo(2);
   }
 
@@ -174,7 +174,7 @@ final class RemoteExecutionFailureTest {
                 new ContentAddressableStorageClient(
                         server.connection, server.capabilities, fixture.store)
                     .download(List.of(digest))))
-        .contains("gave no answer in time when asked for content");
+        .contains("failed to download files: the request timed out");
     assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(2);
     unblockServer.countDown();
   }
@@ -360,7 +360,7 @@ final class RemoteExecutionFailureTest {
             ErrorLocation.STREAM.sendError(
                 fakeServer, responses, missingBlobStatus(Digest.ofUtf8("x")));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
-        .contains("content that it had a moment ago");
+        .contains("failed to keep the build's files in the server's cache: a file was lost");
     assertThat(fakeServer.count("Execute")).isEqualTo(5);
   }
 
@@ -369,7 +369,7 @@ final class RemoteExecutionFailureTest {
     BuildActionExecutor executor = fixture.executor();
     fakeServer.fail("Execute", Status.FAILED_PRECONDITION.withDescription("no worker has a moon"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
-        .contains("refuses the build (no worker has a moon)");
+        .contains("failed to run the build: the server rejected the request: no worker has a moon");
     assertThat(fakeServer.count("Execute")).isEqualTo(1);
   }
 
@@ -388,7 +388,7 @@ final class RemoteExecutionFailureTest {
     BuildActionExecutor executor = fixture.executor();
     fakeServer.work = _ -> RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
-        .contains("content that it had a moment ago");
+        .contains("failed to keep the build's files in the server's cache: a file was lost");
     assertThat(fakeServer.count("Execute")).isEqualTo(5);
   }
 
@@ -512,8 +512,8 @@ final class RemoteExecutionFailureTest {
           responses.onCompleted();
         };
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
-        .contains("failed when asked for the build")
-        .contains("its answer is not the result");
+        .contains("failed to run the build")
+        .contains("the server's response is not a valid build result");
     assertThat(fakeServer.count("Execute")).isEqualTo(5);
   }
 
@@ -573,7 +573,7 @@ final class RemoteExecutionFailureTest {
           .contains(
               code == Status.Code.UNAUTHENTICATED
                   ? "does not accept the credentials"
-                  : "does not allow this")
+                  : "permission denied")
           .doesNotContain("secret");
       assertThat(options.toString()).doesNotContain("secret");
       assertThat(fakeServer.count("GetCapabilities")).isEqualTo(1);
@@ -592,8 +592,8 @@ final class RemoteExecutionFailureTest {
     fixture.assertHasWheel(executor.execute(fixture.action(), _ -> {}));
     fakeServer.fail("Execute", Status.UNAUTHENTICATED.withDescription("the token has expired"));
     assertThat(catchThrowable(() -> executor.execute(fixture.action().withSalt("other"), _ -> {})))
-        .hasMessageContaining("does not accept the credentials (the token has expired)")
-        .hasMessageContaining("renew them");
+        .hasMessageContaining("does not accept the credentials: the token has expired")
+        .hasMessageContaining("pass a valid token with `--remote-header`");
     assertThat(fakeServer.count("Execute")).isEqualTo(2);
   }
 
@@ -673,7 +673,7 @@ final class RemoteExecutionFailureTest {
       RemoteConnectionOptions options =
           FakeServer.access("grpc://127.0.0.1:" + socket.getLocalPort());
       assertThat(fixture.expectServerError(() -> fixture.connectForExecution(options).close()))
-          .containsAnyOf("does not answer", "failed when asked for its capabilities");
+          .containsAnyOf("does not answer", "failed to query the server's capabilities");
     }
   }
 
@@ -683,7 +683,7 @@ final class RemoteExecutionFailureTest {
     assertThat(
             fixture.expectServerError(
                 () -> fixture.connectForExecution(fixture.connectionOptions()).close()))
-        .contains("failed when asked for its capabilities");
+        .contains("failed to query the server's capabilities");
     assertThat(fakeServer.calls).hasSize(3);
   }
 
@@ -692,7 +692,7 @@ final class RemoteExecutionFailureTest {
     BuildActionExecutor executor = fixture.executor();
     fakeServer.garbled.add("Execute");
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
-        .contains("failed when asked for the build");
+        .contains("failed to run the build");
     assertThat(fakeServer.count("Execute")).isEqualTo(5);
   }
 

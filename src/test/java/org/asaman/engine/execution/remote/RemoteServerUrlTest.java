@@ -3,6 +3,7 @@ package org.asaman.engine.execution.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,14 +45,16 @@ final class RemoteServerUrlTest {
       })
   void showsExpectedFormatForInvalidUrl(String text) {
     assertThatThrownBy(() -> RemoteServerUrl.parse(text))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("write grpc://HOST:PORT");
+        .isInstanceOf(AsamanException.class)
+        .hasMessageContaining("use the form `grpc://HOST:PORT`");
   }
 
   @Test
   void rejectsCredentialsInUrlWithoutPrintingThem() {
     assertThatThrownBy(() -> RemoteServerUrl.parse("grpcs://me:secret@host:443"))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("holds credentials: give them as a header");
+        .isInstanceOf(AsamanException.class)
+        .hasMessage(
+            "invalid URL for the remote build server or cache: the URL contains credentials;"
+                + " pass the credentials with `--remote-header` instead");
   }
 }

@@ -176,15 +176,15 @@ final class RemoteTlsTest {
                 "grpcs",
                 Optional.of("other"),
                 Optional.empty()))
-        .contains(": no trusted connection (")
-        .contains("; name the authority of its certificate with --remote-ca");
+        .contains(": failed to establish a trusted TLS connection: ")
+        .contains("; pass the server's CA certificate with `--remote-ca`");
     assertThat(
             connectionError(
                 serverCredentials("server", /* mutual= */ false),
                 "grpcs",
                 Optional.empty(),
                 Optional.empty()))
-        .contains(": no trusted connection (");
+        .contains(": failed to establish a trusted TLS connection: ");
   }
 
   @Test
@@ -195,7 +195,7 @@ final class RemoteTlsTest {
                 "grpcs",
                 Optional.of("ca"),
                 Optional.empty()))
-        .contains(": no trusted connection (");
+        .contains(": failed to establish a trusted TLS connection: ");
   }
 
   @Test
@@ -206,7 +206,8 @@ final class RemoteTlsTest {
                 "grpcs",
                 Optional.of("ca"),
                 Optional.empty()))
-        .containsAnyOf(": no trusted connection", ": does not answer");
+        .containsAnyOf(
+            ": failed to establish a trusted TLS connection", ": the server does not answer");
   }
 
   @Test
@@ -217,12 +218,14 @@ final class RemoteTlsTest {
                 "grpc",
                 Optional.empty(),
                 Optional.empty()))
-        .contains(": does not answer (")
-        .endsWith("; is it running, and is grpc or grpcs right?");
+        .contains(": the server does not answer: ")
+        .contains("check that the server is running")
+        .endsWith("`grpcs://` uses TLS, and `grpc://` does not");
     assertThat(
             connectionError(
                 InsecureServerCredentials.create(), "grpcs", Optional.of("ca"), Optional.empty()))
-        .containsAnyOf(": no trusted connection (", ": does not answer (");
+        .containsAnyOf(
+            ": failed to establish a trusted TLS connection: ", ": the server does not answer: ");
   }
 
   @Test
@@ -235,7 +238,7 @@ final class RemoteTlsTest {
                 "grpcs",
                 Optional.of("none"),
                 Optional.empty()))
-        .contains(": its certificates cannot be used (")
-        .endsWith("; name PEM files with --remote-ca, --remote-cert and --remote-key");
+        .contains(": failed to load the TLS certificates: ")
+        .endsWith("; pass PEM files to `--remote-ca`, `--remote-cert` and `--remote-key`");
   }
 }

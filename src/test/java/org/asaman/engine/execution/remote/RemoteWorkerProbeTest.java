@@ -2,6 +2,7 @@ package org.asaman.engine.execution.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import build.bazel.remote.execution.v2.Reapi.ActionResult;
 import com.google.protobuf.ByteString;
@@ -17,6 +18,9 @@ import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,9 +91,11 @@ final class RemoteWorkerProbeTest {
     stubWorkerReport("/tmp/asaman-workers", "another", /* network= */ false);
     String expectedMessage =
         fixture.fakeServer.address()
-            + ": its workers have a different "
+            + ": the server's workers do not match the local build environment"
+            + ": they have a different "
             + python
-            + "; name with --python one that they have too, or give them a root with --root";
+            + "; pass `--python` with an interpreter that the workers also have"
+            + "; or pass `--root` with a container image to build in";
     assertThat(probeError()).isEqualTo(expectedMessage);
     assertThat(probeError()).isEqualTo(expectedMessage);
     assertThat(fixture.fakeServer.count("Execute")).isEqualTo(1);
@@ -101,14 +107,15 @@ final class RemoteWorkerProbeTest {
         "/worker/build/1/root/tmp/asaman-workers", "the interpreter", /* network= */ false);
     assertThat(probeError())
         .contains(
-            "its workers show the files of a build in /worker/build/1/root/tmp/asaman-workers");
+            "workers run builds in the wrong directory",
+            "found /worker/build/1/root/tmp/asaman-workers");
   }
 
   @Test
   void warnsIfWorkerHasNetworkAccess() {
     stubWorkerReport("/tmp/asaman-workers", "the interpreter", /* network= */ true);
     assertThat(client.toolchain(requirements)).isNotNull();
-    assertThat(fixture.warnings).singleElement().asString().contains("have a network");
+    assertThat(fixture.warnings).singleElement().asString().contains("have network access");
   }
 
   @Test
@@ -119,7 +126,17 @@ final class RemoteWorkerProbeTest {
                 .setExitCode(127)
                 .setStderrRaw(ByteString.copyFromUtf8("first\nno such file\n"))
                 .build();
-    assertThat(probeError()).contains("its workers cannot start /usr/bin/python3 (no such file)");
+    assertThat(catchThrowable(() -> client.toolchain(requirements)))
+        .isInstanceOfSatisfying(
+            AsamanException.class,
+            e -> {
+              Message message = ProblemFormatter.message(e.problem());
+              assertThat(message.summary())
+                  .isEqualTo(
+                      fixture.fakeServer.address()
+                          + ": the server's workers cannot start /usr/bin/python3");
+              assertThat(message.output()).containsExactly("no such file");
+            });
   }
 
   @Test
@@ -132,13 +149,13 @@ final class RemoteWorkerProbeTest {
       try (RemoteBuildClient freshClient =
           fixture.connectForExecution(fixture.connectionOptions())) {
         assertThat(fixture.expectServerError(() -> freshClient.toolchain(requirements)))
-            .contains("its workers ");
+            .contains("the server's workers");
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
       }
     }
     fixture.fakeServer.work = _ -> ActionResult.getDefaultInstance();
-    assertThat(probeError()).contains("its workers do not tell what they are");
+    assertThat(probeError()).contains("failed to inspect the server's workers");
   }
 
   /// Creates a small root file system with three files and a symlink.
@@ -185,8 +202,7 @@ final class RemoteWorkerProbeTest {
     stubWorkerReport(
         "/tmp/asaman-workers", rootfsHashesJson("the worker's own"), /* network= */ false, "[]");
     assertThat(probeError())
-        .contains(
-            "its workers have a different /usr/bin/p2; they have to support chrootRootDigest");
+        .contains("they have a different /usr/bin/p2;", "supports the `chrootRootDigest`");
   }
 
   private static String rootfsHashesJson(String lastFileContent) {
@@ -204,7 +220,7 @@ final class RemoteWorkerProbeTest {
     requirements =
         new WorkerRequirements(
             "/usr/bin/p0", PythonLdLibraryPath.NONE, List.of(), Optional.of(rootfs));
-    assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> client.toolchain(requirements)))
+    assertThat(catchThrowable(() -> client.toolchain(requirements)))
         .hasMessageContaining("was changed in the cache");
     assertThat(fixture.fakeServer.count("Execute")).isZero();
   }

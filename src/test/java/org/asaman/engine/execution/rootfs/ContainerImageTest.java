@@ -146,7 +146,7 @@ class ContainerImageTest {
   void rejectsLayerThatDeletesCurrentOrParentFolder() throws IOException {
     for (String name : List.of("..", ".", "")) {
       String layer = layer("etc/a=1", ".wh." + name + "=");
-      assertThatThrownBy(() -> openImage(layer)).hasMessageContaining("deletes nothing");
+      assertThatThrownBy(() -> openImage(layer)).hasMessageContaining("invalid deletion marker");
     }
     assertThat(store.createTempFolder("still")).isDirectory();
   }
@@ -171,7 +171,8 @@ class ContainerImageTest {
     String layer = layer("etc/a=1");
     String sha256 = layer.replaceAll(".*sha256:|\".*", "");
     Files.writeString(blobFolder.resolve(sha256), "something else");
-    assertThatThrownBy(() -> openImage(layer)).hasMessageContaining(sha256 + " is damaged");
+    assertThatThrownBy(() -> openImage(layer))
+        .hasMessageContaining("hash mismatch for sha256:" + sha256);
   }
 
   @Test

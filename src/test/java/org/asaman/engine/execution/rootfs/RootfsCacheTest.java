@@ -177,13 +177,13 @@ class RootfsCacheTest {
     assertThat(open(sourceFolder).folder().resolve("usr/z")).hasContent("content");
     Path tar = createTar("--sort=name");
     assertThatThrownBy(() -> open(tar))
-        .hasMessageContaining("usr/z is a hard link to home/a, which is not part of a root");
+        .hasMessageContaining("usr/z is a hard link to home/a, which is missing or excluded");
   }
 
   @Test
   void rejectsRootfsThatDoesNotExist() {
     assertThatThrownBy(() -> open(folder.resolve("nowhere")))
-        .hasMessageContaining("nowhere: not found");
+        .hasMessageContaining("nowhere: the root file system to build in was not found");
   }
 
   @Test
@@ -193,7 +193,7 @@ class RootfsCacheTest {
     shell("mkdir \"$(printf 'z\\201')\" && echo > \"$(printf 'z\\201')/file\"");
     try {
       assertThatThrownBy(() -> open(sourceFolder))
-          .hasMessageContaining("name or target that is not UTF-8");
+          .hasMessageContaining("name or symlink target is not UTF-8");
       assertThat(outsideFolder).isEmptyDirectory();
     } finally {
       shell("rm -r z*"); // JUnit cannot delete files with non-UTF-8 names.

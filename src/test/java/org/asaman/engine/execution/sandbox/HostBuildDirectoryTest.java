@@ -60,7 +60,7 @@ final class HostBuildDirectoryTest {
         FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       assertThatThrownBy(() -> HostBuildDirectory.lockAndVerify(channel, lockFile))
           .isInstanceOf(AsamanException.class)
-          .hasMessageContaining("leave out --sandbox none");
+          .hasMessageContaining("if you passed `--sandbox none`, remove that option");
     }
   }
 

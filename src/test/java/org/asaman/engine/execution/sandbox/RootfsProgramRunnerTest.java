@@ -83,7 +83,7 @@ class RootfsProgramRunnerTest {
   @Test
   void rejectsFileNamesWithInvalidUtf8() {
     assertThatThrownBy(() -> run("mkdir \"$(printf 'z\\200')\" \"$(printf 'z\\201')\""))
-        .hasMessageContaining("what a program of the root made");
+        .hasMessageContaining("the output of a sandboxed program");
     assertThat(sharedDirectory).isDirectoryContaining("glob:**/old");
   }
 

@@ -19,11 +19,11 @@ class SandboxSetupAdvisorTest {
 
   @ParameterizedTest
   @CsvSource({
-    ".dockerenv=, start the container with --security-opt seccomp=unconfined --security-opt apparmor=",
-    "run/.containerenv=, start the container with --security-opt seccomp=unconfined --security-opt unmask=",
-    "proc/sys/kernel/apparmor_restrict_unprivileged_userns=1, run sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0",
+    ".dockerenv=, start the container with these options: --security-opt seccomp=unconfined --security-opt apparmor=",
+    "run/.containerenv=, start the container with these options: --security-opt seccomp=unconfined --security-opt unmask=",
+    "proc/sys/kernel/apparmor_restrict_unprivileged_userns=1, 'to allow user namespaces, run `sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0`'",
     "proc/sys/kernel/apparmor_restrict_unprivileged_userns=0, allow user namespaces",
-    "proc/sys/kernel/unprivileged_userns_clone=0 .dockerenv=, run sudo sysctl -w kernel.unprivileged_userns_clone=1 on the host and start"
+    "proc/sys/kernel/unprivileged_userns_clone=0 .dockerenv=, 'to allow user namespaces, run on the host `sudo sysctl -w kernel.unprivileged_userns_clone=1`; start'"
   })
   void suggestsFixWhenUserNamespacesAreBlocked(String files, String expectedHint)
       throws IOException {
@@ -39,7 +39,8 @@ class SandboxSetupAdvisorTest {
             Hint.join(
                 new SandboxSetupAdvisor(fileSystemRoot, Map.of("KUBERNETES_SERVICE_HOST", "set"))
                     .suggestFixes()))
-        .endsWith("securityContext");
+        .contains("the pod's `securityContext`")
+        .endsWith("appArmorProfile: {type: Unconfined}");
     Files.delete(fileSystemRoot.resolve("usr"));
     assertThat(Hint.join(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFixes()))
         .isEqualTo("install util-linux and tar");
@@ -58,7 +59,8 @@ class SandboxSetupAdvisorTest {
       check.requireAvailable(SandboxKind.AUTO, /* forRootfs= */ false);
       assertThatThrownBy(() -> check.requireAvailable(SandboxKind.AUTO, /* forRootfs= */ true))
           .hasMessage(
-              "bubblewrap 0.6.1 is too old; install bubblewrap 0.7 or later: --root needs it");
+              "cannot start the sandbox that isolates builds:"
+                  + " bubblewrap 0.6.1 is too old for `--root`; install bubblewrap 0.7 or later");
     }
   }
 }

@@ -177,7 +177,7 @@ final class DiskCacheStoreTest {
     Path secret = Files.writeString(folder.resolve("secret"), "secret");
     Path link = Files.createSymbolicLink(folder.resolve("link"), secret);
     assertThatThrownBy(() -> AtomicFile.replace(link, out -> out.write(1)))
-        .hasMessageContaining("something else was put in its place");
+        .hasMessageContaining("no longer a regular file");
     assertThat(link).isSymbolicLink();
     assertThat(secret).content().isEqualTo("secret");
   }
@@ -313,7 +313,7 @@ final class DiskCacheStoreTest {
             () ->
                 assertThatThrownBy(() -> store.putFile(path))
                     .isInstanceOf(AsamanException.class)
-                    .hasMessageContaining(path + ": is not a regular file"));
+                    .hasMessageContaining(path + ": the path is not a regular file"));
       }
     }
   }
@@ -346,7 +346,8 @@ final class DiskCacheStoreTest {
       Files.writeString(
           project.resolve("CACHEDIR.TAG"), "Signature: 8a477f597d28d172789f06886806bc55\n");
     }
-    assertRejected(project, "it is not empty, and asaman did not make it); choose a new folder");
+    assertRejected(
+        project, "it is not empty, and asaman did not create it; choose a new directory");
     assertThat(canaryFile).exists();
     assertThat(mode(project)).isEqualTo("rwxr-xr-x");
     assertThat(mode(project.resolve("tmp"))).isNotEqualTo("rwx------");
@@ -408,7 +409,8 @@ final class DiskCacheStoreTest {
       Files.setAttribute(cacheRoot, "unix:mode", mode);
       assertRejected(
           cacheRoot,
-          "other users can write to it); if you trust them, run chmod go-w " + cacheRoot + ";");
+          "other users can write to it;",
+          "if you trust those users, run `chmod go-w " + cacheRoot + "`");
     }
     assertThat(canaryFile).exists();
   }
@@ -420,7 +422,7 @@ final class DiskCacheStoreTest {
     Path canaryFile = createAbandonedRunFile(folder.resolve("private"));
     Files.delete(cacheRoot.resolve("tmp"));
     Files.createSymbolicLink(cacheRoot.resolve("tmp"), folder.resolve("private"));
-    assertRejected(cacheRoot, "tmp in it is a link");
+    assertRejected(cacheRoot, "its subdirectory 'tmp' is a symlink");
     assertThat(canaryFile).exists();
   }
 
@@ -432,7 +434,8 @@ final class DiskCacheStoreTest {
     OtherUser.owns(otherUsersCache);
     assertRejected(
         otherUsersCache,
-        "it belongs to another user); choose a new folder with --cache-dir or XDG_CACHE_HOME");
+        "it belongs to another user;",
+        "choose a new directory with `--cache-dir` or `XDG_CACHE_HOME`");
     assertThat(canaryFile).exists();
   }
 
@@ -444,7 +447,7 @@ final class DiskCacheStoreTest {
       assertThat(store.root()).isEqualTo(cacheRoot);
     }
     OtherUser.owns(link);
-    assertRejected(link, "it is another user's link");
+    assertRejected(link, "it is another user's symlink");
   }
 
   /// A parent folder that other users can write to is reported, but is not an error, because such
@@ -475,10 +478,10 @@ final class DiskCacheStoreTest {
     return Files.createFile(runFolder.resolve("file"));
   }
 
-  private static void assertRejected(Path cacheRoot, String expectedMessage) {
+  private static void assertRejected(Path cacheRoot, String... messageParts) {
     assertThatThrownBy(() -> DiskCacheStore.open(cacheRoot))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(expectedMessage);
+        .hasMessageContainingAll(messageParts);
   }
 
   private static String mode(Path path) throws IOException {

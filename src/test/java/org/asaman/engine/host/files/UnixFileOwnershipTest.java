@@ -48,7 +48,7 @@ final class UnixFileOwnershipTest {
     assertThatNoException()
         .isThrownBy(() -> UnixFileOwnership.requireTrusted(nestedFile, requirementsFile));
     Files.setAttribute(folder, "unix:mode", 01777);
-    assertRejected(nestedFile, "lies in " + otherUsersFolder + ", which belongs to ");
+    assertRejected(nestedFile, "the directory " + otherUsersFolder + " belongs to ");
     assertThatNoException()
         .isThrownBy(() -> UnixFileOwnership.requireTrusted(nestedFile, otherUsersFolder));
   }
@@ -64,9 +64,10 @@ final class UnixFileOwnershipTest {
     assertRejected(configFile, "other users can write to it");
   }
 
-  private void assertRejected(Path path, String expectedMessage) {
+  private void assertRejected(Path path, String expectedCause) {
     assertThatThrownBy(() -> UnixFileOwnership.requireTrusted(path, requirementsFile))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(path + ": " + expectedMessage);
+        .hasMessageContaining(
+            path + ": refusing to use a file that another user may have changed: " + expectedCause);
   }
 }

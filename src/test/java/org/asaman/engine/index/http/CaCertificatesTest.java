@@ -105,6 +105,6 @@ class CaCertificatesTest {
                 chain,
                 "RSA",
                 javax.net.ssl.SSLContext.getDefault().createSSLEngine("127.0.0.1", 443)))
-        .hasMessage("there are no certificates to check servers against");
+        .hasMessage("no CA certificates were found on this machine");
   }
 }

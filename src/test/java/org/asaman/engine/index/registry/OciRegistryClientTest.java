@@ -118,6 +118,6 @@ class OciRegistryClientTest {
   void rejectsImageTagThatIsNotPinnedByDigest() {
     assertThatThrownBy(() -> createClient(":1")).hasMessageContaining("a/b@sha256:" + SHA256);
     assertThatThrownBy(() -> createClient(" no"))
-        .hasMessageContaining("is not the address of an image");
+        .hasMessageContaining("invalid container image reference");
   }
 }

@@ -133,7 +133,7 @@ final class BuildLockReaderTest {
     Files.setAttribute(folder, "unix:mode", 01777);
     assertThatThrownBy(() -> BuildLockFile.read(requirements))
         .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(lock + ": belongs to ");
+        .hasMessageContainingAll(lock + ": refusing to use", "it belongs to ");
   }
 
   @Test

@@ -73,9 +73,9 @@ class MultiTargetBuildLockTest {
           sysroot_linux-aarch64-2.28    | sysroot_linux-aarch64-2.34  | no package for sysroot 2.28 on linux-aarch64
           linux-aarch64/python-3.11.1   | linux-aarch64/python-3.11.2 | two versions
           linux-aarch64/python-         | linux-aarch64/other-        | no package for python 3.11 on linux-aarch64
-          builder=linux-x86_64          | builder=linux-aarch64       | this asaman builds on linux-x86_64
+          builder=linux-x86_64          | builder=linux-aarch64       | build platform 'linux-aarch64', expected linux-x86_64
           platform=linux-aarch64        | platform=linux-x86_64       | is for another platform
-          platform = "linux-aarch64"    | platform = "linux-x86_64"   | not that of its toolchain
+          platform = "linux-aarch64"    | platform = "linux-x86_64"   | does not match the Python in `toolchain`
           """)
   void rejectsArmLockFileWithWrongPlatformOrMissingPython(
       String original, String replacement, String expectedMessage) {
@@ -151,7 +151,7 @@ class MultiTargetBuildLockTest {
     assertThatThrownBy(() ->
             DependencySelectionOptions.parse(
                 List.of("--sandbox=none"), LockfileCreatorCommand.SYNC))
-        .hasMessageContaining("chooses no packages");
+        .hasMessageContaining("is not a group or extra option");
   }
 
   @Test

@@ -46,12 +46,14 @@ public class ToolchainLockParsingTest {
   @Test
   void rejectsInvalidToolchainPins() {
     Map.of(
-            LOCK.replace("DEMO_USE_MYPYC", "LD_PRELOAD"), "is not a switch",
+            LOCK.replace("DEMO_USE_MYPYC", "LD_PRELOAD"),
+                "environment variable that enables extension modules",
             LOCK.replace("linux-64/openssl-3.6", "../other/openssl-3.6"), "must have the form",
             LOCK.replace("linux-64/openssl-3.6", "linux-64/python-3.12.1"),
                 "no package for python 3.11",
             LOCK.replace("openssl-3.0", "python-3.11.1"), "two versions",
-            LOCK.replaceAll("(?s)\\[toolchain].*\\[project]", "[project]"), "is for hermetic locks")
+            LOCK.replaceAll("(?s)\\[toolchain].*\\[project]", "[project]"),
+                "requires a Python in `[toolchain]`")
         .forEach((text, expectedMessage) ->
             assertThatThrownBy(() -> read(text))
                 .isInstanceOf(AsamanException.class)
@@ -78,17 +80,17 @@ public class ToolchainLockParsingTest {
         .isEqualTo(lock);
     Map.of(
             text.replace("rules = 2", "rules = 4"),
-            "not 4; upgrade asaman",
+            "revision 4 requires a newer asaman",
             text.replace("a.zip", "../a.zip"),
             "must have the form",
             text + text.substring(text.indexOf("[[targets]]")),
-            "Python 3.11 is there twice",
+            "Python 3.11 is listed twice",
             text.replace("version = \"3.11", "version = \"3.12"),
-            "not that of its toolchain",
+            "does not match the Python in `toolchain`",
             text.replace(",python=3.11", ""),
-            "only hermetic builds",
+            "only if it includes Python",
             LOCK + "wraps = [\"a.zip @\"]",
-            "has no 'wraps'")
+            "does not allow `wraps`")
         .forEach((invalidText, expectedMessage) ->
             assertThatThrownBy(() -> read(invalidText)).hasMessageContaining(expectedMessage));
   }

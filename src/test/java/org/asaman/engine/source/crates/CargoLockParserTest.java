@@ -62,7 +62,7 @@ class CargoLockParserTest {
         source = "git+https://host.invalid/fork#0123456789012345678901234567890123456789"
         """,
         "p.tar.gz: Cargo.lock:4",
-        "the crate fork comes from a git repository");
+        "the crate fork is not on a known git host");
   }
 
   @Test
@@ -88,7 +88,7 @@ class CargoLockParserTest {
         checksum = "%s"
         """
             .formatted(HASH),
-        "'../up' is not the name of a crate");
+        "'../up' is not a valid crate name");
   }
 
   private static void assertRejected(String lockText, String... messageParts) {

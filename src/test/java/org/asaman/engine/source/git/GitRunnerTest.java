@@ -62,10 +62,10 @@ class GitRunnerTest {
     GitTestCommands.git(targetFolder, "clone", "--depth=1", repository.toUri().toString(), ".");
     assertThatThrownBy(
             () -> LocalGitRevision.findMergeBase(targetFolder, "HEAD~1", GIT_HOOK_ENVIRONMENT))
-        .hasMessageContaining("shallow clone lacks 'HEAD~1'");
+        .hasMessageContaining("'HEAD~1' is missing from this shallow clone");
     assertThatThrownBy(
             () -> LocalGitRevision.findMergeBase(repository, "--all", GIT_HOOK_ENVIRONMENT))
-        .hasMessageContaining("does not know '--all'");
+        .hasMessageContaining("unknown git revision '--all'");
   }
 
   private GitRunner git() {

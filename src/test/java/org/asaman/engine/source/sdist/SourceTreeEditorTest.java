@@ -125,25 +125,25 @@ final class SourceTreeEditorTest {
       quoteCharacter = '^',
       textBlock =
           """
-          nothing                                           | line 1: holds no '--- '
-          --- a/f\\n+++ b/f                                 | line 3: a file without a hunk
-          --- a/f\\n+++ b/f\\n@@ x @@                       | line 3: a hunk that does not begin
-          --- a/f\\n+++ b/f\\n@@ -1,2 +1,2 @@\\n-one         | line 5: a hunk that is cut short
-          --- a/f\\n+++ b/f\\n@@ -1 +1 @@\\n-two\\n+2         | 'f': hunk 1 (line 1) does not fit
-          --- a/g\\n+++ b/g\\n@@ -1 +1 @@\\n-two\\n+2         | 'g' is not a file of the source
-          --- a/f\\n+++ b/g\\n@@ -1 +1 @@\\n-one\\n+2         | 'f' and 'g' differ
-          --- /dev/null\\n+++ b/f\\n@@ -0,0 +1 @@\\n+x        | 'f' is there already
-          --- /dev/null\\n+++ b/f/g\\n@@ -0,0 +1 @@\\n+x      | 'f' is in the way: it is no folder
-          --- a/f\\n+++ /dev/null\\n@@ -1 +0,0 @@\\n-one      | 'f' is removed but holds more
-          --- a/f\\n+++ b/f\\n@@ -1 +1 @@\\n-one\\n+2\\n+3     | line 6: a line beyond the numbers
-          diff --git a/x b/x\\nnew file mode 100644\\nindex 0..1 | line 4: the last file has no lines
-          diff --git a/x b/x\\nnew file mode 100644\\ndiff --git a/f b/f | line 3: the file before has no lines
-          new file mode 100755                              | line 1: 'new file mode 100755' cannot be applied
-          new file mode 120000                              | line 1: 'new file mode 120000' cannot be applied
-          --- /dev/null\\n+++ "b/na\\303\\257ve"\\n@@ -0,0 +1 @@\\n+x | line 3: '"b/na\\303\\257ve"' is not a plain name
-          --- a/f\\n+++ b/../../x\\n@@ -1 +1 @@\\n-one\\n+2     | line 3: 'b/../../x' is not a plain name
-          rename from f\\nrename to g                       | line 1: 'rename from f' cannot be applied
-          GIT binary patch                                  | line 1: 'GIT binary patch' cannot be applied
+          nothing                                           | line 1: expected a unified diff, with '--- '
+          --- a/f\\n+++ b/f                                 | line 3: expected a hunk
+          --- a/f\\n+++ b/f\\n@@ x @@                       | line 3: invalid hunk header
+          --- a/f\\n+++ b/f\\n@@ -1,2 +1,2 @@\\n-one         | line 5: the hunk has fewer lines
+          --- a/f\\n+++ b/f\\n@@ -1 +1 @@\\n-two\\n+2         | 'f': hunk 1 (line 1) does not match
+          --- a/g\\n+++ b/g\\n@@ -1 +1 @@\\n-two\\n+2         | the source has no file 'g'
+          --- a/f\\n+++ b/g\\n@@ -1 +1 @@\\n-one\\n+2         | renaming 'f' to 'g' is not supported
+          --- /dev/null\\n+++ b/f\\n@@ -0,0 +1 @@\\n+x        | 'f' already exists
+          --- /dev/null\\n+++ b/f/g\\n@@ -0,0 +1 @@\\n+x      | 'f' exists in the source, but is not a directory
+          --- a/f\\n+++ /dev/null\\n@@ -1 +0,0 @@\\n-one      | the patch deletes 'f', but does not list all
+          --- a/f\\n+++ b/f\\n@@ -1 +1 @@\\n-one\\n+2\\n+3     | line 6: the hunk has more lines
+          diff --git a/x b/x\\nnew file mode 100644\\nindex 0..1 | line 4: creating or deleting an empty file (the last one)
+          diff --git a/x b/x\\nnew file mode 100644\\ndiff --git a/f b/f | line 3: creating or deleting an empty file (the previous one)
+          new file mode 100755                              | line 1: 'new file mode 100755' is not supported
+          new file mode 120000                              | line 1: 'new file mode 120000' is not supported
+          --- /dev/null\\n+++ "b/na\\303\\257ve"\\n@@ -0,0 +1 @@\\n+x | line 3: '"b/na\\303\\257ve"' must be an unquoted path inside
+          --- a/f\\n+++ b/../../x\\n@@ -1 +1 @@\\n-one\\n+2     | line 3: 'b/../../x' must be an unquoted path inside
+          rename from f\\nrename to g                       | line 1: 'rename from f' is not supported
+          GIT binary patch                                  | line 1: 'GIT binary patch' is not supported
           """)
   void rejectsMalformedOrConflictingPatches(String patch, String expectedMessage) {
     assertThat(
@@ -157,13 +157,13 @@ final class SourceTreeEditorTest {
     SourceTreeEditor editor = new SourceTreeEditor(createTree(Map.of("a/b", "1")), store);
 
     assertThat(errorMessageOf(() -> editor.addFile("a/b", store.put(new byte[0]))))
-        .contains("there already");
+        .contains("already exists");
     assertThat(errorMessageOf(() -> editor.addFile("a", store.put(new byte[0]))))
-        .contains("there already");
+        .contains("already exists");
     assertThat(errorMessageOf(() -> editor.addFile("a/b/c", store.put(new byte[0]))))
-        .contains("in the way");
+        .contains("is not a directory");
     assertThat(errorMessageOf(() -> editor.addTree("a", createTree(Map.of("x", "2")))))
-        .contains("there already");
+        .contains("already exists");
     editor.addTree("a/sub", createTree(Map.of("x/y", "2")));
     assertThat(readFiles(editor.build())).isEqualTo(Map.of("a/b", "1", "a/sub/x/y", "2"));
   }

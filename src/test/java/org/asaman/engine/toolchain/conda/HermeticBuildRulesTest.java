@@ -136,8 +136,8 @@ final class HermeticBuildRulesTest {
                 .file()
                 .packageHint("to fix that", "lxml", "a", 1)
                 .oneLine())
-        .contains("asaman.toml, merged with")
-        .endsWith("\n  [packages.lxml]\n  a = 1");
+        .contains("asaman.toml, in the existing table")
+        .endsWith(": [packages.lxml] a = 1");
   }
 
   @ParameterizedTest

@@ -28,14 +28,14 @@ final class NativeLibraryVersionCheckTest {
       delimiter = '|',
       textBlock =
           """
-          db-1          | lib/libdb.so.2     | ''        | db 1 brings its own lib/libdb.so.2
-          old-1         | lib/libdb.a        | ''        | old 1 brings its own lib/libdb.a
-          old-1         | lib64/libdb.so     | ''        | old 1 brings its own lib64/libdb.so
-          old-1         | include/db/db.h    | ''        | old 1 brings its own include/db/db.h
-          old-1         | bin/db-config      | ''        | old 1 brings its own bin/db-config
-          old-1         | x86_64-conda-linux-gnu/sysroot/usr/include/db/db.h | '' | old 1 brings its own
-          libdb-core-1  | lib/libcore.so     | ''        | libdb-core 1 does not meet libdb=2
-          libdb-devel-1 | include/more.h     | libdb 1 0 | libdb-devel 1 does not meet libdb=2
+          db-1          | lib/libdb.so.2     | ''        | db 1 contains its own lib/libdb.so.2
+          old-1         | lib/libdb.a        | ''        | old 1 contains its own lib/libdb.a
+          old-1         | lib64/libdb.so     | ''        | old 1 contains its own lib64/libdb.so
+          old-1         | include/db/db.h    | ''        | old 1 contains its own include/db/db.h
+          old-1         | bin/db-config      | ''        | old 1 contains its own bin/db-config
+          old-1         | x86_64-conda-linux-gnu/sysroot/usr/include/db/db.h | '' | old 1 contains its own
+          libdb-core-1  | lib/libcore.so     | ''        | libdb-core 1 does not satisfy libdb=2
+          libdb-devel-1 | include/more.h     | libdb 1 0 | libdb-devel 1 does not satisfy libdb=2
           libdb-devel-2 | lib/libdb.so       | libdb 2 0 | ''
           libdb1-1      | lib/libdb.so.1     | ''        | ''
           user-1        | lib/libuser.so     | libdb >=1 | ''

@@ -24,7 +24,7 @@ class UnpackedSizeLimiterTest {
   void rejectsOversizedPackage() throws IOException {
     writeSparseFile((2L << 30) + 1);
     assertThatThrownBy(() -> new UnpackedSizeLimiter().check(PACKAGE, folder))
-        .hasMessageStartingWith("a-1-0.conda: unpacks to too much");
+        .hasMessageStartingWith("a-1-0.conda: the conda package is too large to unpack");
   }
 
   @Test
@@ -34,7 +34,6 @@ class UnpackedSizeLimiterTest {
     for (int i = 0; i < 4; i++) {
       limiter.add(PACKAGE, folder);
     }
-    assertThatThrownBy(() -> limiter.add(PACKAGE, folder))
-        .hasMessageContaining("a toolchain 8 GiB");
+    assertThatThrownBy(() -> limiter.add(PACKAGE, folder)).hasMessageContaining("8 GiB in total");
   }
 }

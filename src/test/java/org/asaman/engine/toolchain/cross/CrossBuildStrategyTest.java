@@ -47,14 +47,14 @@ class CrossBuildStrategyTest {
   @ParameterizedTest
   @CsvSource({
     "linux_aarch64, arm static-arm cut, ''",
-    "linux_aarch64, arm x86, x86 is x86 code",
-    "linux_aarch64, arm i386, i386 is x86 code",
-    "linux_aarch64, arm static-x86, static-x86 is x86 code",
+    "linux_aarch64, arm x86, x86 was compiled for x86",
+    "linux_aarch64, arm i386, i386 was compiled for x86",
+    "linux_aarch64, arm static-x86, static-x86 was compiled for x86",
     "linux_aarch64, *arm *x86, ''",
-    "linux_aarch64, *x86 *ppc, x86 is x86 code",
+    "linux_aarch64, *x86 *ppc, x86 was compiled for x86",
     "any, *x86, ''",
-    "any, x86, x86 is x86 code",
-    "manylinux_2_17_x86_64, arm, its wheel has the tag manylinux_2_17_x86_64"
+    "any, x86, x86 was compiled for x86",
+    "manylinux_2_17_x86_64, arm, the built wheel has the wrong platform tag manylinux_2_17_x86_64"
   })
   void rejectsX86WheelWhenBuildingForArm(String platform, String files, String expectedError)
       throws IOException {

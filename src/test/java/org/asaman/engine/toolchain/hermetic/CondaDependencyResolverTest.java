@@ -278,10 +278,11 @@ final class CondaDependencyResolverTest {
   @Test
   void tellsUserIfPackageHasNewerBuiltInBuildSettings() throws IOException {
     var _ = resolvePins("numpy", "a.c", "", "libraries = []");
-    assertThat(messages).noneMatch(line -> line.contains("newer build rules"));
+    assertThat(messages).noneMatch(line -> line.contains("newer default build settings"));
     version = "2.0";
     var _ = resolvePins("numpy", "a.c", "", "libraries = []");
-    assertThat(messages).anyMatch(line -> line.contains("numpy 2.0: newer build rules"));
+    assertThat(messages)
+        .anyMatch(line -> line.contains("numpy 2.0: asaman has newer default build settings"));
   }
 
   @Test
@@ -325,8 +326,8 @@ final class CondaDependencyResolverTest {
                       CondaRequirement.Kind.NAMED.of("libstore>=2"),
                       CondaRequirement.Kind.TOOL.of("gxx_impl_linux-64 15.*"))))
           .containsExactly(
-              "store 1.0 brings its own lib/libstore.so, which must come from libstore>=2",
-              "gxx_impl_linux-64 14.2 does not meet gxx_impl_linux-64 15.*");
+              "store 1.0 contains its own lib/libstore.so, which must come from libstore>=2",
+              "gxx_impl_linux-64 14.2 does not satisfy gxx_impl_linux-64 15.*");
     }
   }
 
@@ -398,8 +399,8 @@ final class CondaDependencyResolverTest {
   @Test
   void suggestsNewestLibraryVersionIfRequestedOneDoesNotExist() {
     assertThatThrownBy(() -> resolvePins("plain", "a.c", "", "libraries = ['libarrow==1.0']"))
-        .hasMessageContaining("needs libarrow 1.0, which conda-forge lacks")
-        .hasMessageContaining("its newest is 0.9, so lock that version of plain, or")
+        .hasMessageContaining("needs libarrow 1.0, which is not on conda-forge")
+        .hasMessageContaining("require plain==0.9, which matches the newest libarrow")
         .hasMessageContaining("--only-binary plain");
   }
 
@@ -450,7 +451,7 @@ final class CondaDependencyResolverTest {
   @Test
   void tellsUserWhichSettingToFixIfLibraryIsUnknown() {
     assertThatThrownBy(() -> resolvePins("plain", "a.c", "", "libraries = ['none']"))
-        .hasMessageContaining("correct the setting 'libraries'");
+        .hasMessageContaining("check the names and versions in the package's `libraries` setting");
   }
 
   @Test
@@ -460,18 +461,23 @@ final class CondaDependencyResolverTest {
         .doesNotContain("libxml-devel");
     assertThat(messages)
         .satisfiesExactly(
-            message -> assertThat(message).contains("nothing fits the bound 'libone <1'"),
+            message ->
+                assertThat(message)
+                    .contains("no compatible version", "libone <1: using another version"),
             message ->
                 assertThat(message)
                     .contains(
-                        "libxml 1.1 is held behind 2.0, as its source, or conda-forge's build of it, requires libxml <2"),
-            message -> assertThat(message).contains("\"!bash\" has no effect"));
+                        "libxml 1.1 instead of the newest version, 2.0",
+                        "the package's source, or conda-forge's build of it, requires libxml <2"),
+            message ->
+                assertThat(message)
+                    .contains("excluding bash in the `libraries` setting has no effect"));
   }
 
   @Test
   void rejectsPackagesWithConflictingSharedLibrary() {
     assertThatThrownBy(() -> resolvePins("plain", "a.c", "", "libraries = ['store', 'libstore']"))
-        .hasMessageContaining("store 1.0 and libstore 2.0 of conda-forge both have libstore.so");
+        .hasMessageContaining("store 1.0 and libstore 2.0 both contain libstore.so");
   }
 
   @Test

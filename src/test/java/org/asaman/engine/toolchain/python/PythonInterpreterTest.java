@@ -36,7 +36,7 @@ class PythonInterpreterTest {
                     .isInstanceOfSatisfying(
                         Problem.BadInterpreter.class,
                         problem ->
-                            assertThat(problem.message().summary()).contains(expectedMessage)));
+                            assertThat(problem.message().oneLine()).contains(expectedMessage)));
   }
 
   @Test
@@ -124,15 +124,16 @@ class PythonInterpreterTest {
 
     assertRejected("/no/such/python", Map.of(), "not found");
     assertRejected("python3", Map.of("PATH", folder.toString()), "not found on PATH");
-    assertRejected("", Map.of(), "not the name");
+    assertRejected("", Map.of(), "invalid name or path");
     assertRejected(folder.resolve("plain").toString(), Map.of(), "not an executable file");
     assertRejected(folder.toString(), Map.of(), "not an executable file");
-    assertRejected(python2, Map.of(), "is Python 2.7, and 3.8 is the oldest");
+    assertRejected(
+        python2, Map.of(), "Python 2.7 is not supported; select a working Python 3.8 or newer");
     assertRejected(silentScript, Map.of(), "exit code 0");
     assertRejected(failingScript, Map.of("PATH", "/usr/bin:/bin"), "exit code 7: no way");
-    assertRejected(shim, Map.of("PATH", "/usr/bin:/bin"), "exit code 127: not here)");
+    assertRejected(shim, Map.of("PATH", "/usr/bin:/bin"), "exit code 127: not here;");
     assertThatThrownBy(() -> PythonInterpreter.probe(echoScript, Map.of("PATH", "/usr/bin:/bin")))
         .satisfies(e -> assertThat(e.getMessage()).contains("no -I").hasSizeLessThan(500));
-    assertRejected(badShebangScript, Map.of(), "cannot be started");
+    assertRejected(badShebangScript, Map.of(), "failed to start");
   }
 }
