@@ -72,6 +72,7 @@ record FailureSummary(
             boolean lacksWheel = publishedWheels.lacksWheel(entry);
             if (lacksWheel || publishedWheels.fits(entry)) {
               hints.remove(SdistFinder.onlyBinaryHint(entry.name().value()));
+              hints.remove(SdistFinder.onlyBinaryHint(entry.toString()));
             }
             if (lacksWheel) {
               details.add(failure.subject() + " has no compatible published wheel to use instead");

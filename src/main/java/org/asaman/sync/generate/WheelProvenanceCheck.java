@@ -21,6 +21,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -122,7 +123,13 @@ public final class WheelProvenanceCheck {
   static Optional<Problem> checkQuorum(
       String wheel, TrustedBuilderResults votes, ProgressListener listener) {
     if (!votes.reachesQuorum()) {
-      return Optional.of(new Problem.BadWheel(wheel, "", votes.toString()));
+      Message explanation =
+          Message.of("too few trusted builders confirm " + wheel)
+              .withCause(votes.toString())
+              .withHints(
+                  Hint.of("ask the builders in your `trust` settings to rebuild and sign it"));
+      return Optional.of(
+          new Problem.BadWheel(wheel, "", votes.toString(), Optional.of(explanation)));
     }
     votes
         .groupDissentersByReason()

@@ -12,6 +12,8 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
 /// Checks that a wheel's content does not depend on the path of its randomly named build directory.
@@ -43,12 +45,19 @@ final class BuildPathLeakCheck {
             .filter(name -> !Objects.equals(firstChecksums.get(name), secondChecksums.get(name)))
             .findFirst();
     if (changedFile.isPresent()) {
+      String fileName = wheel.path().substring(wheel.path().indexOf('/') + 1);
+      Message explanation =
+          Message.of("cannot build " + fileName + " reproducibly")
+              .withCause("its file '" + changedFile.get() + "' depends on the build directory")
+              .withDetail("another user owns the usual build directory, /tmp/pip-wheel-build")
+              .withHints(Hint.of("try again after that directory is deleted"));
       throw new AsamanException(
           new Problem.BadWheel(
-              wheel.path().substring(wheel.path().indexOf('/') + 1),
+              fileName,
               changedFile.get(),
               "the file depends on the build directory, so it is not reproducible until another"
-                  + " user's /tmp/pip-wheel-build is deleted"));
+                  + " user's /tmp/pip-wheel-build is deleted",
+              Optional.of(explanation)));
     }
   }
 
