@@ -11,6 +11,8 @@ import time
 from pathlib import Path
 
 CRASH = re.compile(r"a bug in asaman \(|\n\tat org\.asaman\.")
+# The whole output is one error, with its indented causes and its hints.
+ONE_ERROR = re.compile(r"\Aerror: .*\n(  .*\n)*(hint: .*\n)+\Z")
 AUTHOR = {f"GIT_{who}_{what}": text for who in ("AUTHOR", "COMMITTER") for what, text in {"NAME": "demo", "EMAIL": "demo@example.org"}.items()}
 # These lie below the ports that the kernel picks for clients, and for mocks that ask for port 0.
 PORTS = range(12_000, 16_000)
@@ -94,6 +96,11 @@ class Project:
         """Commits all files, in a new repository if there is none. Returns the commit."""
         self.run("git init -qb main; git add -A; git commit -qm change --allow-empty" + (f"; git tag {tag}" if tag else ""))
         return self.run("git rev-parse HEAD").strip()
+
+
+def wrapped(text):
+    """Returns a pattern for text in a verification report, which may break a line at any space."""
+    return re.compile(r"\s+".join(map(re.escape, text.split())))
 
 
 def as_user(number=65534):

@@ -46,14 +46,14 @@ def test_the_web_app_has_the_findings_of_x86_64_in_its_wheels_for_arm(arm, proje
 
 def test_sync_sends_a_team_to_its_own_tool_and_to_ci(arm, project):
     project.run('cp -r "$CHECKOUT"/src/test/released/dfaa0efc/synced/. .; rm wheels/web*')
-    said = arm.run([*ASAMAN, "sync", project], "use uv sync here, and let CI build the wheels", code=2)
+    said = arm.run([*ASAMAN, "sync", project], "install the published wheels with `uv sync`", "build the wheels in CI", code=2)
     assert said.count("error: ") == 1 and not (project / ".venv").exists()
 
 
 def test_sync_installs_and_checks_the_wheels_that_x86_64_has_built(arm, project, shared):
     project.run(f"cp -r {team(shared)}/. .; mv wheels ../place")
-    arm.run([*ASAMAN, "sync", project], "let CI build the wheels", code=2)
-    arm.run([*ASAMAN, "sync", project, "--locked", "--wheels-from", project / "../place"], "4 fetched; installed and verified in")
+    arm.run([*ASAMAN, "sync", project], "build the wheels in CI", code=2)
+    arm.run([*ASAMAN, "sync", project, "--locked", "--wheels-from", project / "../place"], "4 fetched\ninstalled and verified in")
     arm.run([project / ".venv/bin/python", "-c", "import armonly, fast, plain; print(fast.text)"], ON_ARM)
 
 

@@ -79,12 +79,12 @@ def test_an_old_python_gets_its_build_tools(project, version):
     project.run(f"uv venv -q --python {PYTHON} venv; uv pip compile --python venv --python-version {version} build.in", "hatchling==")
 
 
-def test_pip_says_in_one_line_that_the_jdk_cannot_be_downloaded(project):
+def test_pip_says_once_that_the_jdk_cannot_be_downloaded(project):
     copy_checkout(project.at("source"))
     project.run(f"uv venv -q --seed --python {PYTHON} venv")
     offline = project.at(HOME=project, XDG_CACHE_HOME=None, ASAMAN_CONDA_MIRROR=f"file://{project}/no-mirror")
     said = offline.run(f"{NO_JAVA} venv/bin/pip install --no-deps ./source", code=1)
-    assert len(re.findall("asaman: cannot download openjdk-.* from ASAMAN_CONDA_MIRROR", said)) == 1
+    assert len(re.findall("error: cannot download openjdk-.* from ASAMAN_CONDA_MIRROR", said)) == 1
     assert "Traceback" not in said
 
 
@@ -138,5 +138,5 @@ def test_maven_uses_the_proxy_the_mirror_and_the_certificate(proxied):
 def test_a_download_refuses_an_unknown_certificate_or_another_hash_and_leaves_nothing(proxied, home, trusted, cause):
     jdk = home.one(".cache/asaman-tools/openjdk-*/lib/jvm")
     no_maven = proxied.at(HOME=proxied, PATH=f"{jdk}/bin:{proxied.env['PATH']}", REQUESTS_CA_BUNDLE=trusted)
-    assert cause in no_maven.run(MVN, "found no Maven", code=2).splitlines()[-1]
+    no_maven.run(MVN, "found no Maven", re.compile(rf"\nerror: .*\n  cause: .*{cause}.*\n(  .*\n)*hint: .*\n\Z"), code=2)
     assert not list((proxied / ".cache/asaman-tools").iterdir())

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 from harness.checkouts import copy_checkout
-from harness.project import as_user, wait_for
+from harness.project import ONE_ERROR, as_user, wait_for
 from installations import without_java
 
 HEAVY = {"checkout"}
@@ -49,9 +49,9 @@ def test_two_first_starts_print_the_version_alone(checkout, caller):
     assert caller.read("one.out") == caller.read("other.out")
 
 
-@pytest.mark.parametrize("work", ["building the program", "fetching uv"])
+@pytest.mark.parametrize("work", ["building the program for its first run", "downloading uv for the first run"])
 def test_only_one_of_two_first_starts_does_the_work(checkout, caller, work):
-    assert len(re.findall(f"(?m)^asaman: {work}, once", caller.read("one.err") + caller.read("other.err"))) == 1
+    assert len(re.findall(f"(?m)^asaman: {work}", caller.read("one.err") + caller.read("other.err"))) == 1
 
 
 def test_nobody_else_can_hold_the_lock(checkout):
@@ -107,8 +107,8 @@ def test_the_launcher_becomes_the_jvm(project):
         wait_for(lambda: os.readlink(f"/proc/{waiting.pid}/exe").endswith("/bin/java"))
 
 
-def test_one_line_says_that_the_address_space_is_too_small(project):
-    assert project.run("ulimit -v 1000000; asaman --version > out", "Could not reserve enough space", code=2).count("\n") == 1
+def test_one_error_says_that_the_address_space_is_too_small(project):
+    project.run("ulimit -v 1000000; asaman --version > out", "Could not reserve enough space", ONE_ERROR, code=2)
     assert project.read("out") == ""
 
 
@@ -118,9 +118,9 @@ def test_it_says_that_there_are_too_few_threads(checkout):
     checkout.run(f"{as_user(54321)} prlimit --nproc=4 env PATH=/usr/bin:/bin ./asaman --version > /dev/null", "Failed to start", code=2)
 
 
-def test_one_line_says_that_the_program_is_damaged(project):
+def test_one_error_says_that_the_program_is_damaged(project):
     os.truncate(copy_checkout(project, built=True).one(".tools/app-*/asaman.jar"), 1000)
-    assert project.run("./asaman --version > /dev/null", "Could not find or load main class", code=2).count("\n") == 1
+    project.run("./asaman --version > /dev/null", "Could not find or load main class", ONE_ERROR, code=2)
 
 
 def test_a_changed_source_is_built_again_and_a_failure_shows_the_log(project):
@@ -132,11 +132,11 @@ def test_a_changed_source_is_built_again_and_a_failure_shows_the_log(project):
     assert project.read("out") == "the changed program\n"
 
     project.write({MAIN: source + "no Java\n"})
-    project.run("./asaman --version > out", "Main.java", re.compile(r"the whole log: .*/build\.log"), code=2)
+    project.run("./asaman --version > out", "Main.java", re.compile(r"\n  log: .*/build\.log"), code=2)
 
 
 @pytest.mark.root
-def test_the_last_line_says_that_there_is_no_java_to_download(project):
+def test_the_last_message_says_that_there_is_no_java_to_download(project):
     offline = copy_checkout(project).at(HOME=project, XDG_CACHE_HOME="", ASAMAN_CONDA_MIRROR=f"file://{project}/no-mirror")
     said = offline.run(f"{without_java()} JAVA_HOME= ./asaman --version > /dev/null", code=2)
-    assert said.splitlines()[-1].startswith("asaman: cannot download openjdk-")
+    assert re.search(r"(?m)^error: cannot download openjdk-.*\n  cause: .*\nhint: .*\n\Z", said)

@@ -9,7 +9,7 @@ import zipfile
 import pytest
 from emulation import NETWORK, WEB_APP, WITH_FINDINGS, check_report_of_web_app, collect_wheels, unpack_debian
 from harness.packages import example, hashes, members, metadata
-from harness.project import Project
+from harness.project import Project, wrapped
 from installations import ALL_EXAMPLES, KNOWN_HASHES
 
 pytestmark = [pytest.mark.mmdebstrap, pytest.mark.micromamba, pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy]
@@ -123,7 +123,7 @@ def test_repository_asks_for_git(windows):
 
 def test_a_build_without_a_sandbox_must_be_asked_for(windows):
     windows.write({"requirements.txt": crlf(example("idna"))})
-    windows.run("asaman build requirements.txt --cache-dir cache", "pass --sandbox none", code=1)
+    windows.run("asaman build requirements.txt --cache-dir cache", "pass `--sandbox none`", code=1)
 
 
 def test_wheels_have_the_hashes_of_linux(built, pytestconfig):
@@ -132,7 +132,7 @@ def test_wheels_have_the_hashes_of_linux(built, pytestconfig):
 
 
 def test_a_package_with_machine_code_gets_a_clear_line(built):
-    assert "markupsafe 3.0.2: has machine code" in built.read("log")
+    assert "cannot build markupsafe 3.0.2\n  cause: it has native code" in built.read("log")
 
 
 def test_a_build_record_has_line_feeds(built):
@@ -159,7 +159,7 @@ def test_a_backend_keeps_modes_links_and_text_as_on_linux(windows, project, back
 
 def test_a_reserved_name_gets_a_clear_line(windows):
     pack_odd_source(windows, pyproject("flit_core.buildapi") | {"demo/aux.py": ""})
-    windows.run(f"asaman {BUILD_DEMO} --sandbox none", "demo/aux.py: cannot be the name of a file on Windows", code=1)
+    windows.run(f"asaman {BUILD_DEMO} --sandbox none", "demo/aux.py: this file name is not allowed on Windows", code=1)
 
 
 def test_stress_rebuilds_a_project(windows):
@@ -180,7 +180,7 @@ def test_verify_passes_an_honest_environment_and_finds_changed_and_added_files(w
     shutil.copytree(built / "wheels", windows / "wheels")
     windows.run(f"uv venv --python {named(home / 'python/python.exe')}")
     windows.run("uv pip install --python .venv --link-mode=copy --compile-bytecode --no-index --find-links=wheels idna")
-    windows.run("asaman verify .venv --wheels wheels", "launchers in Scripts")
+    windows.run("asaman verify .venv --wheels wheels", wrapped("launchers in Scripts"))
     windows.write({".venv/Lib/site-packages/idna/core.py": "MARKER = 1\n", ".venv/marker.pth": "\n"})
     windows.run("asaman verify --quick .venv", "MARKER = 1", "marker.pth", code=1)
 

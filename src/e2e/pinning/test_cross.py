@@ -20,14 +20,14 @@ def test_each_platform_gets_its_machine_code_and_a_pure_wheel_is_built_once(sync
     assert "4 wheels for Python 3.11 on linux-x86_64 and linux-aarch64: 4 built" in project.read("said")
     assert 'platform = ["linux-x86_64", "linux-aarch64"]' in project.read("asaman.toml")
     assert "platform=linux-aarch64,builder=linux-x86_64" in project.read("requirements.build.toml")
-    asaman("sync --locked", "4 kept; installed and verified in .venv")
+    asaman("sync --locked", "4 kept\ninstalled and verified in .venv")
     project.run(".venv/bin/python -c 'import fast, plain; print(fast.text); import armonly'", "x86_64 x86_64 linux-x86_64 1 1,", "armonly", code=1)
 
 
 def test_wheels_for_arm_alone_are_not_installed_here_and_nothing_changes(synced, project, asaman):
     before = project.read("asaman.toml"), hashes(project / "wheels")
-    asaman("sync --platform linux-aarch64", "add --no-install, or name both", code=2)
-    asaman("sync --only-binary plain:linux-arm64", "is no platform", code=2)
+    asaman("sync --platform linux-aarch64", "pass `--no-install`", "asaman sync --platform linux-x86_64 --platform linux-aarch64", code=2)
+    asaman("sync --only-binary plain:linux-arm64", "unsupported platform 'linux-arm64'", code=2)
     assert (project.read("asaman.toml"), hashes(project / "wheels")) == before
 
 
@@ -66,13 +66,13 @@ def test_a_tool_of_the_builder_explains_no_library_for_arm(synced, project, asam
     start, _, end = lock.rpartition('    "linux-aarch64/yaml-')
     extra = re.search(r'    "linux-64/gmp-.*\n', lock)[0].replace("linux-64", "linux-aarch64")
     project.write({"requirements.build.toml": f'{start}{extra}    "linux-aarch64/yaml-{end}'})
-    asaman("build --platform linux-aarch64 -o other", "leads to conda-forge's gmp:linux-aarch64", code=1)
+    asaman("build --platform linux-aarch64 -o other", "no requirement or setting needs conda-forge's gmp:linux-aarch64", code=1)
 
 
 @pytest.mark.heavy
 def test_a_program_of_the_builder_cannot_be_included(synced, project, asaman):
     project.write({"asaman.toml": project.read("asaman.toml") + '[packages.fast]\ninclude = { "bin/bzip2" = "fast_tools/bzip2" }\n'})
-    asaman("sync --platform linux-aarch64 --no-install", "fast_tools/bzip2 is x86 code", code=1)
+    asaman("sync --platform linux-aarch64 --no-install", "fast_tools/bzip2 was compiled for x86", code=1)
 
 
 @pytest.mark.heavy
@@ -86,7 +86,7 @@ def test_landlock_and_an_offline_bundle_give_the_same_arm_wheel(synced, project,
 @pytest.mark.heavy
 @pytest.mark.parametrize(("setup", "cause"), [
     ("import os; os.environ.update(CC='x86_64-conda-linux-gnu-gcc', LDSHARED='x86_64-conda-linux-gnu-gcc -shared')\n"
-     "open('fast.c', 'w').write('int value;')", "is x86 code"),
+     "open('fast.c', 'w').write('int value;')", "was compiled for x86"),
     ("open('fast.c', 'w').write('int absent(void); int PyInit_fast(void) { return absent(); }')", "has the undefined symbol absent"),
     ("open('fast.c', 'a').write('#include <immintrin.h>')", "the build failed"),
 ], ids=["x86-code", "no-load", "x86-source"])
@@ -94,7 +94,7 @@ def test_a_package_that_cannot_be_cross_built_gives_no_wheel(project, asaman, se
     setup += "\nfrom setuptools import Extension, setup\nsetup(ext_modules=[Extension('fast', ['fast.c'], define_macros=[('SEEN', '0')])])"
     source = sdist("fast", "1.0", files("fast", setup))
     project.write(source | {"requirements.txt": lines(source)})
-    asaman("sync --platform linux-aarch64 --python 3.11 --no-install", "cannot be cross-built for linux-aarch64", cause, code=1)
+    asaman("sync --platform linux-aarch64 --python 3.11 --no-install", "(cross-compiling for linux-aarch64)", cause, code=1)
     assert not list(project.path.glob("wheels/*.whl"))
 
 
@@ -108,11 +108,13 @@ def test_the_printed_command_takes_a_published_wheel_for_arm_alone(project, asam
     links.write({"picky-1.0-py3-none-manylinux_2_17_aarch64.whl": pack_wheel(tagged)})
     project.write({"requirements.txt": "-f links\npicky==1.0" + "".join(f" --hash=sha256:{digest}" for digest in hashes(links, "*").values())})
 
-    command = asaman(f"sync {BOTH} --python 3.11", "--only-binary picky:linux-aarch64", code=1).splitlines()[-1]
-    project.run(command, "1 downloaded", "as published: picky")
+    output = asaman(f"sync {BOTH} --python 3.11", code=1)
+    assert output.count("--only-binary picky:linux-aarch64") == 1
+    command = output.splitlines()[-1]
+    project.run(command, "1 downloaded", "not built from source: picky")
     assert 'only-binary = ["picky:linux-aarch64"]' in project.read("asaman.toml")
     assert json.loads(project.read("wheels/*x86_64.whl.build.json"))["inputs"]["name"] == "picky"
-    asaman("verify wheels", "1 of 1 wheel matches", "as published: 1 of 1 wheel traced")
+    asaman("verify wheels", "1 of 1 wheel matches", "published wheels: 1 of 1 wheel traced")
 
 
 @pytest.mark.heavy

@@ -32,7 +32,7 @@ def test_a_project_without_such_a_lock_does_not_join_it_unasked(lock, project, a
 
 
 def test_a_misspelt_upgrade_is_named(lock, asaman):
-    asaman("lock app/requirements.txt -U opnssl", re.compile("opnssl: .* nothing of this name"))
+    asaman("lock app/requirements.txt -U opnssl", re.compile("opnssl` has no effect\n  cause: .* has no such package"))
 
 
 def test_asaman_generate_takes_the_python_of_the_lock(lock, project):
@@ -43,18 +43,22 @@ def test_asaman_generate_takes_the_python_of_the_lock(lock, project):
 
 def test_a_lock_without_tar_is_refused(lock, asaman):
     lock.write_text(re.sub(".*/tar-.*\n", "", lock.read_text()))
-    asaman("build app/requirements.txt", "lock: has no program tar", code=2)
+    asaman("build app/requirements.txt", "the locked toolchain: the program `tar` is missing", code=2)
 
 
 def test_a_pin_with_the_hash_of_another_file_in_the_cache_is_refused(lock, asaman):
     size_and_hash = re.search(r'/sed-\S* ([^"]*)', lock.read_text())[1]
     lock.write_text(re.sub(r'(/grep-\S*) [^"]*', rf"\1 {size_and_hash}", lock.read_text()))
-    asaman("build app/requirements.txt", re.compile("grep-.*hash mismatch"), code=1)
+    asaman("build app/requirements.txt", re.compile("hash mismatch for .*grep-"), code=1)
 
 
-@pytest.mark.parametrize("option", ["--sandbox none", "--raw", "--root /", "--python 3.12"])
+@pytest.mark.parametrize("option", ["--sandbox none", "--raw", "--root /"])
 def test_an_option_that_contradicts_the_lock_is_refused(lock, asaman, option):
-    asaman(f"build app/requirements.txt {option}", re.compile("hermetic(?!-)"), code=2)  # the folder of the test has this word too
+    asaman(f"build app/requirements.txt {option}", "cannot be used in a hermetic build", code=2)
+
+
+def test_a_python_that_is_not_in_the_lock_is_refused(lock, asaman):
+    asaman("build app/requirements.txt --python 3.12", "the build lock is for Python 3.11, not 3.12", code=2)
 
 
 def test_a_build_writes_its_lock_for_a_date(project, asaman):

@@ -50,7 +50,8 @@ def test_a_system_without_a_compiler_proves_a_project_with_large_published_wheel
     shop = project.at("shop").write({"requirements.txt": "six==1.17.0\n" + "".join(f"{name}=={pin}\n" for name, pin in published.items())})
     shop.run(["asaman", "sync", "--no-install", "--no-hash", "--python=3.14", *(f"--only-binary={name}" for name in published)])
     system = project.path.with_name("debian")
-    shop.run(f'"$CHECKOUT/tools/bare-debian.sh" {system} {shop} verify wheels', "1 of 1 wheel matches", "as published: 3 of 3", "not proved")
+    expected = ["1 of 1 wheel matches", "published wheels: 3 of 3", "not proven, only checked by hash"]
+    shop.run(f'"$CHECKOUT/tools/bare-debian.sh" {system} {shop} verify wheels', *expected)
     assert not list(system.glob("usr/bin/*cc"))
 
 
@@ -63,7 +64,7 @@ def test_other_libraries_need_a_new_lock_and_a_missing_header_gives_the_line_to_
     project.write({"app/asaman.toml": '[packages.asaman-demo]\nlibraries = ["!yaml"]\n'})
     asaman("build app/requirements.txt", "added libraries", code=2)
     asaman("lock app/requirements.txt")
-    asaman("build app/requirements.txt", "which yaml has; check 'libraries'", code=1)
+    asaman("build app/requirements.txt", "which conda-forge's yaml provides", "hint: check `libraries`", code=1)
 
 
 def test_an_unknown_library_is_refused(project, asaman):

@@ -5,6 +5,7 @@ import re
 import pytest
 from harness import CHECKOUT
 from harness.packages import OWN_BACKEND, sdist, wheel
+from harness.project import wrapped
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
 SYNC = "asaman sync --no-install"
@@ -46,18 +47,18 @@ def test_a_changed_field_fails_or_is_free_and_gives_the_honest_wheel(project, as
 
 def test_the_pins_must_have_the_named_compiler_python_and_date(project, asaman):
     project.run(f"sed -i s/gcc=14.2/gcc=13/ {LOCK}; {SYNC}")
-    asaman("verify wheels", "does not meet gxx_impl_linux-64 13.*", code=1)
+    asaman("verify wheels", wrapped("does not satisfy gxx_impl_linux-64 13.*"), code=1)
     project.run(f"git reset -q --hard; sed -Ei 's/^version = \"3.11.*/version = \"3.11.0\"/' {LOCK}")
-    asaman("verify wheels", "it names cpython 3.11.0", code=1)
+    asaman("verify wheels", wrapped("names two different Pythons"), wrapped("`interpreter`: cpython 3.11.0"), code=1)
     project.run("git reset -q --hard; sed -i '1i exclude-newer = \"2024-01-01\"' asaman.toml")
-    asaman("verify wheels", "exclude-newer rules out conda-forge's", code=1)
+    asaman("verify wheels", wrapped("conda-forge packages are newer than `exclude-newer` allows"), wrapped("demo 1.0 uses"), code=1)
 
 
 def test_only_the_settings_let_a_patch_release_of_python_drop_a_build_requirement(project, asaman):
     version = re.search(r'version = "(3\.11\.\d+)"', project.read(LOCK))[1]
     project.write(source([f"packaging; python_full_version > '{version}'"]))
     project.run(SYNC)
-    asaman("verify wheels", f"name {version} in the setting 'python'", code=1)
+    asaman("verify wheels", wrapped(f'change `python` in your asaman settings: python = "{version}"'), code=1)
     project.run(f"sed -i 's/\"3.11\"/\"{version}\"/' asaman.toml")
     asaman("verify wheels")
 
@@ -69,6 +70,6 @@ def test_a_published_wheel_that_two_pythons_share_must_be_the_best_for_both(proj
     asaman("verify wheels")
     better = wheel("closed", "1.0", {"closed.py": "FIXED = 1"}, tag="py312-none-any")
     project.write({"requirements.txt": index.publish({file: content} | better)})
-    asaman("verify wheels", "closed-1.0-py312-none-any.whl fits better", "asaman lock --upgrade closed", code=1)
-    project.run(f"asaman lock --upgrade closed; {SYNC}")
+    asaman("verify wheels", wrapped("closed-1.0-py312-none-any.whl is a better match"), "asaman sync --upgrade closed", code=1)
+    project.run(f"{SYNC} --upgrade closed")
     asaman("verify wheels")

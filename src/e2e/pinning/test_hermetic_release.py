@@ -4,6 +4,7 @@ import re
 
 import pytest
 from harness.packages import members, pack_wheel
+from harness.project import wrapped
 from hermetic_projects import demo_release
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy]
@@ -39,10 +40,10 @@ def test_its_record_is_enough_to_rebuild_it(asaman):
 
 def test_it_matches_without_its_record_and_its_recipe_holds_only_with_the_pins_of_the_source(project, asaman):
     asaman("verify published/*.whl --find-links published --require match --strict -v --recipes recipes > report")
-    assert "yaml 0." in project.read("report")
+    assert wrapped("yaml 0.").search(project.read("report"))
     asaman("verify recipes/*.json --find-links published --require match")
     project.write({"other.recipe.json": project.read("recipes/*.json").replace("/yaml-0", "/yaml-1")})
-    asaman("verify other.recipe.json --find-links published", "other hermetic pins", code=1)
+    asaman("verify other.recipe.json --find-links published", wrapped("differ from those locked in the sdist"), code=1)
 
 
 def test_its_evidence_names_bundled_libraries_and_their_licences(project, asaman):

@@ -78,12 +78,13 @@ def built(workspace, shared):
 
 def test_only_wheels_that_load_are_handed_out_with_true_and_normal_names(built):
     assert re.fullmatch(r"good_one-1.0-7-py3-none-many\S+ wraps\S+", " ".join(sorted(hashes(built / "wheels"))))
-    assert "error: borrows 1.0: does not load: import borrows does not find the library libssl" in built.read("log"), "Python's own OpenSSL counted"
-    assert re.search("error: embeds.*embeds Python", built.read("log"))
+    causes = "  cause: the built wheel does not load\n  cause: import borrows does not find the library libssl"
+    assert f"error: cannot build borrows 1.0\n{causes}" in built.read("log"), "Python's own OpenSSL counted"
+    assert re.search("error: cannot build embeds.*(\n  cause: .*)+embeds Python", built.read("log"))
 
 
 def test_a_library_under_the_gpl_is_named(built):
-    assert re.search(r"under the GPL.*: readline \S+ \(GPL[^,]*\n", built.read("log"))
+    assert re.search(r"under the GPL\n  readline \S+ \(GPL[^,]*\n", built.read("log"))
 
 
 def test_a_header_brings_its_library_which_the_wheel_lists_with_its_licence(built):
@@ -111,17 +112,21 @@ def test_a_wide_blas_has_its_usual_name_and_each_missing_library_gets_a_hint_tha
     bundled = {f"maths.libs/lib{name}-1a2b3c4d.so.1": "" for name in ("scipy_openblas64_", "brotlidec", "yaml", "other")}
     offered |= wheel("asaman_maths", "1.0", {"maths/__init__.py": ""} | bundled)
     project.write({"asaman.toml": "[packages.asaman-maths]\nlibraries = ['openblas-ilp64', 'freetype', 'yaml']\n"})
-    hints = ["libbrotlidec; conda-forge's FreeType", "libyaml; this build had them", "libother; if you miss a feature, set 'libraries'"]
+    hints = [
+        r"cause: conda-forge's FreeType.*\n.*: libbrotlidec\nhint: .*--only-binary",
+        r"cause: they were available, but.*\n.*: libyaml\nhint: .*--only-binary",
+        r"cause: they were not available.*\n.*: libother\nhint: .*\n  \[packages.asaman-maths\]\n  libraries = ",
+    ]
     with Index() as server:
         project.write({"requirements.txt": server.publish(offered)})
-        log = asaman(f"build {HERMETIC} --extra-index-url {server.url}", *(f"bundles {hint}" for hint in hints))
+        log = asaman(f"build {HERMETIC} --extra-index-url {server.url}", *map(re.compile, hints))
     assert "scipy_openblas" not in log
-    assert "not tried" not in log
+    assert "not tried" not in log and "could not confirm" not in log
 
 
 def test_meson_gets_the_archives_that_can_be_had(built):
     assert "part.zip" in names_in(built.one("wheels/wraps-*.whl"))
-    assert "spare.zip is not pinned" in built.read("log")
+    assert "failed to download and lock the Meson subproject spare.zip" in built.read("log")
 
 
 def test_the_advice_gives_wheels_that_work_and_a_lock_that_takes_no_other_archive(built, project, asaman):
@@ -154,7 +159,8 @@ def test_fix_mends_c_code_and_a_terminal_breaks_no_word(shared, project):
     screen = project.at(TERM="xterm").run(["script", "-qec", typed, "/dev/null"], "reading requirements.txt", "2 packages failed", code=1)
     lines = re.split(r"[\r\n]", re.sub(r"\x1b\[[0-9;?]*[A-Za-z]", "\r", screen))
     assert not [line for line in lines if len(line) > 80 and " " in line[8:].strip()]
-    command = "\n".join(filter(None, lines[lines.index("to go on, run:") + 1 :]))
-    project.run(command, "old 1.0: trying again", "the published broken-1.0-py3-none-any.whl does not load")
+    hint = next(number for number, line in enumerate(lines) if line.endswith("fix the build settings and use the published wheel, run:"))
+    command = "\n".join(filter(None, lines[hint + 1 :]))
+    project.run(command, "old 1.0: trying again", "broken 1.0: the published wheel does not load", "wheel: broken-1.0-py3-none-any.whl")
     assert re.findall(r"-I\S+libxml2|-fpermissive|-liconv", project.read("asaman.toml")) == ["-I/usr/include/libxml2", "-fpermissive", "-liconv"]
     project.run([".venv/bin/python", "-c", "import old; assert old.library.works()"])

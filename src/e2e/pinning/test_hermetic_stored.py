@@ -21,7 +21,7 @@ def test_locks_records_and_actions_are_frozen(project):
 
 
 def test_a_released_lock_gives_the_released_wheel_until_a_new_openssl_outdates_it(lock, project, asaman):
-    asaman("build --locked", re.compile("older build rules.*--upgrade"))
+    asaman("build --locked", re.compile("older build defaults.*\nhint: .*\n  asaman .*--upgrade"))
     project.run("sha256sum -c wheels.sha256; cp records/* wheels")
     asaman("verify wheels --strict")
     lock.write_text(lock.read_text().replace("/openssl-3", "/openssl-4"))
@@ -32,12 +32,12 @@ def test_a_released_lock_gives_the_released_wheel_until_a_new_openssl_outdates_i
 def test_a_pinned_package_that_nothing_needs_is_refused(lock, asaman, shared, key):
     perl = re.search(".*/perl-.*\n", (demo_release(shared) / "demo/pyproject.build.toml").read_text())[0]
     lock.write_text(lock.read_text().replace(f"\n{key} = [\n", f"\n{key} = [\n{perl}"))
-    asaman("build", "leads to conda-forge's perl", code=1)
+    asaman("build", "no requirement or setting needs conda-forge's perl", code=1)
 
 
 def test_a_switch_that_the_source_lacks_is_refused(lock, asaman):
     lock.write_text(lock.read_text().replace("\ntoolchain = ", '\nswitches = ["USE_EXTENSIONS"]\ntoolchain = '))
-    asaman("build", "no switch USE_EXTENSIONS", code=1)
+    asaman("build", "USE_EXTENSIONS, but the source has no such build option", code=1)
 
 
 def test_a_released_hermetic_release_still_matches(lock, asaman):

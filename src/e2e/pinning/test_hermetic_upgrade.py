@@ -7,6 +7,7 @@ import re
 import pytest
 from harness import CHECKOUT, seed
 from harness.packages import sha256
+from harness.project import wrapped
 from publishing.test_evidence import judges
 from reading.test_pages import faults, steps
 
@@ -39,12 +40,13 @@ def test_only_the_wheel_that_bundles_a_library_is_rebuilt(checkout, asaman):
     kept = sha256(checkout.one("wheels/markupsafe*.whl"))
 
     asaman(f"{SYNC} --upgrade zlib", "no wheel bundles it", "2 kept")
-    asaman(f"{SYNC} --upgrade openssl --exclude-newer 2026-06-01 --dry-run", "--exclude-newer excludes it; it is pinned at 3.6.2")
+    held_back = "it is locked at 3.6.2\n  cause: that version is too recent for your cooldown or `--exclude-newer`"
+    asaman(f"{SYNC} --upgrade openssl --exclude-newer 2026-06-01 --dry-run", held_back)
     asaman(f"{SYNC} --upgrade --dry-run", "\n   openssl 3.6.2 -> ", "\n   build tools in all builds: ", " + markupsafe==3.0.2")
     assert not checkout.run("git status --porcelain").strip()
 
     checkout.run("rm wheels/psycopg2*")
-    assert "build tools" not in asaman(f"{SYNC} --upgrade libssl", "openssl cannot move to", "1 kept")
+    assert "\n   build tools" not in asaman(f"{SYNC} --upgrade libssl", "cannot upgrade the library openssl to", "1 kept")
     assert sha256(checkout.one("wheels/markupsafe*.whl")) == kept
     checkout.run("git add -A; git diff --exit-code new -- '*.toml' '*.txt' '*.whl'")
 
@@ -55,14 +57,14 @@ def test_affected_finds_a_library_whatever_the_record_says_and_without_the_wheel
     asaman("affected 'openssl<3'", "none of 2 wheels")
     checkout.run("rm -r wheels")
     asaman("affected openssl", re.compile("psycopg2-.* may bundle openssl 3"), code=1)
-    asaman("affected 'openssl<3'", "not known", "asaman sync --locked", code=1)
+    asaman("affected 'openssl<3'", "their build dependencies are unknown", "asaman sync --locked", code=1)
 
 
 def test_a_pin_must_meet_the_setting_libraries(checkout, asaman):
     checkout.write({"asaman.toml": checkout.read("asaman.toml") + '[packages.psycopg2]\nlibraries = ["libpq>=17"]\n'})
     asaman(SYNC)
     checkout.run(f"sed -i 's/libpq>=17/libpq>=99/' asaman.toml {LOCK} wheels/*.json")
-    asaman("verify wheels", "requires libpq>=99, which no pin meets", code=(1, 2))
+    asaman("verify wheels", wrapped("requires libpq>=99, which no locked package satisfies"), code=(1, 2))
 
 
 def test_after_any_mix_of_the_old_and_the_new_files_verify_fails_or_the_wheel_has_the_locked_library(checkout, pytestconfig):

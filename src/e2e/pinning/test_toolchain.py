@@ -46,13 +46,13 @@ def asaman(asaman, project, pinned):
 
 
 def test_a_version_that_does_not_exist_is_refused(asaman):
-    asaman("build plain.txt --toolchain gcc=3.1", "choose other versions", code=1)
+    asaman("build plain.txt --toolchain gcc=3.1", "choose other toolchain versions", code=1)
 
 
 def test_a_lock_keeps_its_toolchain_without_the_setting_and_refuses_another(pinned, project, asaman):
     asaman("lock pinned.txt")
     assert project.read("pinned.build.toml") == pinned.read("pinned.build.toml")
-    asaman("build pinned.txt --toolchain gcc=13", "does not pin", code=2)
+    asaman("build pinned.txt --toolchain gcc=13", "the build lock does not have the toolchain", code=2)
 
 
 def test_the_pinned_compiler_makes_a_module_that_works_and_is_in_the_record(pinned, project):
@@ -102,7 +102,7 @@ def test_the_worker_of_a_build_server_gives_the_same_bytes(pinned, project, asam
 
 def test_a_bundle_gives_the_same_bytes_with_an_empty_cache_and_no_network(pinned, bundle, project):
     project.run(f"cp {pinned}/pinned.* .")
-    project.run(f"unshare --net asaman build pinned.txt --bundle {bundle} --cache-dir empty {PYTHON}", "unpacking the toolchain")
+    project.run(f"unshare --net asaman build pinned.txt --bundle {bundle} --cache-dir empty --verbose {PYTHON}", "unpacking the toolchain")
     assert hashes(project / "wheels") == hashes(pinned / "wheels")
 
 
@@ -112,7 +112,7 @@ def test_a_mirror_gives_the_same_bundle_unless_a_package_is_changed(bundle, proj
     intact = package.read_bytes()
     command = "bundle pinned.txt --toolchain-mirror mirror -o again.tar --cache-dir empty"
     package.write_bytes(intact + b"\n")
-    asaman(command, re.compile("tzdata.*hash"), code=1)
+    asaman(command, re.compile("hash mismatch for .*tzdata"), code=1)
     package.write_bytes(intact)
     asaman(command)
     assert sha256(project / "again.tar") == sha256(bundle)

@@ -95,7 +95,8 @@ def test_two_builders_verify_published_wheels(trust, asaman):
 
 def test_two_builders_verify_own_wheels_and_outvote_the_third(trust, asaman):
     trust(2)
-    assert "outvoted: thief (built other bytes from the same source) on six 1.16.0" in asaman(f"verify wheels {PYTHON} --no-rebuild").splitlines()
+    outvoted = "outvoted: builder thief (built a different wheel from the same source) on six 1.16.0"
+    assert outvoted in asaman(f"verify wheels {PYTHON} --no-rebuild").splitlines()
 
 
 def test_two_are_not_three_and_what_differs_is_shown(trust, asaman):
@@ -108,7 +109,7 @@ def test_hashes_are_written_only_if_enough_builders_agree(trust, project):
     trust(3).write({"requirements.txt": example("six", "idna") + other_python})
     project.run("asaman-generate requirements.txt --quorum 2")
     (project / "verified-requirements.txt").unlink()
-    project.run("asaman-generate requirements.txt --quorum 3", re.compile("six.*confirmed by 2 of 3 builders"), code=1)
+    project.run("asaman-generate requirements.txt --quorum 3", re.compile("too few .* six.*\n  cause: confirmed by 2 of 3 builders"), code=1)
     assert not (project / "verified-requirements.txt").exists()
 
 

@@ -1,6 +1,7 @@
 """Project folders as they lie on a maintainer's disk."""
 
 import json
+import re
 
 import pytest
 from harness.packages import members, sha256
@@ -59,7 +60,7 @@ def test_earlier_results_are_no_source(project, asaman, kind):
 def test_without_git_only_a_link_to_a_shared_licence_is_followed(project, asaman):
     sample(project, "setuptools").write({"../LICENSE": "Use it.\n", "../secret": "hidden\n"})
     project.run("ln -s ../LICENSE .; ln -s ../../secret demo/leak.py")
-    asaman("build .", "demo/leak.py links to")
+    asaman("build .", "the symlink demo/leak.py\n  cause: it links to")
     files = members(project / "wheels" / WHEEL)
     assert LICENCE in files and "demo/leak.py" not in files
 
@@ -79,19 +80,20 @@ def test_a_build_sees_no_login_of_git_and_messages_name_the_files_of_the_project
 def test_a_release_names_what_the_commit_lacks(project, asaman):
     commit(sample(project, "flit"), "v1.3")
     project.write(dict.fromkeys(["README.md", "demo/new.py", "notes.txt"], "# new\n"))
-    asaman("build . --release", "uncommitted changes: README.md;", f"untracked files in {SDIST}: demo/new.py;")
+    warnings = ["uncommitted changes.*\n  README.md\n", f"{SDIST} contains untracked files.*\n  demo/new.py\n"]
+    asaman("build . --release", *map(re.compile, warnings))
 
 
 def test_a_lock_holds_for_the_next_version_until_the_requirements_change(project, asaman):
     settings = sample(project, "flit") / "pyproject.toml"
-    asaman("build . --locked", "make it with asaman lock .", code=2)
+    asaman("build . --locked", "to create it, run:\n  asaman lock .", code=2)
     asaman("lock . --exclude-newer 2024-06-01")
     settings.write_text(settings.read_text().replace("1.3", "1.4"))
     asaman("build . --locked")
     assert [tool["version"] for tool in json.loads(project.read("wheels/*.json"))["inputs"]["build-requirements"]] == ["3.9.0"]
     asaman("lock", "did not change")
     settings.write_text(settings.read_text().replace("'flit_core'", "'flit_core>=3.10'"))
-    asaman("build .", "then run asaman lock .", code=2)
+    asaman("build .", "then run:\n  asaman lock .", code=2)
     asaman("lock .")
     lock = project.read("pyproject.build.toml")
     assert "flit-core==" in lock and "flit-core==3.9.0" not in lock

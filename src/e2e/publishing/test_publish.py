@@ -75,7 +75,7 @@ def names_in_dist(folder):
 @pytest.mark.parametrize("kind", BACKENDS)
 def test_a_clean_commit_decides_the_build_tools_and_gets_no_warning(workspace, release, kind):
     assert json.loads(release(kind).read("dist/.records/*.json"))["run"]["as-of"] == TOOL_DATES[kind]
-    for warning in ("untracked", "uncommitted", "today"):
+    for warning in ("untracked", "uncommitted", "latest"):
         assert warning not in workspace.read(f"{kind}.log")
 
 

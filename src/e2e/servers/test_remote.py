@@ -118,10 +118,10 @@ def test_a_server_may_be_killed_three_times_in_a_run_and_lose_everything_before_
     assert hashes(later / "wheels") == hashes(here / "wheels", "slow-*.whl")
 
 
-def test_a_server_that_is_full_or_away_is_told_in_one_line(project, asaman, shared):
+def test_a_server_that_is_full_or_away_is_told_in_one_error(project, asaman, shared):
     with build_server(shared, project.at("server"), *HOST, "--quota-high=3M", "--reserved=0") as server:
         output = asaman(f"{FIVE} -o full --store first --remote {server}", re.compile(f"(?m)^error: {server}: "), code=1)
     assert "Exception" not in output and "\tat " not in output
     output = asaman(f"{FIVE} -o away --store second --remote {server}", code=1)
-    assert len(re.findall(f"(?m)^error: {server}: does not answer", output)) == 1
+    assert len(re.findall(f"(?m)^error: {server}: the server does not answer", output)) == 1
     assert not (project / "away").exists()

@@ -134,7 +134,7 @@ def test_the_api_is_as_its_description_says(project, workspace, asaman, data, in
         token = asaman("serve --data data --new-token", stderr=None).strip()
         with pytest.raises(HTTPError) as unknown:
             urlopen(f"{url}/api/wheels/again", b"")
-        assert json.load(unknown.value)["error"] == "the API has no such route"
+        assert json.load(unknown.value)["error"] == "unknown API route, see /openapi.json"
         checks = "--max-examples 20 --seed 1 --checks all --exclude-checks unsupported_method"
         project.run(f"tools/bin/schemathesis run {url}/openapi.json --url {url} --header 'Authorization: Bearer {token}' {checks}")
     assert [json.loads(line)["event"] for line in project.read("log.json").splitlines()]
@@ -160,7 +160,7 @@ def test_it_answers_its_first_connection_and_a_second_server_is_refused(project)
             assert server.poll() is None
         client.sendall(b"GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n")
         assert client.recv(100).startswith(b"HTTP/1.1 200")
-        project.run(f"asaman serve --port {port} --data other", f"cannot listen on 127.0.0.1:{port}", "choose another --port", code=2)
+        project.run(f"asaman serve --port {port} --data other", f"cannot listen on 127.0.0.1:{port}", "pass another `--port`", code=2)
 
 
 def test_the_database_can_be_copied_while_it_runs(workspace, url):

@@ -77,7 +77,7 @@ def test_a_wheel_is_rebuilt_to_the_byte_in_the_image_of_a_registry(project, asam
 
 
 def test_a_tag_alone_is_refused_with_the_address_to_write(asaman, published, tag, image):
-    asaman(f"verify {published}/project/*.whl --root oci://{tag}", f"write {image}", code=2)
+    asaman(f"verify {published}/project/*.whl --root oci://{tag}", f"use this reference instead:\n  {image}", code=2)
 
 
 @pytest.mark.parametrize("form, name", [("tarball", "image.tar"), ("oci", "layout")])
@@ -96,7 +96,7 @@ def test_machine_code_from_any_other_folder_is_proven_with_the_compiler_of_the_i
 
 
 def test_a_twin_with_a_marker_is_not_proven_and_gets_a_way_forward(project, asaman, published, image):
-    asaman(f"verify {published}/marked/*.whl --root {image} --machine-code --json result.json", "yourself with asaman sync")
+    asaman(f"verify {published}/marked/*.whl --root {image} --machine-code --json result.json", "from source instead, run:\n  asaman sync")
     assert '"not-proven"' in project.read("result.json")
 
 

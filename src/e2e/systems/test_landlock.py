@@ -12,7 +12,7 @@ from urllib.request import urlopen
 import pytest
 from harness import CHECKOUT
 from harness.packages import example, hashes
-from harness.project import as_user, free_port, wait_for
+from harness.project import ONE_ERROR, as_user, free_port, wait_for
 from harness.scripted import scripted
 
 pytestmark = [pytest.mark.root, pytest.mark.x86_64, pytest.mark.heavy]
@@ -105,7 +105,7 @@ def test_a_planted_folder_blocks_no_build_and_changes_no_wheel_unnoticed(project
     project.write(scripted("plain") | scripted("telling", "import os; MADE = hash(os.getcwd())"))
     project.run(contained(USER, "build plain-1.0.tar.gz"))
     assert hashes(project / "wheels")
-    project.run(contained(USER, "build telling-1.0.tar.gz"), "changes with the folder of its build", code=1)
+    project.run(contained(USER, "build telling-1.0.tar.gz"), "depends on the build directory", code=1)
 
 
 @pytest.mark.npm
@@ -122,8 +122,8 @@ def test_a_build_has_the_files_tools_pipes_name_and_listings_of_bubblewrap(proje
 
 
 STOPS = {
-    "/tmp is mounted noexec": ("", "mount -o remount,bind,noexec /tmp"),
-    "mount it writable": ("", "mount -o remount,bind,ro /tmp"),
+    "/tmp is mounted `noexec`": ("", "mount -o remount,bind,noexec /tmp"),
+    "mount /tmp with the options `rw,exec`": ("", "mount -o remount,bind,ro /tmp"),
     "the build writes '/tmp/fixed'": ("import os; os.system('touch /tmp/fixed')", ""),
     "the build writes '/tmp/linked'": ("import os; os.system('ln -s a /tmp/linked')", ""),
     "No space left on device for": (FILL, f"mount -t tmpfs -o X-mount.mkdir,size=8m,mode=711,uid={USER} none /tmp/pip-wheel-build"),
@@ -145,7 +145,7 @@ def test_a_python_without_variables_still_has_a_temporary_folder(project, contai
 
 def test_bubblewrap_refuses_a_noexec_cache(project):
     script = "mount -t tmpfs -o X-mount.mkdir,noexec,mode=755 none disk; asaman build *.tar.gz --cache-dir disk/cache"
-    project.write(scripted("plain")).run(["unshare", "--mount", "sh", "-ec", script], "the cache is mounted noexec", code=1)
+    project.write(scripted("plain")).run(["unshare", "--mount", "sh", "-ec", script], "the cache is mounted `noexec`", code=1)
     assert not list(project.path.glob("wheels/*.whl"))
 
 
@@ -202,9 +202,9 @@ def test_lock_asks_the_backends(project, contained):
     project.write({"requirements.txt": example("six", "packaging")}).run(contained(USER, "lock requirements.txt"))
 
 
-def test_a_root_is_refused_in_one_line(project, contained):
+def test_a_root_is_refused_in_one_error(project, contained):
     command = contained(USER, "build requirements.txt --root absent.tar --sandbox landlock")
-    assert project.write(REQUIREMENTS).run(command, "--root works only with bubblewrap", code=1).count("\n") == 1
+    project.write(REQUIREMENTS).run(command, "`--root` works only with the bubblewrap sandbox", ONE_ERROR, code=1)
 
 
 def test_serve_verifies_a_wheel(project, contained):

@@ -72,7 +72,7 @@ def test_repaired_wheels_are_reproducible(asaman, small):
 
 def test_a_tag_that_cannot_be_reached_is_refused_with_the_symbol_and_its_library(project, asaman, shared):
     project.write({"cffi.txt": pins("cffi")})
-    reason = re.compile("cannot be repaired to manylinux_2_17: .* of GLIBC_2.34 from libc.so.6")
+    reason = re.compile("cannot make the wheel portable to manylinux_2_17\n  cause: .* of GLIBC_2.34 from libc.so.6")
     asaman(f"-r cffi.txt --root {shared.root('rust')} --repair --plat manylinux_2_17 -o wheels", reason, code=1)
     assert not list(project.path.glob("wheels/*.whl"))
 
