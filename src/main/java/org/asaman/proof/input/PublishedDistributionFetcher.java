@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.asaman.engine.buildenv.resolver.ReleaseDateFinder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
@@ -113,14 +114,12 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
 
   private WheelAndSdist findByHashes(WheelToVerify.Published wheel) {
     ProjectName name = wheel.release().name();
-    Hash sdistHash =
-        Hash.sha256(
-            wheel
-                .source()
-                .orElseThrow(() ->
-                    new AsamanException(
-                        Problem.NotFound.unpublishedSdist(
-                            wheel.release().displayName(), index.describeLocations()))));
+    Supplier<AsamanException> noSdistError =
+        () ->
+            new AsamanException(
+                Problem.NotFound.unpublishedSdist(
+                    wheel.release().displayName(), index.describeLocations()));
+    Hash sdistHash = Hash.sha256(wheel.source().orElseThrow(noSdistError));
     List<DistributionFile> projectFiles = index.listFilesFromAllIndexes(name);
     String version = wheel.release().version().toString();
     VersionSpecifierSet specifier =
@@ -130,12 +129,12 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     return new WheelAndSdist(
         Optional.of(findWheelFile(wheel)),
         findFileWithHash(
-            projectFiles.stream()
-                .filter(file -> !file.isWheel() && file.mayHaveAnyHash(List.of(sdistHash)))
-                .filter(belongsToRelease)
-                .toList(),
-            sdistHash,
-            "source distribution"),
+                projectFiles.stream()
+                    .filter(file -> !file.isWheel() && file.mayHaveAnyHash(List.of(sdistHash)))
+                    .filter(belongsToRelease)
+                    .toList(),
+                sdistHash)
+            .orElseThrow(noSdistError),
         !projectFiles.stream()
             .filter(belongsToRelease)
             .allMatch(PublishedDistributionFetcher::isPure));
@@ -143,19 +142,15 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
 
   public DistributionFile findWheelFile(WheelToVerify.Published wheel) {
     return findFileWithHash(
-        index.listFilesFromAllIndexes(wheel.release().name()).stream()
-            .filter(file -> file.filename().equals(wheel.filename()))
-            .toList(),
-        Hash.sha256(wheel.sha256()),
-        wheel.filename());
+            index.listFilesFromAllIndexes(wheel.release().name()).stream()
+                .filter(file -> file.filename().equals(wheel.filename()))
+                .toList(),
+            Hash.sha256(wheel.sha256()))
+        .orElseThrow(() -> AsamanException.notFound(wheel.filename(), index.describeLocations()));
   }
 
-  /// Returns the file that has `hash`, or throws if there is none. May download files whose hashes
-  /// the index does not list.
-  ///
-  /// @param fileDescription names the file in the error message
-  private DistributionFile findFileWithHash(
-      List<DistributionFile> files, Hash hash, String fileDescription) {
+  /// Returns the file that has `hash`. May download files whose hashes the index does not list.
+  private Optional<DistributionFile> findFileWithHash(List<DistributionFile> files, Hash hash) {
     return files.stream()
         .filter(file -> file.hashes().contains(hash))
         .findFirst()
@@ -166,8 +161,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
                     files.size() == 1
                         || index.download(file, List.of(), store).hash().equals(hash.hex()))
                 .findFirst())
-        .orElseThrow(() -> AsamanException.notFound(fileDescription, index.describeLocations()))
-        .withHash(hash);
+        .map(file -> file.withHash(hash));
   }
 
   /// Downloads a published wheel unless it is cached, and returns its digest in the cache.
