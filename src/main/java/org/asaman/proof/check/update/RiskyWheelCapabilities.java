@@ -1,9 +1,12 @@
 package org.asaman.proof.check.update;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -49,7 +52,22 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
             path);
       }
     }
-    CoreMetadata.parse(wheel.readBytes(distInfoDirectory + "METADATA").orElse(new byte[0]))
+    // An oversized file could hide any dependency or entry point, so it counts as a capability.
+    Function<String, byte[]> metadataReader =
+        path ->
+            wheel
+                .readMetadataFile(path)
+                .orElseGet(() -> {
+                  pathByCapability.put(
+                      new Ability(
+                          "is new or changed, and too large to read",
+                          ArchiveMemberPaths.fileName(path)
+                              + " "
+                              + wheel.fingerprint(path).sha256()),
+                      path);
+                  return new byte[0];
+                });
+    CoreMetadata.parse(metadataReader.apply(distInfoDirectory + "METADATA"))
         .interpretations()
         .stream()
         .flatMap(interpretation -> interpretation.requirements().stream())
@@ -62,7 +80,8 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
                     + dependency.name()
                     + (dependency.url().isEmpty() ? "" : " from " + dependency.url()),
                 distInfoDirectory + "METADATA"));
-    EntryPoints.parseLeniently(wheel.readText(distInfoDirectory + "entry_points.txt"))
+    byte[] entryPoints = metadataReader.apply(distInfoDirectory + "entry_points.txt");
+    EntryPoints.parseLeniently(new String(entryPoints, UTF_8).replace("\r\n", "\n"))
         .forEach(line ->
             addCapability.accept(
                 "has a new entry point: "
