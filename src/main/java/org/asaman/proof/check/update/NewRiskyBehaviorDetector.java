@@ -40,18 +40,7 @@ public record NewRiskyBehaviorDetector(PublishedDistributionFetcher fetcher) {
     List<VerificationFinding> findings = new ArrayList<>();
     BiConsumer<String, RiskyWheelCapabilities.Ability> addFinding =
         (member, capability) ->
-            findings.add(
-                VerificationFinding.of(FindingType.NEW_IN_UPDATE, member)
-                    .withHeadlineDetail(
-                        new FindingHeadlineDetail.NewCapability(
-                            FindingCollector.sanitizeDetail(capability.words())))
-                    .withFingerprint(
-                        new FindingFingerprint(
-                            member.isEmpty()
-                                ? "the release"
-                                : member.replaceFirst("^[^/]+(\\.dist-info/)", "$1"),
-                            Digest.ofUtf8(wheel.release() + "\n" + capability).hash(),
-                            "")));
+            findings.add(createFinding(wheel.release(), member, capability.words(), capability));
     Consumer<String> addReleaseFinding =
         description -> addFinding.accept("", new RiskyWheelCapabilities.Ability(description, ""));
     try {
@@ -83,16 +72,37 @@ public record NewRiskyBehaviorDetector(PublishedDistributionFetcher fetcher) {
             .ifPresent(addReleaseFinding);
       }
     } catch (AsamanException e) {
-      addReleaseFinding.accept(
-          "could not be compared with "
-              + previousRelease.version()
-              + ": "
-              + ProblemFormatter.oneLine(e.problem()));
+      String prefix = "could not be compared with " + previousRelease.version() + ": ";
+      findings.add(
+          createFinding(
+              wheel.release(),
+              "",
+              prefix + ProblemFormatter.oneLine(e.problem()),
+              new RiskyWheelCapabilities.Ability(
+                  prefix + FetchFailureFingerprintText.of(e.problem()), "")));
     }
     Set<List<?>> seenKeys = new HashSet<>();
     return findings.stream()
         .filter(finding -> seenKeys.add(List.of(finding.path(), finding.headlineDetail())))
         .toList();
+  }
+
+  /// Creates a finding that displays `description` and is identified by a hash of `capability`.
+  private static VerificationFinding createFinding(
+      Release release,
+      String member,
+      String description,
+      RiskyWheelCapabilities.Ability capability) {
+    return VerificationFinding.of(FindingType.NEW_IN_UPDATE, member)
+        .withHeadlineDetail(
+            new FindingHeadlineDetail.NewCapability(FindingCollector.sanitizeDetail(description)))
+        .withFingerprint(
+            new FindingFingerprint(
+                member.isEmpty()
+                    ? "the release"
+                    : member.replaceFirst("^[^/]+(\\.dist-info/)", "$1"),
+                Digest.ofUtf8(release + "\n" + capability).hash(),
+                ""));
   }
 
   private static boolean isPure(WheelToVerify.Published wheel) {

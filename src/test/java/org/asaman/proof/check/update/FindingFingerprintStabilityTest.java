@@ -1,0 +1,335 @@
+package org.asaman.proof.check.update;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import javax.net.ssl.SSLException;
+import org.apache.hc.client5.http.ConnectTimeoutException;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexHttpClient;
+import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.testing.FakeIndex;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Pins the fingerprints that hash a text. Users store them in `asaman-accepted.toml`, so never
+/// update an expected value: keep the hashed text, or adapt [FetchFailureFingerprintText].
+class FindingFingerprintStabilityTest {
+  private static final ProjectName FOO = ProjectName.of("foo");
+  private static final Release PREVIOUS = new Release(FOO, Version.parse("1"));
+  private static final String WHEEL = "foo-1-py3-none-any.whl";
+  private static final String NETWORK_HINT =
+      "; check the network and pip's configuration (index-url, proxy)";
+
+  private final FakeIndex server = new FakeIndex();
+  private final IndexConfiguration configuration = IndexConfiguration.of(server.index());
+  @TempDir Path folder;
+  private DiskCacheStore store;
+
+  @BeforeEach
+  void open() {
+    store = DiskCacheStore.open(folder.resolve("cache"));
+  }
+
+  @AfterEach
+  void close() {
+    server.close();
+    store.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "foo.pth, import foo, c82f52a6b3bb7ebe",
+    "foo-2.dist-info/METADATA, Requires-Dist: bar, a7bdccf9a5991ec7",
+    "foo-2.dist-info/METADATA, Requires-Dist: bar @ file:///bar.zip, a60c7fac242a7a86",
+    "foo-2.dist-info/entry_points.txt, [console_scripts]|foo = foo:main, d8e410f5ebb981d7",
+    "../outside.py, pass, bda983a55da26d07"
+  })
+  void keepsFingerprintsOfNewCapabilities(String path, String content, String expected)
+      throws IOException {
+    assertPinned(compareWithEmptyWheel(path, content.replace('|', '\n')), expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"foo/native.so, 399befd4962dc18d", "foo.libs/libbar.so, eb4bec09638e5ea2"})
+  void keepsFingerprintsOfNewMachineCode(String path, String expected) throws IOException {
+    assertPinned(compareWithEmptyWheel(path, "\177ELF" + "\0".repeat(100)), expected);
+  }
+
+  @Test
+  void keepsFingerprintsOfReleaseChanges() throws IOException {
+    WheelToVerify.Published first = publish("1", "a.py", "");
+    WheelToVerify.Published second = publish("2", "b.py", "");
+    attest("1", "one/foo");
+    assertPinned(compare(second, List.of()), "f1fa2f8c36254fe8");
+    assertPinned(compare(second, List.of(first)), "b3212e9a48fb03c5");
+    attest("2", "other/foo");
+    WheelToVerify.Published withSdist =
+        new WheelToVerify.Published(WHEEL, first.sha256(), Optional.of("0".repeat(64)));
+    assertPinned(compare(second, List.of(withSdist)), "d55f166f9e33f715");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a = [, 62628258ee00f78e",
+    "a = ?, d61cd3f4c1193ab9",
+    "build-system.build-backend = 1, a459dd80fdddc373"
+  })
+  void keepsFingerprintsOfInvalidBuildSettings(String toml, String expected) throws IOException {
+    try (WheelFileTree files = openWheel(publish("1", "pyproject.toml", toml))) {
+      Problem problem = problemOf(() -> StaticallyAnalyzedProject.analyze(files, PREVIOUS));
+      FindingCollector collector = new FindingCollector();
+      collector.addUndeclaredInCommit("pyproject.toml", ProblemFormatter.oneLine(problem));
+      collector.attachMissingFingerprints(
+          finding -> FindingCollector.attachFingerprint(finding, files, files));
+      assertPinned(collector.sortedFindings(), expected);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LINK, 6845d9d7aecdf4ad",
+    "FILE_TYPE, 5b20a5b839c27809",
+    "EXECUTABLE_BIT, f94bf6b40756f3d6",
+    "EMPTY_FOLDER, 94acb59a037d6c45",
+    "SHARED_DESTINATION, c5eeca7f937eb3c6"
+  })
+  void keepsFingerprintsOfArchiveStructure(FindingType type, String expected) throws IOException {
+    try (WheelFileTree files = openWheel(publish("1", "a.py", ""))) {
+      VerificationFinding finding = VerificationFinding.of(type, "a.py");
+      assertPinned(List.of(FindingCollector.attachFingerprint(finding, files, files)), expected);
+    }
+  }
+
+  @Test
+  void keepsFingerprintsOfMissingReleases() throws IOException {
+    Runnable lookup =
+        () -> new SdistFinder(fetcher().index()).findPinned(FOO, PREVIOUS.version(), List.of());
+    String notFound = ": not found in " + server.index() + "; ";
+    assertHashedText(lookup, "foo" + notFound + "check its name and which index is configured");
+    publish("2", "a.py", "");
+    assertHashedText(lookup, "foo 1" + notFound + "check the version");
+    publish("1", "a.py", "");
+    assertHashedText(
+        lookup,
+        "source distribution of foo 1"
+            + notFound
+            + "it has only wheels; take the published wheel with --only-binary foo");
+  }
+
+  @Test
+  void keepsFingerprintsOfFailedDownloads() throws IOException {
+    WheelToVerify.Published wheel = publish("1", "a.py", "");
+    String path = "/files/" + WHEEL;
+    String url = server.url(path).toString();
+    Map.of(
+            403,
+                url
+                    + ": refuses the request (status 403); check the credentials: in the index's"
+                    + " address, in the netrc file, or in pip's configuration",
+            451, url + ": answers with status 451",
+            404,
+                WHEEL
+                    + ": not found at "
+                    + url
+                    + "; the index lists it but does not have it;"
+                    + " try again later, or use another --index-url")
+        .forEach((status, text) -> {
+          FakeIndex.Fault fault = new FakeIndex.Fault.Status(status, Map.of());
+          server.failing(path, fault, fault);
+          assertHashedText(() -> fetcher().download(wheel), text);
+        });
+  }
+
+  @Test
+  void keepsFingerprintsOfConnectionFailures() {
+    IndexHttpClient client =
+        new IndexHttpClient(
+            configuration,
+            Map.of(),
+            new Backoff(Duration.ofMillis(1), Duration.ofMillis(2)),
+            Map.of());
+    String suffix = " (tried " + (configuration.retries() + 1) + " times)" + NETWORK_HINT;
+    Map.of(
+            new ConnectException(), "cannot be reached" + suffix,
+            new ConnectTimeoutException(""), "cannot be reached in time" + suffix,
+            new UnknownHostException(), "host name not found" + suffix,
+            new SocketTimeoutException(),
+                "sends nothing for " + configuration.timeout().toSeconds() + " s" + suffix,
+            new IOException("reset"), "the connection was lost (reset)" + suffix,
+            new SSLException("expired", new CertificateException()),
+                "no secure connection: expired; name the authority's certificate with pip's"
+                    + " 'cert' or SSL_CERT_FILE")
+        .forEach((error, text) ->
+            assertHashedText(
+                () ->
+                    client.get(
+                        server.url("/file"),
+                        _ -> {
+                          throw error;
+                        }),
+                server.url("/file") + ": " + text));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "text/plain, x, its content type is 'text/plain'",
+    "application/vnd.pypi.simple.v1+json, x, not JSON",
+    "application/vnd.pypi.simple.v1+json, {}, it lists no files"
+  })
+  void keepsFingerprintsOfInvalidIndexPages(String contentType, String body, String reason) {
+    server.page("/simple/foo/", contentType, body);
+    assertHashedText(
+        () -> fetcher().index().listFiles(FOO),
+        server.url("/simple/foo/")
+            + ": is not a page of a package index: "
+            + reason
+            + "; check the index url");
+  }
+
+  @Test
+  void keepsNoSdistCauseWhenIndexLacksSelectedSdist() throws IOException {
+    WheelToVerify.Published wheel =
+        new WheelToVerify.Published(
+            WHEEL, publish("1", "a.py", "").sha256(), Optional.of("0".repeat(64)));
+    Problem problem = problemOf(() -> fetcher().findWheelAndSdist(wheel));
+    assertThat(VerificationErrorClassification.classify(problem).cause()).hasToString("no-sdist");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "METADATA, Requires-Dist: bar, 4, has a new dependency: bar",
+    "entry_points.txt, [console_scripts]|foo = foo:main, 4, has a new entry point",
+    "METADATA, Requires-Dist: bar, 16, too large to read",
+    "entry_points.txt, [console_scripts]|foo = foo:main, 16, too large to read"
+  })
+  void reportsCapabilitiesInLargeMetadata(
+      String file, String content, int mebibytes, String expected) throws IOException {
+    String paddedContent = content.replace('|', '\n') + "\n\n" + "#".repeat(mebibytes << 20);
+    assertThat(compareWithEmptyWheel("foo-2.dist-info/" + file, paddedContent))
+        .map(finding -> finding.headlineDetail().orElseThrow().text())
+        .anyMatch(text -> text.contains(expected));
+  }
+
+  /// Checks one short hash that covers the fingerprints of all `findings`.
+  private static void assertPinned(List<VerificationFinding> findings, String expected) {
+    List<String> fingerprints =
+        findings.stream()
+            .map(finding -> finding.fingerprint().orElseThrow())
+            .map(fingerprint -> fingerprint.path() + " " + fingerprint.sha256())
+            .toList();
+    assertThat(Digest.ofUtf8(fingerprints.toString()).hash())
+        .as("%s", findings)
+        .startsWith(expected);
+  }
+
+  /// Pins a text instead of its hash, because the text contains the server's random port.
+  private void assertHashedText(Runnable failingFetch, String text) {
+    Problem problem = problemOf(failingFetch);
+    WheelToVerify.Published wheel =
+        new WheelToVerify.Published("foo-2-py3-none-any.whl", "0".repeat(64), Optional.empty());
+    List<VerificationFinding> findings =
+        new NewRiskyBehaviorDetector(fetcher())
+            .findNewBehaviors(
+                wheel,
+                PREVIOUS,
+                () -> {
+                  throw new AsamanException(problem);
+                });
+    String hashedText =
+        wheel.release() + "\nAbility[words=could not be compared with 1: " + text + ", key=]";
+    assertThat(findings.getFirst().fingerprint().orElseThrow().sha256())
+        .as("'%s' is hashed as '%s'", ProblemFormatter.oneLine(problem), text)
+        .isEqualTo(Digest.ofUtf8(hashedText).hash());
+  }
+
+  private static Problem problemOf(Runnable action) {
+    return catchThrowableOfType(AsamanException.class, action::run).problem();
+  }
+
+  private PublishedDistributionFetcher fetcher() {
+    return new PublishedDistributionFetcher(
+        store, new PackageIndexClient(IndexOptionsFixture.DEFAULT, () -> configuration, Map.of()));
+  }
+
+  private WheelFileTree openWheel(WheelToVerify.Published wheel) {
+    return new WheelFileTree(wheel.filename(), store.verifiedPath(fetcher().download(wheel)));
+  }
+
+  private List<VerificationFinding> compareWithEmptyWheel(String path, String content)
+      throws IOException {
+    return compare(publish("2", path, content), List.of(publish("1", "empty.py", "")));
+  }
+
+  private List<VerificationFinding> compare(
+      WheelToVerify.Published wheel, List<WheelToVerify.Published> previousWheels) {
+    return new NewRiskyBehaviorDetector(fetcher())
+        .findNewBehaviors(wheel, PREVIOUS, () -> previousWheels);
+  }
+
+  private void attest(String version, String repository) {
+    server.page(
+        "/provenance/" + version,
+        "application/json",
+        """
+        {"attestation_bundles": [{"publisher": {"kind": "GitHub", "repository": "%s"}}]}
+        """
+            .formatted(repository));
+  }
+
+  private WheelToVerify.Published publish(String version, String path, String content)
+      throws IOException {
+    ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+    try (ZipOutputStream zip = new ZipOutputStream(buffer)) {
+      zip.setLevel(Deflater.NO_COMPRESSION);
+      zip.putNextEntry(new ZipEntry(path));
+      zip.write(content.getBytes(UTF_8));
+    }
+    byte[] bytes = buffer.toByteArray();
+    String filename = "foo-" + version + "-py3-none-any.whl";
+    server.add(
+        "foo",
+        filename,
+        bytes,
+        Map.of("provenance", server.url("/provenance/" + version).toString()));
+    return new WheelToVerify.Published(filename, FakeIndex.sha256(bytes), Optional.empty());
+  }
+}
