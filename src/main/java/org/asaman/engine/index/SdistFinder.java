@@ -188,6 +188,17 @@ public record SdistFinder(PackageIndexClient index) {
         .toList();
   }
 
+  /// Returns true if the index or `--find-links` lists an sdist that may satisfy the requirement.
+  public boolean hasSdistCandidate(ProjectName name, RequirementLine line) {
+    Predicate<DistributionFile> isCandidate =
+        file ->
+            !file.isWheel()
+                && file.version(name).filter(line.target()::allows).isPresent()
+                && file.mayHaveAnyHash(line.hashes());
+    return index.listFindLinksFiles(name).stream().anyMatch(isCandidate)
+        || index.listFiles(name).stream().anyMatch(isCandidate);
+  }
+
   /// Returns a hint that suggests `--only-binary` for a package that cannot be built.
   public static Hint onlyBinaryHint(String project) {
     return Hint.of("to use the published wheel instead, pass `--only-binary " + project + "`");

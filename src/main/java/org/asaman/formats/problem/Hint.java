@@ -19,9 +19,12 @@ public sealed interface Hint {
   /// Advice with a command that runs as printed.
   ///
   /// @param arguments the program and its arguments, without shell quotes
-  record Command(String text, List<String> arguments) implements Hint {
+  /// @param argumentsForSync the command for a project that uses `asaman sync`
+  record Command(String text, List<String> arguments, List<String> argumentsForSync)
+      implements Hint {
     public Command {
       arguments = List.copyOf(arguments);
+      argumentsForSync = List.copyOf(argumentsForSync);
     }
   }
 
@@ -43,13 +46,13 @@ public sealed interface Hint {
 
   /// Suggests a command, as in `command("to update the lock, run", "asaman", "lock", path)`.
   static Hint command(String text, String program, Object... arguments) {
-    return new Command(
+    return command(
         text,
         Stream.concat(Stream.of(program), Stream.of(arguments).map(Object::toString)).toList());
   }
 
   static Hint command(String text, List<String> arguments) {
-    return new Command(text, arguments);
+    return new Command(text, arguments, arguments);
   }
 
   static Hint snippet(String text, List<String> lines) {
@@ -65,7 +68,7 @@ public sealed interface Hint {
   default String oneLine() {
     return switch (this) {
       case Advice(String text, _) -> text;
-      case Command(String text, List<String> arguments) ->
+      case Command(String text, List<String> arguments, _) ->
           text + " `" + String.join(" ", ShellQuoter.quoteCommand(arguments)) + "`";
       case Snippet(String text, List<String> lines) -> text + ": " + String.join(" ", lines);
     };

@@ -92,8 +92,14 @@ public record Message(
             switch (hint) {
               case Hint.Advice(String text, String textForSync) ->
                   new Hint.Advice(mapper.apply(text), mapper.apply(textForSync));
-              case Hint.Command(String text, List<String> arguments) ->
-                  Hint.command(mapper.apply(text), lineMapper.apply(arguments));
+              case Hint.Command(
+                      String text,
+                      List<String> arguments,
+                      List<String> argumentsForSync) ->
+                  new Hint.Command(
+                      mapper.apply(text),
+                      lineMapper.apply(arguments),
+                      lineMapper.apply(argumentsForSync));
               case Hint.Snippet(String text, List<String> lines) ->
                   Hint.snippet(mapper.apply(text), lineMapper.apply(lines));
             };

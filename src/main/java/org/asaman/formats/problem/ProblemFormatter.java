@@ -6,7 +6,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,8 +18,6 @@ public final class ProblemFormatter {
   /// Longer lines are truncated, because the names and versions in them come from untrusted input.
   private static final int MAX_LINE_LENGTH = 10_000;
 
-  private static final String WITHOUT_SYNC =
-      "if the project does not use `asaman sync`, run instead";
   private static final Hint REBUNDLE_HINT = Hint.command("then run", "asaman", "bundle");
 
   private static final Hint BAD_ARCHIVE_HINT =
@@ -95,7 +92,9 @@ public final class ProblemFormatter {
               .withHints(
                   Hint.onlyIf(
                       p.column() > 0 && p.message().hints().isEmpty(),
-                      "correct this entry, or regenerate the file if a tool wrote it"));
+                      p.file().endsWith("pyproject.toml") || p.file().endsWith("asaman.toml")
+                          ? "correct this entry, and if a table or key appears twice, merge the two"
+                          : "correct this entry, or regenerate the file if a tool wrote it"));
       case Problem.BadFile p -> p.message().at(p.path());
       case Problem.BadArchive p ->
           p.explanation()
@@ -208,20 +207,20 @@ public final class ProblemFormatter {
 
   private static List<Hint> staleLockHints(Problem.StaleLock problem) {
     PinnedBuildInputsFile lock = problem.lock();
-    List<String> command = new ArrayList<>(List.of("asaman", "lock"));
-    if (!problem.projectToUpgrade().isEmpty()) {
-      command.addAll(List.of("--upgrade", problem.projectToUpgrade()));
-    }
+    List<String> options =
+        problem.projectToUpgrade().isEmpty()
+            ? List.of()
+            : List.of("--upgrade", problem.projectToUpgrade());
     String advice = "check what changed, then run";
     return switch (lock.kind()) {
       case PROJECT_LOCK -> List.of(Hint.command(advice, "asaman", "lock", lock.inputPath()));
-      case REQUIREMENTS_LOCK -> {
-        List<String> syncCommand = new ArrayList<>(command);
-        syncCommand.set(1, "sync");
-        command.add(lock.inputPath());
-        yield List.of(Hint.command(advice, syncCommand), Hint.command(WITHOUT_SYNC, command));
-      }
-      case BUNDLE -> List.of(Hint.command(advice, command), REBUNDLE_HINT);
+      case REQUIREMENTS_LOCK ->
+          List.of(SyncedProjectHints.syncOrLockCommand(advice, options, lock.inputPath()));
+      case BUNDLE ->
+          List.of(
+              Hint.command(
+                  advice, Stream.concat(Stream.of("asaman", "lock"), options.stream()).toList()),
+              REBUNDLE_HINT);
       case RECORD_OR_RECIPE ->
           List.of(Hint.of("check what changed, then generate this file again"));
     };
@@ -235,8 +234,7 @@ public final class ProblemFormatter {
               Hint.command(advice, "asaman", "lock", "--upgrade", file.path().resolveSibling(".")));
       case REQUIREMENTS_LOCK ->
           List.of(
-              Hint.command(advice, "asaman", "sync", "--upgrade"),
-              Hint.command(WITHOUT_SYNC, "asaman", "lock", "--upgrade"));
+              SyncedProjectHints.syncOrLockCommand(advice, List.of("--upgrade"), file.inputPath()));
       case BUNDLE -> List.of(Hint.command(advice, "asaman", "lock", "--upgrade"), REBUNDLE_HINT);
       case RECORD_OR_RECIPE -> List.of(Hint.of("do not use the wheel that this file describes"));
     };

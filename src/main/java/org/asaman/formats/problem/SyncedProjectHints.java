@@ -1,6 +1,9 @@
 package org.asaman.formats.problem;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Hints for a project whose wheels and build lock are written by `asaman sync`.
 public final class SyncedProjectHints {
@@ -11,11 +14,21 @@ public final class SyncedProjectHints {
 
   private SyncedProjectHints() {}
 
-  /// Suggests `asaman sync` or `asaman lock`, for code that cannot know which one the project uses.
+  /// Suggests `asaman lock`, which [#adapt] turns into `asaman sync`.
   public static Hint syncOrLock(String text, String... arguments) {
     String suffix = (arguments.length == 0 ? "" : " " + String.join(" ", arguments)) + "`";
-    String textForSync = text + " `asaman sync" + suffix;
-    return new Hint.Advice(textForSync + " or `asaman lock" + suffix, textForSync);
+    return new Hint.Advice(text + " `asaman lock" + suffix, text + " `asaman sync" + suffix);
+  }
+
+  /// Like [#syncOrLock], but prints the command on its own line, ending with the input file.
+  static Hint syncOrLockCommand(String text, List<String> options, String inputFile) {
+    List<String> lockCommand =
+        Stream.of(List.of("asaman", "lock"), options, List.of(inputFile))
+            .flatMap(List::stream)
+            .toList();
+    List<String> syncCommand = new ArrayList<>(lockCommand);
+    syncCommand.set(1, "sync");
+    return new Hint.Command(text, lockCommand, syncCommand);
   }
 
   /// Returns advice that [#adapt] removes.
@@ -25,11 +38,7 @@ public final class SyncedProjectHints {
 
   /// Removes the advice that is meant for projects without `asaman sync`.
   public static Message adapt(Message message) {
-    List<Hint> hints =
-        message.hints().stream()
-            .map(hint -> hint instanceof Hint.Advice advice ? Hint.of(advice.textForSync()) : hint)
-            .filter(hint -> !hint.text().isEmpty() && !isReplacedBySync(hint))
-            .toList();
+    List<Hint> hints = message.hints().stream().flatMap(hint -> adaptHint(hint).stream()).toList();
     return hints.isEmpty() && !message.hints().isEmpty()
         ? message
             .withoutHints()
@@ -37,8 +46,16 @@ public final class SyncedProjectHints {
         : message.withoutHints().withHints(hints);
   }
 
-  private static boolean isReplacedBySync(Hint hint) {
-    return hint instanceof Hint.Command(_, List<String> arguments)
-        && COMMANDS_THAT_SYNC_REPLACES.contains(arguments.stream().limit(2).toList());
+  /// Returns the hint's form for a synced project, or empty if it does not apply there.
+  public static Optional<Hint> adaptHint(Hint hint) {
+    return switch (hint) {
+      case Hint.Advice(_, String text) ->
+          text.isEmpty() ? Optional.empty() : Optional.of(Hint.of(text));
+      case Hint.Command(String text, _, List<String> arguments) ->
+          COMMANDS_THAT_SYNC_REPLACES.contains(arguments.stream().limit(2).toList())
+              ? Optional.empty()
+              : Optional.of(Hint.command(text, arguments));
+      case Hint.Snippet _ -> Optional.of(hint);
+    };
   }
 }

@@ -1,6 +1,7 @@
 package org.asaman.sync.build;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -8,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildDurationCache;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -25,13 +26,13 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.resource.ClasspathResources;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.WheelFile;
 
-/// Says when a sync starts to build, and names its long compilations before they start.
-///
-/// It does not count the builds. Whether a wheel is cached is known only after its sdist and build
-/// dependencies have been fetched.
+/// Prints the opening line of a sync, such as `3 packages: 2 cached, 1 to build`, and names its
+/// long compilations before they start.
 final class BuildAnnouncer implements ProgressListener {
   /// The projects that take long, some with their minutes of processor time.
   private static final Map<ProjectName, Optional<Duration>> KNOWN_AS_LONG =
@@ -50,12 +51,30 @@ final class BuildAnnouncer implements ProgressListener {
   /// Parts of each build use one processor, so more than these save little time.
   private static final int MOST_USED = 4;
 
+  /// What a sync has to do for a package. If its targets differ, the later constant counts.
+  private enum Work {
+    UNCHANGED("unchanged"),
+    FETCHED("fetched"),
+    CACHED("cached"),
+    RELOCK("to check for new build dependencies"),
+    DOWNLOAD("to download"),
+    NO_SDIST("without a source distribution"),
+    BUILD("to build");
+
+    private final String label;
+
+    Work(String label) {
+      this.label = label;
+    }
+  }
+
   private final SyncPlan plan;
   private final PublishedWheelFinder publishedWheels;
   private final DiskCacheStore store;
   private final ProgressListener listener;
   private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean hasStartedBuilding = new AtomicBoolean();
+  private final AtomicBoolean hasAnnouncedBuilds = new AtomicBoolean();
+  private volatile BuildForecast forecast;
 
   BuildAnnouncer(
       SyncPlan plan,
@@ -66,59 +85,89 @@ final class BuildAnnouncer implements ProgressListener {
     this.publishedWheels = publishedWheels;
     this.store = store;
     this.listener = listener;
+    this.forecast = new BuildForecast(plan, store);
   }
 
-  /// Names the missing wheels that are known to compile slowly.
+  /// Prints the opening line unless nothing is left to do, and names the slow builds.
   void announce() throws InterruptedException {
-    List<PlannedWheel> buildable =
-        plan.wheels(PlannedWheel.Action.BUILD).stream()
-            .filter(planned -> !planned.line().listsOnlyWheels())
-            .sorted(Comparator.comparing(PlannedWheel::subject))
-            .toList();
-    // This also loads, concurrently, the index pages that the builds need.
+    // This loads, concurrently, the index pages that the builds need.
     List<PlannedWheel> compiled =
         ParallelTasks.mapIo(
-                buildable, planned -> Optional.of(planned).filter(publishedWheels::compiles))
+                plan.wheels(PlannedWheel.Action.BUILD),
+                planned -> Optional.of(planned).filter(publishedWheels::compiles))
             .stream()
             .flatMap(Optional::stream)
+            .filter(planned -> predictWork(planned) == Work.BUILD)
+            .sorted(Comparator.comparing(PlannedWheel::subject))
             .toList();
+    Map<String, Work> workByPackage =
+        plan.wheels().stream()
+            .collect(
+                Collectors.toMap(
+                    PlannedWheel::subject,
+                    this::predictWork,
+                    BinaryOperator.maxBy(Comparator.<Work>naturalOrder())));
+    if (!plan.hasAllWheels() || workByPackage.containsValue(Work.RELOCK)) {
+      long compiledCount = compiled.stream().map(PlannedWheel::subject).distinct().count();
+      listener.onEvent(new ProgressEvent.Overview(formatCounts(workByPackage, compiledCount)));
+    }
+    hasAnnouncedBuilds.set(workByPackage.containsValue(Work.BUILD));
     announceLong(
         compiled.stream()
-            .filter(planned -> store.findValue(finished(planned)).isEmpty())
             .flatMap(planned -> planned.line().project().stream())
             .filter(KNOWN_AS_LONG::containsKey)
             .toList());
   }
 
-  /// Remembers the long builds that a failed sync finished, so the next sync does not announce
-  /// them.
-  void rememberFinished(List<PackageBuildOutcome> outcomes) {
-    Set<String> done =
-        PackageBuildOutcome.builtWheels(outcomes).stream()
-            .map(PackageBuildOutcome.Wheel::name)
-            .collect(Collectors.toSet());
-    plan.wheels(PlannedWheel.Action.BUILD).stream()
-        .filter(planned ->
-            planned
-                .line()
-                .project()
-                .filter(name -> announced.contains(name) && done.contains(name.value()))
-                .isPresent())
-        .forEach(planned -> store.putValue(finished(planned), finished(planned)));
+  private Work predictWork(PlannedWheel planned) {
+    if (forecast.mayKeepAfterRelock(planned)) {
+      return Work.RELOCK;
+    }
+    return switch (planned.action()) {
+      case SHARE -> Work.UNCHANGED;
+      case DOWNLOAD -> Work.DOWNLOAD;
+      case KEEP -> {
+        if (planned.entry().isPresent() && forecast.mayChangeBuildTools(planned)) {
+          yield Work.RELOCK;
+        }
+        yield planned.chosenWheel().origin() == WheelFile.Origin.KEPT
+            ? Work.UNCHANGED
+            : Work.FETCHED;
+      }
+      case BUILD -> {
+        if (forecast.isCached(planned)) {
+          yield Work.CACHED;
+        }
+        yield publishedWheels.allowsOnlyWheels(planned) ? Work.NO_SDIST : Work.BUILD;
+      }
+    };
   }
 
-  private static Digest finished(PlannedWheel wheel) {
-    return Digest.ofUtf8("long build 1\n" + wheel.subject() + "\n" + wheel.target().key());
+  private static String formatCounts(Map<String, Work> workByPackage, long compiledCount) {
+    return ProblemFormatter.pluralize(workByPackage.size(), "package")
+        + ": "
+        + Stream.of(Work.values())
+            .filter(workByPackage::containsValue)
+            .map(work -> Collections.frequency(workByPackage.values(), work) + " " + work.label)
+            .collect(Collectors.joining(", "))
+        + (compiledCount == 0 ? "" : " (" + compiledCount + " with compiled code)");
   }
 
-  /// Announces the first build, and each build that is expected to take long.
+  /// Attributes the wheels that finish from now on to the settings of `newPlan`.
+  void onSettingsChanged(SyncPlan newPlan) {
+    forecast = new BuildForecast(newPlan, store);
+  }
+
+  /// Records finished wheels, and announces the builds that [#announce] did not predict.
   @Override
   public void onEvent(ProgressEvent event) {
     if (event instanceof ProgressEvent.LongBuild(Release release)) {
       announceLong(List.of(release.name()));
+    } else if (event instanceof ProgressEvent.WheelCached(WheelName name, Digest digest)) {
+      forecast.markCached(name, digest);
     } else if (event instanceof ProgressEvent.Phase(_, String phase)
         && phase.equals(BuildActionExecutor.BUILD_PHASE)
-        && !hasStartedBuilding.getAndSet(true)) {
+        && !hasAnnouncedBuilds.getAndSet(true)) {
       listener.onEvent(new ProgressEvent.Overview("building wheels from source"));
     }
   }
@@ -140,8 +189,7 @@ final class BuildAnnouncer implements ProgressListener {
             "compiling "
                 + names.stream().map(ProjectName::value).collect(Collectors.joining(", "))
                 + " may take "
-                + expectedTime(names)
-                + ", unless already cached");
+                + expectedTime(names));
     listener.note(
         option.isEmpty()
             ? message

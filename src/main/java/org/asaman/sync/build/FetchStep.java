@@ -195,8 +195,14 @@ public final class FetchStep {
       case HASH_MISMATCH ->
           Message.of(
               "hash mismatch in " + where, Hint.of("find out who uploaded the differing wheels"));
-      case UNAUTHORIZED -> Message.of("missing or rejected credentials for " + where);
-      case REQUEST_FAILED -> Message.of("failed to download from " + where);
+      case UNAUTHORIZED ->
+          Message.of(
+              "missing or rejected credentials for " + where,
+              Hint.of("add valid credentials for that host to ~/.netrc"));
+      case REQUEST_FAILED ->
+          Message.of(
+              "failed to download from " + where,
+              Hint.of("check the `wheels-from` URL and your network connection"));
     };
   }
 }

@@ -16,6 +16,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
@@ -134,6 +135,18 @@ final class PublishedWheelFinder {
         }
       }
     }
+  }
+
+  /// Returns true if every file or hash that the application's lock lists belongs to a wheel.
+  boolean allowsOnlyWheels(PlannedWheel planned) {
+    RequirementLine line = planned.line();
+    return line.listsOnlyWheels()
+        || (planned.entry().isEmpty()
+            && line.files().isEmpty()
+            && !publishedFor(line).orElse(List.of()).isEmpty()
+            && !ExceptionTranslator.tryGet(
+                    () -> finder.get().hasSdistCandidate(line.project().orElseThrow(), line))
+                .orElse(true));
   }
 
   /// Whether a package has an extension module, judging by its compilers or published wheels.

@@ -45,10 +45,13 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
           new FailedBuildFixer(
                   Path.of(request.layout().rootSettings().orDefaultIfFileMissing().file()),
                   (settings, failedOn) ->
-                      retry(new BuildResults(replanner.plan(settings), List.of(), failedOn)),
+                      retry(
+                          new BuildResults(replanner.plan(settings), List.of(), failedOn),
+                          announcer),
                   log)
               .run(results);
     }
+    new BuildForecast(results.plan(), engine.store()).markNewWheelsCached();
     SyncProject project = results.plan().project();
     List<PackageBuildOutcome.Failed> unloadable =
         project.needsNewLock()
@@ -72,7 +75,6 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
             .flatMap(List::stream)
             .toList();
     if (!failures.isEmpty()) {
-      announcer.rememberFinished(results.outcomes());
       throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
     }
 
@@ -80,7 +82,9 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
     return new BuildTagStep(engine.store()).run(results.plan());
   }
 
-  private BuildResults retry(BuildResults start) throws InterruptedException {
+  private BuildResults retry(BuildResults start, BuildAnnouncer announcer)
+      throws InterruptedException {
+    announcer.onSettingsChanged(start.plan());
     BuildPlanner planner = engine.newPlanner(start.plan().project().files(), log);
     return new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.empty()))
         .run(start);

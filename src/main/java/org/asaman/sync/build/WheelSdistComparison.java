@@ -67,7 +67,10 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
     } catch (AsamanException e) {
       log.warn(
           Message.of("failed to compare the published wheels with their sdists")
-              .withCause(ProblemFormatter.message(e.problem())));
+              .withCause(ProblemFormatter.message(e.problem()))
+              .withHints(
+                  Hint.command(
+                      "to compare them later, run", "asaman", "verify", plan.request().output())));
     }
   }
 

@@ -97,7 +97,8 @@ public record BuildInventory(
                     "the results for "
                         + output.folder()
                         + " come from unverified build records (.build.json)")
-                .withCause("the project has changed since the last `asaman sync`"));
+                .withCause("the project has changed since the last `asaman sync`")
+                .withHints(Hint.command("to update the wheels, run", "asaman", "sync")));
         outdated.add(e.problem());
         files.addAll(content);
       }

@@ -176,7 +176,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
               .withDetail(ProblemFormatter.abbreviateList(dropped, 3))
               .withHints(
                   Hint.of("to keep them, pass `--group` or `--extra` with its name once"),
-                  Hint.command("to drop them, run", "asaman", "lock", request.input())));
+                  Hint.of("to drop them, run `asaman lock " + request.input() + "` once")));
     }
     if (!recorded.isSynced() || !sameSelection) {
       // A sync that installs has its own warning about uv's `default-groups` setting.

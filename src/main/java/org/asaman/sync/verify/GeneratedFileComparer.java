@@ -54,6 +54,7 @@ record GeneratedFileComparer(
   VerifyTargets compare(List<RebuildResult> inputs, VerifyTargets targets)
       throws InterruptedException {
     Map<Path, List<GeneratedFile>> pylocks = new TreeMap<>();
+    Map<Path, List<Hint>> pylockHints = new TreeMap<>();
     Set<String> wheelNames = new HashSet<>();
     List<RequirementLine> lines = new ArrayList<>();
     for (RebuildResult input : inputs) {
@@ -72,6 +73,9 @@ record GeneratedFileComparer(
             Path pylock = OutputFormat.PYLOCK.beside(project.request().input());
             if (Files.exists(pylock, LinkOption.NOFOLLOW_LINKS)) {
               pylocks.computeIfAbsent(pylock, _ -> new ArrayList<>()).add(files.pylock().get());
+              pylockHints
+                  .computeIfAbsent(pylock, _ -> new ArrayList<>())
+                  .add(regeneratePylockHint(project.request().input()));
             }
           });
       lines.addAll(project.buildableLines());
@@ -84,7 +88,8 @@ record GeneratedFileComparer(
       }
     }
     // Requirements files in one folder share one pylock file, so it may match any of them.
-    pylocks.values().forEach(candidates -> compare(candidates, _ -> List.of(REGENERATE_HINT)));
+    pylocks.forEach(
+        (file, candidates) -> compare(candidates, _ -> pylockHints.getOrDefault(file, List.of())));
     for (Path file : folder.orphanedVerifiedFiles()) {
       errors.add(
           file,
@@ -100,6 +105,15 @@ record GeneratedFileComparer(
       checkStrays(StrayFiles.in(new OutputAsInputGuard(folder.folder(), lines), wheelNames));
     }
     return targets;
+  }
+
+  private static Hint regeneratePylockHint(Path input) {
+    return Hint.command(
+        "see what changed, then regenerate it from " + input + " with",
+        "asaman-generate",
+        "--format",
+        OutputFormat.PYLOCK,
+        input);
   }
 
   /// Records an error unless the file on disk matches one of these candidates.

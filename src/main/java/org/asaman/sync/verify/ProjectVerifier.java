@@ -10,14 +10,11 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.proof.input.BaselineRevision;
 import org.asaman.proof.input.SyncOutputCheckResults;
 import org.asaman.proof.input.SyncedWheelsToVerify;
@@ -63,12 +60,7 @@ public final class ProjectVerifier {
     this.engine = engine;
     this.options = options;
     this.since = since;
-    this.listener =
-        WheelBuildService.deduplicateMessages(event ->
-            listener.onEvent(
-                event instanceof ProgressEvent.Warning(Message message)
-                    ? new ProgressEvent.Warning(SyncedProjectHints.adapt(message))
-                    : event));
+    this.listener = WheelBuildService.deduplicateMessages(listener);
   }
 
   /// Rebuilds the wheels of one lock or requirements file, and renders its generated files.

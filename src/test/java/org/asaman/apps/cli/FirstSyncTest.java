@@ -71,7 +71,7 @@ final class FirstSyncTest {
         formatPinnedRequirement("other", fixture.publishSdist("other", "1.0")));
 
     String output =
-        assertExitCode(0, sync("-v"), "building wheels from source", "commit these files: ");
+        assertExitCode(0, sync("-v"), "2 packages: 2 to build\n", "commit these files: ");
 
     assertThat(output.lines().filter("build  demo 1.0"::equals)).hasSize(1);
     String lock = readProjectFile("requirements.build.toml");
@@ -135,15 +135,95 @@ final class FirstSyncTest {
         .containsOnlyOnce("hint:")
         .contains("hint: to use the published wheel instead, run:\n  asaman sync ")
         .endsWith(" --only-binary closed\n")
+        .contains("1 package: 1 without a source distribution\n")
         .doesNotContain("building", "failed");
   }
 
   @Test
   void announcesBuildsOnlyIfOneRuns() throws IOException {
     writeRequirements(publishRelease("demo", ""));
-    assertThat(assertExitCode(0, sync(), ": 1 built\n")).containsOnlyOnce("building wheels");
+    assertThat(assertExitCode(0, sync(), ": 1 built\n"))
+        .containsOnlyOnce("1 package: 1 to build\n");
     RecursiveDeleter.delete(tempDir.resolve("app/wheels"));
-    assertThat(assertExitCode(0, sync(), ": 1 cached\n")).doesNotContain("building");
+    assertThat(assertExitCode(0, sync(), "1 package: 1 cached\n")).doesNotContain("building");
+    assertExitCode(0, sync("--upgrade"), "1 package: 1 to check for new build dependencies\n");
+  }
+
+  @Test
+  void countsWheelsOfFailedSyncAsCached() {
+    // The first backend fails before the build lock is written, and the second one after that.
+    String workingRequirement = publishRelease("good", "");
+    writeRequirements(workingRequirement, publishRelease("early", "assert False"));
+    assertExitCode(1, sync(), "2 packages: 2 to build\n");
+    writeRequirements(
+        workingRequirement,
+        publishRelease("late", "def build_wheel(*args, **options): assert False"));
+    assertExitCode(1, sync(), "2 packages: 1 cached, 1 to build\n");
+    assertExitCode(
+        0,
+        sync("--only-binary", "late"),
+        "2 packages: 1 cached, 1 to download\n",
+        "1 cached, 1 downloaded");
+  }
+
+  @Test
+  void countsBuildAfterSettingChanges() throws IOException {
+    writeRequirements(publishRelease("demo", ""), publishRelease("other", ""));
+    assertExitCode(0, sync());
+    fixture.writeFile(
+        "app/asaman.toml",
+        readProjectFile("asaman.toml") + "[packages.demo]\nenvironment = { A = 'b' }\n");
+    assertExitCode(0, sync(), "2 packages: 1 unchanged, 1 to build\n", "1 built");
+  }
+
+  @Test
+  void countsBuildAfterWheelLeavesCache() throws IOException {
+    writeRequirements(publishRelease("demo", ""));
+    assertExitCode(0, sync());
+    RecursiveDeleter.delete(tempDir.resolve("app/wheels"));
+    RecursiveDeleter.delete(tempDir.resolve("store/cas"));
+    assertExitCode(0, sync(), "1 package: 1 to build\n", "1 built");
+  }
+
+  @Test
+  void mentionsUvDefaultGroupsOnce() {
+    fixture.writeFile("app/asaman.toml", "[sync.\"uv.lock\"]\nhermetic = false\n");
+    fixture.writeFile("app/pyproject.toml", "[tool.uv]\ndefault-groups = ['docs']\n");
+    fixture.writeFile(
+        "app/uv.lock",
+        """
+        version = 1
+        [[package]]
+        name = "app"
+        source = { virtual = "." }
+        dev-dependencies = { docs = [{ name = "lint" }] }
+        [[package]]
+        name = "lint"
+        source = { git = "x" }
+        """);
+    assertThat(assertExitCode(0, fixture.run("sync", tempDir.resolve("app").toString())))
+        .containsOnlyOnce("--group")
+        .containsOnlyOnce("docs");
+  }
+
+  @Test
+  void suggestsOnlyTheCommandThatMaintainsTheBuildLock() {
+    fixture.writeRequirements(fixture.publishSdist("demo", "1.0"));
+    assertExitCode(0, fixture.lock());
+    fixture.writeRequirements(fixture.publishSdist("other", "1.0"));
+    assertThat(fixture.build("--locked").err())
+        .contains("asaman lock")
+        .doesNotContain("asaman sync");
+
+    writeRequirements(publishRelease("first", ""));
+    assertExitCode(0, sync());
+    writeRequirements(publishRelease("second", ""));
+    assertThat(
+            fixture
+                .run("build", "--locked", tempDir.resolve("app/requirements.txt").toString())
+                .err())
+        .contains("asaman sync")
+        .doesNotContain("asaman lock");
   }
 
   @Test
@@ -157,10 +237,10 @@ final class FirstSyncTest {
   @Test
   void reportsSettingsEditBeforeBuildsStart() {
     writeRequirements(publishRelease("broken", "def build_wheel(*args, **options): assert False"));
-    Commands.Result result = sync();
+    Commands.Result result = sync("-v");
     assertThat(assertExitCode(1, result)).containsOnlyOnce("wrote to ");
     assertThat(result.err())
-        .containsSubsequence("wrote to ", "python = [", "building wheels", "error: ");
+        .containsSubsequence("wrote to ", "python = [", "\nbuild  broken", "error: ");
   }
 
   @Test
@@ -336,7 +416,8 @@ final class FirstSyncTest {
         formatPinnedRequirement("orjson", fixture.publishSdist("orjson", "1.0"), wheel));
 
     assertThat(sync().err())
-        .startsWith("note: compiling orjson may take minutes")
+        .startsWith("1 package: 1 to build (1 with compiled code)\n")
+        .contains("note: compiling orjson may take minutes")
         .contains("\n  --only-binary orjson\n");
   }
 

@@ -116,6 +116,9 @@ public final class BuildCommand extends AbstractCliCommand {
         Hint.of("remove `--raw` and `--no-isolation`, so that others can reproduce the release"));
     repairOptions.checkUsage(keepRawWheels);
     BuildRequest request = createRequest();
+    if (request.packages().isSynced()) {
+      console.useSyncedProjectHints();
+    }
     Optional<SigningKey> key = signingOptions.readKey(console);
     throwUsageIf(
         checkReproducibility && key.isPresent(),

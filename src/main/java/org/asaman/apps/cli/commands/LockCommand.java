@@ -130,6 +130,9 @@ public final class LockCommand extends AbstractCliCommand {
             inputOptions,
             WheelRepairSettings.NONE,
             remoteOptions.toServerOptions(console.environment()));
+    if (request.packages().isSynced()) {
+      console.useSyncedProjectHints();
+    }
     LockUpdateOptions updateOptions =
         upgradeOption
             .toLockUpdateOptions(buildDeps, bootstrapPackages, allowedBinaryPackages)

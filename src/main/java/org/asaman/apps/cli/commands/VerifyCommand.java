@@ -34,11 +34,13 @@ import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.input.BaselineRevision;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -295,7 +297,8 @@ public class VerifyCommand extends AbstractCliCommand {
     checkRequirementsExist();
     targets = Stream.of(targets, requirementsFiles).flatMap(List::stream).toList();
     acceptOptions.checkUsage(targets);
-    if (listSyncOutputDirectories().findAny().isPresent()) {
+    if (listSyncOutputDirectories().findAny().isPresent()
+        || targets.stream().anyMatch(VerifyCommand::isSyncedWheel)) {
       console.useSyncedProjectHints();
     }
     VerificationPlan plan = createPlan(parseTargets(), requiredResult);
@@ -309,6 +312,18 @@ public class VerifyCommand extends AbstractCliCommand {
         acceptOptions.enabled ? acceptFindings(plan, result) : result.verification();
     printReport(plan, verification);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /// Returns true if the target is a wheel in a directory that `asaman sync` manages.
+  private static boolean isSyncedWheel(String target) {
+    return target.endsWith(".whl")
+        && PortablePath.parse(target)
+            .flatMap(wheel ->
+                ExceptionTranslator.tryGet(
+                    () -> SyncOutputFolder.find(wheel.toAbsolutePath().resolveSibling(""))))
+            .orElse(List.of())
+            .stream()
+            .anyMatch(SyncOutputFolder::isSynced);
   }
 
   private void checkConflictingOptions() {

@@ -197,7 +197,14 @@ public final class Console {
 
   /// Returns the destination for a report on the result's stream.
   public TextReportOutput resultReportOutput() {
-    return resultPrinter().toReportOutput();
+    TextReportOutput output = resultPrinter().toReportOutput();
+    return isSyncedProject
+        ? new TextReportOutput(
+            output.prose(),
+            output.verbatim(),
+            hint -> SyncedProjectHints.adaptHint(hint).ifPresent(output.hint()),
+            output.width())
+        : output;
   }
 
   /// Prints a `note:` line as part of the command's result, normally to standard output.
@@ -210,7 +217,12 @@ public final class Console {
     messagePrinter().status(text);
   }
 
-  /// Keeps later errors from suggesting the commands that `asaman sync` replaces.
+  boolean isSyncedProject() {
+    return isSyncedProject;
+  }
+
+  /// Keeps later errors, progress messages and reports from suggesting the commands that `asaman
+  /// sync` replaces.
   public void useSyncedProjectHints() {
     isSyncedProject = true;
   }

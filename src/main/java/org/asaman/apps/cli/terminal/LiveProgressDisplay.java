@@ -118,6 +118,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
           ProgressEvent.Warning _,
           ProgressEvent.VerboseMessage _,
           ProgressEvent.UncacheableRun _,
+          ProgressEvent.WheelCached _,
           ProgressEvent.WheelReplaced _ -> {}
     }
     if (shouldPrint && !(event instanceof ProgressEvent.Download)) {

@@ -25,10 +25,12 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
     if (quiet) {
       return _ -> {};
     }
-    return LiveProgressDisplay.openTerminal(console)
-        .<ProgressDisplay>map(
-            terminal -> new LiveProgressDisplay(terminal, console.allowsColours(), verbose))
-        .orElseGet(() -> createPlainText(console, verbose));
+    ProgressDisplay display =
+        LiveProgressDisplay.openTerminal(console)
+            .<ProgressDisplay>map(
+                terminal -> new LiveProgressDisplay(terminal, console.allowsColours(), verbose))
+            .orElseGet(() -> createPlainText(console, verbose));
+    return console.isSyncedProject() ? new SyncedProjectProgressDisplay(display) : display;
   }
 
   /// Returns a display that prints plain lines, suitable for a file or pipe.

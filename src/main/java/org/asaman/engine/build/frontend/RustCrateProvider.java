@@ -23,6 +23,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SyncedProjectHints;
 
 /// Downloads and vendors the Rust crates that a package needs, so that Cargo can build offline.
 /// This happens once per package in each run.
@@ -106,7 +107,8 @@ public final class RustCrateProvider {
   private static Hint pinningHint(SourcePackage source) {
     return switch (source.kind()) {
       case ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->
-          Hint.of("to lock them, list the package in a requirements file and run `asaman lock`");
+          SyncedProjectHints.syncOrLock(
+              "to lock them, list the package in a requirements file and run");
       case FOLDER -> Hint.of("to lock them, run `cargo generate-lockfile` and commit Cargo.lock");
       case PROJECT_SDIST -> Hint.of("to lock them, include Cargo.lock in your source distribution");
     };

@@ -80,7 +80,7 @@ final class MessageEventCodec {
     return switch (hint) {
       case Hint.Advice(String text, String textForSync) ->
           encodeLine("advice", text, text.equals(textForSync) ? List.of() : List.of(textForSync));
-      case Hint.Command(String text, List<String> arguments) ->
+      case Hint.Command(String text, List<String> arguments, _) ->
           encodeLine("command", text, arguments);
       case Hint.Snippet(String text, List<String> lines) -> encodeLine("snippet", text, lines);
     };

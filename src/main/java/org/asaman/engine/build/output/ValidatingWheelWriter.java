@@ -186,6 +186,8 @@ public record ValidatingWheelWriter(
 
   @Override
   public PendingOutcome onBuilt(BuiltWheel builtWheel) throws InterruptedException {
+    listener.onEvent(
+        new ProgressEvent.WheelCached(WheelName.parse(builtWheel.fileName()), builtWheel.digest()));
     warningReporter.report(builtWheel);
     yankedCheck.check(builtWheel);
     WheelCheckResults checks = incompleteCheck.check(builtWheel);

@@ -2,9 +2,11 @@ package org.asaman.engine.service.event;
 
 import java.time.Duration;
 import java.util.OptionalInt;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
 
 /// An event that a running command reports to the progress display.
 ///
@@ -46,6 +48,9 @@ public sealed interface ProgressEvent {
   /// Reports that work on `subject` has stopped for now. Sent when a package waits for its next
   /// build phase, and when a file's download ends.
   record Waiting(String subject) implements ProgressEvent {}
+
+  /// Reports that a built wheel is in the cache. Its import test may still be pending.
+  record WheelCached(WheelName name, Digest digest) implements ProgressEvent {}
 
   /// Reports that a package is done. `detail` says where to find the output, if there is any.
   record Finished(String subject, Outcome outcome, String detail) implements ProgressEvent {}

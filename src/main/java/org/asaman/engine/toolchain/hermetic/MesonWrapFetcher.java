@@ -27,6 +27,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Hash;
 
 /// Downloads the archives that a source's Meson `.wrap` files refer to, because Meson has no
@@ -67,12 +68,10 @@ public record MesonWrapFetcher(
                 .at(source.subject())
                 .withCause(ProblemFormatter.message(e.problem()))
                 .withHints(
-                    Hint.of(
-                        "if the build needs it, retry with "
-                            + (source.isFolder()
-                                ? "`asaman lock --upgrade .`"
-                                : "`asaman sync -U %1$s` or `asaman lock -U %1$s`"
-                                    .formatted(source.name())))));
+                    source.isFolder()
+                        ? Hint.of("if the build needs it, retry with `asaman lock --upgrade .`")
+                        : SyncedProjectHints.syncOrLock(
+                            "if the build needs it, retry with", "-U", source.name().value())));
       }
     }
     return withWraps(wraps);

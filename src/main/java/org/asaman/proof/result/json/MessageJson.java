@@ -1,6 +1,7 @@
 package org.asaman.proof.result.json;
 
 import java.util.List;
+import java.util.Optional;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 
@@ -11,19 +12,25 @@ record MessageJson(
     List<String> output,
     List<String> details,
     List<HintJson> hints) {
-  record HintJson(String text, List<String> command, List<String> snippet) {
+  record HintJson(
+      String text, List<String> command, List<String> snippet, Optional<String> textForSync) {
     static HintJson of(Hint hint) {
       return new HintJson(
           hint.text(),
-          hint instanceof Hint.Command(_, List<String> arguments) ? arguments : List.of(),
-          hint instanceof Hint.Snippet(_, List<String> lines) ? lines : List.of());
+          hint instanceof Hint.Command(_, List<String> arguments, _) ? arguments : List.of(),
+          hint instanceof Hint.Snippet(_, List<String> lines) ? lines : List.of(),
+          hint instanceof Hint.Advice advice
+              ? Optional.of(advice.textForSync())
+              : Optional.empty());
     }
 
     Hint toHint() {
       if (!command.isEmpty()) {
         return Hint.command(text, command);
       }
-      return snippet.isEmpty() ? Hint.of(text) : Hint.snippet(text, snippet);
+      return snippet.isEmpty()
+          ? new Hint.Advice(text, textForSync.orElse(text))
+          : Hint.snippet(text, snippet);
     }
   }
 
