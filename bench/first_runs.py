@@ -40,8 +40,9 @@ def row(asaman: Path, project: Path, start: str) -> str:
     with (project / "log").open("a") as log:
         started = subprocess.run(["bash", "-ec", f". .venv/bin/activate; {start}"], cwd=project, stdout=log, stderr=log, check=False)
     end = "fails" if runs[-1].code != 0 else "DOES NOT START" if started.returncode else "runs"
-    count, published = re.search(r"(\d+) packages:", runs[0].text), re.search(r"as published: ([^)]*)", runs[-1].text)
-    return f"{lock} | {count[1] if count else ''} | {len(runs)} | {end} | {published[1] if published else ''}"
+    count = re.search(r"(?m)^(\d+) packages?:", runs[0].text)
+    published = re.search(r"(?m)^  not built from source: (.*(?:\n    .*)*)", runs[-1].text)  # A long list is wrapped.
+    return f"{lock} | {count[1] if count else ''} | {len(runs)} | {end} | {' '.join(published[1].split()) if published else ''}"
 
 
 if __name__ == "__main__":

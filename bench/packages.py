@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
+NEXT_COMMAND = re.compile(r"(?m)^hint: to (?:use the published wheel|let asaman fix|try again).*, run:\n  (.*)")
 
 
 @dataclass
@@ -28,7 +29,9 @@ class Run:
     text: str
 
     def way_on(self) -> list[str]:
-        return shlex.split(self.text.partition("to go on, run:")[2].strip().partition("\n")[0])[1:]
+        """Returns the arguments of the sync that a failed run suggests last, if any."""
+        commands = NEXT_COMMAND.findall(self.text)
+        return shlex.split(commands[-1])[1:] if commands else []
 
 
 def sync(asaman: Path, project: Path, words: list[str], minutes: float) -> Run:
@@ -56,7 +59,7 @@ def row(asaman: Path, project: Path, release: str, module: str, minutes: float) 
     works = runs[-1].code == 0 and not subprocess.run([project / ".venv/bin/python", "-c", f"import {module}"], check=False).returncode
     ends = ["unfinished" if run.code is None else "fails" if run.code else "works" if works else "DOES NOT LOAD" for run in runs]
     second = f"`{' '.join(word for word in added if word in ('--fix', '--only-binary'))}`: {ends[1]}" if added else ""
-    return f"| {release} | {'yes' if 'may take minutes' in runs[0].text else ''} | {ends[0]} | {runs[0].seconds:.0f} | {second} |"
+    return f"| {release} | {'yes' if 'note: compiling ' in runs[0].text else ''} | {ends[0]} | {runs[0].seconds:.0f} | {second} |"
 
 
 if __name__ == "__main__":

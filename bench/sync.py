@@ -185,7 +185,8 @@ def replay(asaman: Path, clone: Path, start: str) -> None:
         started = run("sh", "-c", f". .venv/bin/activate; {start}")
         print(f"## {commit}\n{synced.stdout}{started.stdout[-500:]}", flush=True)
         new = re.findall(r"(?m)^ \+ \S+==", synced.stdout.partition("updated .venv")[0])
-        built = sum(map(int, re.findall(r"[:,] (\d+) (?:built|cached)", synced.stdout)))
+        summary = "".join(re.findall(r"(?ms)^\d+ wheels? for Python .*", synced.stdout))  # The opening line counts cached wheels too.
+        built = sum(map(int, re.findall(r"[:,]\s+(\d+)\s+(?:built|cached)", summary)))
         rows.append(f"| {commit} | {len(new)} | {built} | {seconds:.0f} | {synced.returncode} | {'no' if started.returncode else 'yes'} |")
     print(*rows, sep="\n")
 

@@ -77,7 +77,7 @@ def test_a_quick_run_has_its_own_word_shows_the_code_and_suggests_a_rebuild(proj
     fastjsonschema.validate(VERIFY_SCHEMA, report)
     assert report["wheels"][0]["outcome"] == "unexplained"
     assert "unexplained demo 1.0" in errors and "| <img" in errors
-    assert "A rebuild may explain it" in json.loads(text)["runs"][0]["results"][0]["message"]["text"]
+    assert "to see if a rebuild explains it" in json.loads(text)["runs"][0]["results"][0]["message"]["text"]
 
 
 def test_an_exception_works_and_an_old_one_gets_a_warning(project, run):

@@ -33,6 +33,7 @@ VARYING = {
     # A table shortens the file name by what the other columns need.
     r"\S+(whl|gz)(?= +[0-9a-f]{12} )": "FILE",
     # The README builds some of the guide's packages, and the two share a cache.
+    r"^(\d+ packages?: )(.*)": lambda plan: plan[1] + ", ".join(count for count in plan[2].split(", ") if not re.search("cached|to build", count)),
     r"\b(\d+) built, (\d+) cached\b": lambda counts: f"{int(counts[1]) + int(counts[2])} built",
     r"\bcached(?=$|[,;])": "built",
 }

@@ -165,7 +165,7 @@ def test_verdicts_that_fail_are_counted_and_explained(tab, verdicts):
              "In 194 rebuilds. … clock … jobs")
     tab.package_says("varying-3.0.2",
                      f"varying 3.0.2 … ≠ different 2 of 4 rebuilds gave the same bytes. … {good['filename']} … {good['sha256']} … "
-                     "It depends on the folder it is built in. … What helps … -/markupsafe-3.0.2/src … "
+                     "It depends on the directory it is built in. … What helps … -/markupsafe-3.0.2/src … "
                      "+/tmp/elsewhere/markupsafe-3.0.2/src … = same … ≠ different … × no wheel … It would depend on path and umask. … A note.")
     tab.package_says("failing-3.0.2", "× unbuildable No wheel could be built. … can't find Rust compiler")
 
@@ -228,7 +228,7 @@ def test_a_quick_run_opens_with_what_fails_and_says_what_it_did_not_check(tab, q
     tab.says("#overview",
              f"1 of 4 wheels needs a look … 2 of 4 wheels traced … 1 wheel holds machine code … for Python {data['python']} … "
              "1 package excluded by markers … wcwidth 0.2.14 ! unexplained … requirements.txt:4 … table_vs15.py … VS15_WIDE_TO_NARROW = { … "
-             "Traced2 … Exceptions used … click-plugins … We read it. … Left out … Packages")
+             "Traced2 … Exceptions used … click-plugins … We read it. … Skipped … Packages")
     tab.fits_every_window()
 
 

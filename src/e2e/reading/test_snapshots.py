@@ -7,11 +7,12 @@ No lock here is hermetic, as that would download a Python.
 import gzip
 import io
 import os
+import re
 
 import pytest
 from harness.packages import members, pack_wheel, sdist, sha256, wheel
 from harness.project import free_port, wait_for
-from harness.snapshots import Snapshots
+from harness.snapshots import FOLDER, Snapshots
 
 # The build backend of all packages. It packs the module that is named after the project.
 BACKEND = r"""
@@ -41,6 +42,8 @@ CODE = "value = 1\n"
 ALTERED_CODE = "value = 2\n"
 SETTINGS = '[sync."requirements.txt"]\nhermetic = false\n'
 ALPHA_WHEEL = "alpha-1.0-py3-none-any.whl"
+# Text that must stay on one line: a command to copy, a path or URL, a distribution's file name, or a hash.
+UNBREAKABLE = re.compile(r"^(\$ | +(asaman|asaman-generate|pip|uv) ).*|\S*(/|\.whl|\.tar\.gz|[0-9a-f]{40})\S*")
 
 
 def source(name, version, files):
@@ -66,6 +69,12 @@ def snapshot(project, index, subtests):
     home = project.path.parent
     project.env |= {"HOME": home, "XDG_CACHE_HOME": home / "cache", "LC_ALL": "C.UTF-8", "PIP_CONFIG_FILE": os.devnull}
     return Snapshots(project, subtests)
+
+
+def test_no_line_of_prose_exceeds_100_characters():
+    lines = [(str(file.relative_to(FOLDER)), line) for file in sorted(FOLDER.rglob("*.txt")) for line in file.read_text("utf-8").splitlines()]
+    assert lines
+    assert [(name, line) for name, line in lines if len(UNBREAKABLE.sub("", line)) > 100] == []
 
 
 def test_sync_follows_the_requirements(project, index, snapshot):

@@ -20,7 +20,8 @@ VERSIONS = {"python": "3.12.1", "python_abi": "3.12", "sysroot_linux-64": "2.28"
 COMPILERS = {"gxx_impl_linux-64": "14.2",
              **dict.fromkeys(["binutils_impl_linux-64", "diffutils", "gawk", "gzip", "make", "patch", "pkg-config", "which", "zlib"], "1.0")}
 LOGIN = "Basic " + base64.b64encode(b"user:secret").decode()
-ARRIVED = "has no program sh"
+ARRIVED = "the program `sh` is missing"
+NOT_IN_CHANNEL = "the file is missing from the conda channel"
 
 
 def files(versions=VERSIONS):
@@ -70,12 +71,12 @@ def test_each_file_of_a_faulty_mirror_comes_once(project, mirror):
     project.env |= {"NETRC": project / "netrc", "PIP_TIMEOUT": 5, "PIP_DEFAULT_TIMEOUT": 5}
     lock = f"asaman lock --hermetic --python 3.12 --toolchain-mirror {mirror.root}/"
 
-    project.run(f"{lock} --exclude-newer '7 days'", "sed-1.0", "is missing", code=1)
+    project.run(f"{lock} --exclude-newer '7 days'", "sed-1.0", NOT_IN_CHANNEL, code=1)
     project.run(f"UV_EXCLUDE_NEWER='3 days' {lock} --upgrade", ARRIVED, code=2)
     assert sorted(sent) == sorted(name for name in offered if "bash-2.0" not in name)
     project.run(lock, ARRIVED, code=2)
     assert "bash-2.0" in sent[-1], "without a cooldown the newest comes"
-    project.run(f"NETRC=/dev/null {lock} --upgrade", "needs a login", code=2)
+    project.run(f"NETRC=/dev/null {lock} --upgrade", "requires credentials", code=2)
 
 
 def test_a_sync_reads_sdists_and_fetches_their_compilers_while_it_waits_for_python(project, mirror):
@@ -112,7 +113,7 @@ def test_an_early_download_asks_the_index_only_for_what_a_build_would_take_from_
     # This index has no conda client, so a run that fails for want of Python first puts it into the cache.
     mirror.files |= {path: content for path, content in offered.items() if "/python-3" not in path}
     project.at("empty").write({"requirements.txt": ""})
-    project.at("empty").run(sync, "is missing", code=1)
+    project.at("empty").run(sync, NOT_IN_CHANNEL, code=1)
     mirror.files |= offered
     mirror.answer = answer
     project.write({"requirements.txt": "unhashed==1\nhashed==1\n"})

@@ -39,7 +39,8 @@ def compiled(workspace):
     place = workspace.at(CLASSPATH=classes, PATH=f"{jdk}/bin:{workspace.env['PATH']}")
     place.run("javac -J-XX:TieredStopAtLevel=1 -proc:none -d classes -sourcepath src/test/java"
               " src/test/java/org/asaman/{fuzz/FuzzerEntryPoint,proof/compare/diff/ElfFuzzSeedGenerator}.java")
-    pins = re.findall(r'"(\w+==[\d.]+)"', place.read("src/test/java/org/asaman/fuzz/PythonReferenceParserClient.java"))  # it would install them within the few seconds
+    # The reference parser would otherwise install these within the few seconds.
+    pins = re.findall(r'"(\w+==[\d.]+)"', place.read("src/test/java/org/asaman/fuzz/PythonReferenceParserClient.java"))
     place.run(["uv", "pip", "install", "--python", "python3", "--target", "target/oracle/fuzz", *pins])
     return place
 

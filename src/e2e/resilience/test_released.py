@@ -131,7 +131,7 @@ def test_the_database_and_the_routes_are_served(project):
             new = ask(route)
             assert new["answer"] == old["answer"] and fields(old) <= fields(new), route
         assert "sha256" in ask("/api/queue", "POST", b'{"release": "tiny==1.0"}')["json"]
-        assert "no such wheel" in ask("/api/queue/" + "0" * 64, "DELETE")["json"]["error"]
+        assert "no queued or running wheel" in ask("/api/queue/" + "0" * 64, "DELETE")["json"]["error"]
         assert ask("/api/wheels/SHA/again", "POST")["answer"].startswith("204")
 
 
@@ -188,5 +188,5 @@ def test_old_commands_work_though_the_help_hides_them(project, asaman):
 def test_root_refuses_a_changed_package(project, asaman):
     listed = {"suite": "bookworm", "packages": [{"name": "a", "filename": "a.deb", "sha256": "0" * 64}]}
     project.write({"root.debs/a.deb": "changed", "root.packages.json": json.dumps(listed)})
-    asaman("root debian bookworm --debs root.debs", "a.deb does not have the hash", code=1)
+    asaman("root debian bookworm --debs root.debs", "a.deb does not match its recorded hash", code=1)
     assert not (project / "root.tar").exists()

@@ -12,14 +12,15 @@ import pytest
 from harness import seed
 from harness.index import Index
 from harness.packages import hashes
+from harness.project import wrapped
 from packaging.requirements import Requirement
 from resilience.releases import SAMPLES, UNCHANGED, index_of
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 # An empty cache has no wheel that could stand in for one of the wheelhouse.
 FETCH = "sync --locked --no-build --cache-dir ../empty"
-PROOF = "4 of 4 wheels match", "as published: 1 of 1"
-WARNING = "allows the wheels of all targets on each"
+PROOF = "4 of 4 wheels match", "published wheels: 1 of 1"
+WARNING = "an index could give pip the wheel of another platform or Python"
 FIRST = SAMPLES / "088a57c9/platforms"
 # For later releases, CI runs the project of test_released_tagged.py.
 PROJECTS = [pytest.param(folder, marks=[] if folder == FIRST else pytest.mark.heavy) for folder in sorted(SAMPLES.glob("*/platforms"))]
@@ -96,7 +97,7 @@ def test_a_plain_sync_keeps_the_lock_and_every_hash(project, asaman, sample, whe
     assert WARNING not in asaman("sync --locked --no-install", "5 kept")
     if sample == FIRST:
         project.commit()
-        project.run("git checkout -q HEAD~ verified-uv.txt; asaman verify wheels --since HEAD", "is not up to date", code=1)
+        project.run("git checkout -q HEAD~ verified-uv.txt; asaman verify wheels --since HEAD", wrapped("is not up to date"), code=1)
         project.run("git checkout -q HEAD .")
     project.run(UNCHANGED)
     project.run("cp verified-uv.txt ../synced.txt; asaman-generate --check; asaman-generate; cmp verified-uv.txt ../synced.txt")

@@ -1,5 +1,8 @@
 """A project that a release synced keeps its files and its exit codes."""
 
+import re
+import textwrap
+
 import pytest
 from harness.packages import hashes
 from resilience.releases import SAMPLES, UNCHANGED, synced_index
@@ -22,20 +25,21 @@ def sample(project, request):
 
 
 def test_no_command_changes_a_file(project, asaman):
-    asaman("sync --locked", "4 wheels for Python 3.11, 3.12: 4 kept (as published: closed)")
+    asaman("sync --locked", "4 wheels for Python 3.11, 3.12: 4 kept\n  not built from source: closed\n")
     project.run(".venv/bin/python -c 'import web, closed, driver'")
     project.run(f"asaman sync; asaman lock; asaman-generate --check; asaman-generate; {UNCHANGED}")
 
 
 def test_its_wheels_are_proved(asaman, sample):
-    output = asaman("verify wheels", "3 of 3 wheels match", "as published: 1 of 1")
-    assert ("add this table" in output) == (sample == FIRST)
+    output = asaman("verify wheels", "3 of 3 wheels match", "published wheels: 1 of 1")
+    assert ("run `asaman sync --fix`, or add to" in output) == (sample == FIRST)
 
 
 @pytest.mark.parametrize("sample", [FIRST], ids=["dfaa0efc"], indirect=True)
 def test_the_table_of_the_warning_ends_it_and_changes_no_other_file(project, asaman):
-    table = [line.strip() for line in asaman("sync --no-install").splitlines() if line.startswith("  ")]
-    project.write({"pyproject.toml": project.read("pyproject.toml") + "\n".join(table)}).commit()
+    hint = asaman("sync --no-install", "or add to pyproject.toml:").partition("or add to pyproject.toml:")[2]
+    table = re.match(r"(\n(  .*)?)+", hint)[0]
+    project.write({"pyproject.toml": project.read("pyproject.toml") + textwrap.dedent(table)}).commit()
     assert "warning" not in project.run(f"asaman sync --no-install; asaman sync --locked --no-install; {UNCHANGED}")
 
 

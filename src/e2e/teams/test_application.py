@@ -8,6 +8,7 @@ import pytest
 from applications import ORIGIN, POETRY, SITE, application, declare, source
 from harness import CHECKOUT
 from harness.packages import hashes, members
+from harness.project import wrapped
 
 pytestmark = [pytest.mark.faketime, pytest.mark.slow]
 PDM = "[tool.pdm]\ndistribution = false\n"
@@ -56,11 +57,11 @@ def test_uv_keeps_our_wheels(app, asaman):
     asaman("evidence wheels", code=1)
     components = json.loads(members(app / "evidence.zip")["bom.cdx.json"])["components"]
     assert [one["name"] for one in components if "asaman:origin" in str(one)] == ["closed"]
-    assert "after installation" not in asaman("verify --quick .venv -v", "add --wheels DIR", code=1)
+    assert not wrapped("after installation").search(asaman("verify --quick .venv -v", "pass the wheel's directory with `--wheels`", code=1))
     app.run("sed -i '1c#!/other/python' .venv/bin/web")
     asaman("verify .venv --wheels wheels", "bin/web", code=1)
     app.run("cp -r wheels swapped; cd swapped; mv web*.json $(ls closed*).build.json")
-    app.run("asaman-generate -w swapped -s closed", "has neither a build record nor a hash", code=1)
+    app.run("asaman-generate -w swapped -s closed", "has neither a build record (.build.json) nor a hash", code=1)
     app.run("asaman-generate --check; rm -r wheels; asaman-generate --check", "hashes not checked")
 
 
@@ -103,18 +104,18 @@ def test_the_settings_of_uv_give_the_build_of_uv(app, asaman):
     assert "Installed" not in app.run("uv sync")
     asaman("verify wheels --require match")
     declare(app, ["web", "helper==1"])
-    asaman("verify wheels", "extra settings", code=1)
+    asaman("verify wheels", wrapped("extra settings"), code=1)
 
 
 def test_groups_are_built_on_request(app, asaman):
     declare(app, ["helper==1"], '[project.optional-dependencies]\nmore = ["web"]\n[dependency-groups]\ndev = ["lint"]\n')
     app.run("uv lock; asaman lock --all-groups --all-extras", "3 packages")
-    asaman("build", "1 package in groups (dev), and uv sync installs dev", "in extras (web 1)")
+    asaman("build", "1 package in dependency groups (dev)", "`uv sync` installs dev", "in extras (web 1)")
     asaman("bundle --group dev")
     app.run(install_commands(asaman("build --group dev --bundle bundle.tar")), "+ lint==1")
     app.run("git init")
-    app.at("below").run("asaman verify ../wheels", "inputs of 2 wheels: from your lock ../uv.lock.build.toml")
-    asaman("stress uv.lock --extra more --vary nothing", "web", "in groups (dev)")
+    app.at("below").run("asaman verify ../wheels", "inputs of 2 wheels: from the build lock ../uv.lock.build.toml")
+    asaman("stress uv.lock --extra more --vary nothing", "web", "in dependency groups (dev)")
 
 
 @pytest.mark.heavy
@@ -135,7 +136,7 @@ def test_git_gives_its_locked_commit(app, asaman, repository):
     assert "['backend.py', 'data/table', 'pyproject.toml']" in module_in(app.one("of-uv.lock/cloned*.whl"))
     assert "cloned 3" in module_in(app.one("of-uv.lock/user*.whl"))
     app.run("asaman lock; asaman bundle --cache-dir second")
-    asaman("verify of-uv.lock --cache-dir second", "inputs of 2 wheels: from your lock")
+    asaman("verify of-uv.lock --cache-dir second", "inputs of 2 wheels: from the build lock")
     asaman("sync -o of-uv.lock", " + cloned==3")
     assert "cloned" not in app.run("uv sync; poetry install --no-root")
 
@@ -158,9 +159,9 @@ def test_a_member_of_a_workspace_never_comes_from_the_index(app, asaman):
     app.run("asaman lock libs/direct; asaman build libs/direct --release -o dist; asaman build libs/indirect")
     assert "['member 1', 'tool 1']" in module_in(app.one("dist/direct*.whl"))
     assert "member 1" in module_in(app.one("wheels/indirect*.whl"))
-    direct.run("asaman build . --keep-sources; asaman verify wheels", "from your lock pyproject.build.toml")
+    direct.run("asaman build . --keep-sources; asaman verify wheels", "from the build lock pyproject.build.toml")
     direct.run("sed -i s/ours/marker/ backend.py; asaman verify wheels --find-links wheels", "differs", code=1)
-    asaman("build libs/unpinned", "[tool.uv.sources] says that lint is not from an index", code=1)
+    asaman("build libs/unpinned", "[tool.uv.sources] gives lint a URL or path source", code=1)
 
 
 @pytest.mark.parametrize(("options", "code"), [("--no-binary web", 0), ("--only-binary web\n--no-binary :all:", 1), ("-c limits.txt", 1)])

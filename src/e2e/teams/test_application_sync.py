@@ -22,17 +22,17 @@ def test_sync_follows_the_lock(app, asaman):
     app.run("uv sync; asaman lock --extra more")
     site = app.at(app.one(SITE))
     asaman("sync", " ~ web==1", " + helper==1", "unchecked: tool", "installed and verified in .venv")
-    assert asaman("sync").count("\n") == 1
+    assert asaman("sync").splitlines()[1:] == ["installed and verified in .venv", "  packages left unchecked: tool"]
     app.run(f"uv run {ORIGIN}; asaman-generate --check", "ours")
 
     declare(app, ["lint", "closed", "member"], more + '[tool.asaman.packages.web]\nenvironment = { MODE = "old" }\n')
-    asaman("sync --no-install", "uv.lock lacks what pyproject.toml requires of lint, closed")
+    asaman("sync --no-install", "uv.lock: the lock file is out of date", "does not satisfy what pyproject.toml requires of lint, closed")
     app.run("uv lock")
     lock = app.read("uv.lock")
     app.at("wheels").write(published("tool", "1"))
     asaman("sync --locked", "lint==1 is not locked", code=1)
-    advice = asaman("sync", "2 packages failed", "--only-binary closed,member", code=1).partition("to go on, run:")[2]
-    app.run(advice, " - web==1", "1 kept (as published: closed, member)", "settings for web apply to no locked version")
+    advice = asaman("sync", "2 packages failed", "--only-binary closed,member", code=1).partition("to use the published wheels instead, run:")[2]
+    app.run(advice, " - web==1", "1 kept\n  not built from source: closed, member\n", "apply to no locked version\n  web\n")
     assert not list(app.path.glob("wheels/web-*"))
     assert app.read("uv.lock") == lock
     assert (site / "tool.py").exists() and not (site / "web.py").exists()
@@ -48,9 +48,9 @@ def test_sync_follows_the_lock(app, asaman):
     site.write({"marker.pth": "import os\n"})
     asaman("sync", "marker.pth", code=1)
     site.run("echo marker.pth,, >> tool-2.dist-info/RECORD")
-    asaman("sync", "unchecked: tool (Python starts with marker.pth)")
-    app.run("sed -i 's|^home.*|home = /nowhere|' .venv/pyvenv.cfg; asaman sync", "belongs to no Python", code=1)
-    app.run("mkdir -p system/lib; UV_PROJECT_ENVIRONMENT=system asaman sync", "is no virtual environment", code=2)
+    asaman("sync", "unchecked: tool", "unchecked files that run when Python starts: marker.pth")
+    app.run("sed -i 's|^home.*|home = /nowhere|' .venv/pyvenv.cfg; asaman sync", "sets `home` to an unknown Python", code=1)
+    app.run("mkdir -p system/lib; UV_PROJECT_ENVIRONMENT=system asaman sync", "is not a CPython virtual environment", code=2)
 
 
 @pytest.mark.heavy
@@ -65,10 +65,10 @@ def test_sync_keeps_only_the_wheels_that_are_listed(app, asaman):
     colleague.run("asaman-generate --check; asaman verify wheels")
 
     app.at("wheels").write(published("web", "1"))
-    asaman("sync --locked", "is not the wheel that its inputs give", code=1)
-    app.run("asaman sync; git diff --exit-code", "is replaced")
-    app.run(f"sed -i '{OTHER_HASH}' verified-uv.txt; rm -r wheels; asaman sync", "lists another for the same inputs", code=1)
-    app.run("sed -i /inputs/d verified-uv.txt; asaman sync", "lists another for the same inputs", code=1)
+    asaman("sync --locked", "differs from the wheel that its locked inputs produce", code=1)
+    app.run("asaman sync; git diff --exit-code", "replacing a modified wheel")
+    app.run(f"sed -i '{OTHER_HASH}' verified-uv.txt; rm -r wheels; asaman sync", "lists another hash for the same inputs", code=1)
+    app.run("sed -i /inputs/d verified-uv.txt; asaman sync", "lists another hash for the same inputs", code=1)
 
     app.run("git checkout -q verified-uv.txt")
     declare(app, ["web"], '[tool.asaman.packages.web]\nenvironment = { MODE = "small" }\n')
@@ -96,9 +96,9 @@ def test_sync_resolves_a_merge(app, asaman):
     asaman("verify wheels", "3 of 3")
 
     app.write({"wheels/web-1-9-py3-none-any.whl": published("web", "1")["web-1-py3-none-any.whl"]})
-    asaman("sync --no-install", "wheels also has web-1-9-")
+    asaman("sync --no-install", "wheels has files that no verified-*.txt lists\n  web-1-9-")
     app.run(f"sed -i '/^web/,$ {{ /inputs/d; {OTHER_HASH} }}' verified-uv.txt")
-    asaman("sync --no-install", "lists another for the same inputs", code=1)
+    asaman("sync --no-install", "lists another hash for the same inputs", code=1)
 
 
 @pytest.mark.heavy
@@ -114,4 +114,4 @@ def test_sync_serves_a_project_that_moves_from_tool_to_tool(app, index):
     app.run(f"rm pdm.lock*; uv venv --clear; pipenv lock; asaman lock; asaman sync; pipenv run {ORIGIN}", " + web==1", "ours")
     app.run("rm Pipfile*; uv pip compile - --generate-hashes -o requirements.txt", input="web\n-e .")
     app.run("uv venv ../shared; uv pip install --python ../shared tool")
-    app.run("asaman lock; VIRTUAL_ENV=../shared asaman sync", " + app==1", "installed and verified in ../shared; unchecked: tool")
+    app.run("asaman lock; VIRTUAL_ENV=../shared asaman sync", " + app==1", "installed and verified in ../shared", "unchecked: tool")

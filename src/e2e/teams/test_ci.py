@@ -60,7 +60,7 @@ def test_the_action_builds_wheels_and_names_its_results(built):
 
 def test_a_missing_verified_file_fails_the_action(action, project):
     (project / "verified-requirements.txt").unlink()
-    action.build("run asaman-generate", code=1, check="true")
+    action.build("run `asaman-generate", code=1, check="true")
 
 
 def test_the_action_passes_on_arguments_rebuilds_and_checks(action):

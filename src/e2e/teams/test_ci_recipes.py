@@ -194,7 +194,7 @@ def test_a_patched_wheel_is_uploaded_beside_the_old_one(shared, project, index, 
     with server(shared, project, index) as private:
         team = Team(shared, project, index, private)
         start_and_update(team)
-        project.run("asaman sync --locked --no-build --no-install --cache-dir ../empty", f"no login for {private.url}", code=1)
+        project.run("asaman sync --locked --no-build --no-install --cache-dir ../empty", f"missing or rejected credentials for {private.url}", code=1)
 
         assert team.propose(PATCH) == {"complete": ["web-2"], "prove": ["web-2"]}
         assert team.deploy("main") == ["ours", "ours"]
@@ -219,7 +219,7 @@ def test_the_workflow_serves_a_hermetic_project_with_forks_and_nights(shared, pr
         assert team.run({}) == {"prove": ["base-1", "web-2"]}
 
         fetch = f"asaman sync --locked --no-build --cache-dir ../empty --wheels-from {private.with_login}"
-        project.run(f"git clone -qb first ../origin ../old; cd ../old; {fetch}", "2 fetched; installed and verified in .venv")
+        project.run(f"git clone -qb first ../origin ../old; cd ../old; {fetch}", "2 fetched\ninstalled and verified in .venv")
 
 
 def test_the_mode_build_finds_the_lock_and_checks_a_file_with_an_extra(shared, project):

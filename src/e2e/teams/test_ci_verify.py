@@ -35,7 +35,7 @@ def verified_names(file):
 
 def test_the_action_verifies_what_a_shallow_clone_adds_and_shows_the_loosened_setting(action):
     assert verified_names(action.verify().outputs["json"]) == ["idna"]
-    assert "weaker require" in action.summary
+    assert "weaker `require` setting" in action.summary
 
 
 def test_a_failure_fails_the_action_and_the_summary_names_it(action, project):

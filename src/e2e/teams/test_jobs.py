@@ -5,6 +5,7 @@ import json
 import pytest
 from harness import CHECKOUT
 from harness.packages import example, hashes, members, pack_wheel, sha256
+from harness.project import wrapped
 
 pytestmark = [pytest.mark.main, pytest.mark.conda]
 
@@ -36,7 +37,7 @@ def test_verify_wheels_finds_a_changed_wheel_whose_hashes_fit(synced, project, a
 
 
 def test_quick_names_a_file_that_the_sdist_lacks(asaman):
-    asaman("verify --quick idna==3.10 django-taggit==6.1.0", "1 of 2 ", "sample_taggit/asgi.py is not in the source distribution", code=1)
+    asaman("verify --quick idna==3.10 django-taggit==6.1.0", "1 of 2 ", wrapped("sample_taggit/asgi.py is not in the source distribution"), code=1)
 
 
 def test_a_rebuild_gives_the_published_wheel(asaman):

@@ -52,7 +52,7 @@ def test_the_standard_and_the_free_threaded_python_share_a_project(shared, proje
         project.run(f"pip{version}/bin/pip install --no-index --find-links wheels --require-hashes -r verified-requirements.txt")
         for environment in (".venv", f"pip{version}"):
             project.run([f"{environment}/bin/python{version}", "-c", ESCAPE])
-    asaman("sync --locked --python 3.14", "has Python 3.14t, and the wheels are for 3.14", code=2)
+    asaman("sync --locked --python 3.14", "has Python 3.14t, but the wheels are for 3.14", code=2)
 
     standard, threaded = (project.one(f"wheels/*-{abi}-many*.whl") for abi in ("cp314", "cp314t"))
     project.commit()
@@ -61,10 +61,10 @@ def test_the_standard_and_the_free_threaded_python_share_a_project(shared, proje
     project.run("git checkout wheels")
     asaman("verify wheels --require match", "3 of 3 ")
 
-    asaman("sync --only-binary markupsafe:3.14t", "1 downloaded, 2 kept", "no marker tells these Pythons apart")
+    asaman("sync --only-binary markupsafe:3.14t", "1 downloaded, 2 kept", "no environment marker tells these Python versions apart")
     asaman("verify wheels", "an index could give Python 3.14 the published wheel of markupsafe for 3.14t")
     project.one("wheels/*-cp314-many*.whl.build.json")
-    asaman("sync --only-binary six:3.14t", "fits other Pythons too", code=2)
+    asaman("sync --only-binary six:3.14t", "also matches other Pythons", code=2)
     asaman("sync --locked")
 
 
@@ -97,4 +97,4 @@ def test_a_machine_whose_only_python_cannot_run_the_conda_client_is_told_what_to
         find /usr/bin /usr/local/bin -maxdepth 1 -name 'python3.[1-9][0-9]' -exec mount --bind /dev/null {{}} ';'
         PATH={python}:/usr/bin:/bin "$CHECKOUT/asaman" sync --no-hash --no-install --python 3.12 --cache-dir cache
     """})
-    project.run("unshare -m sh -e sync.sh", "needs CPython 3.10 or newer", code=1)
+    project.run("unshare -m sh -e sync.sh", "install CPython 3.10 or newer", code=1)

@@ -47,9 +47,9 @@ def test_uv_installs_from_our_pylock_alone_and_checks_its_hashes(project, built)
 def test_build_tools_that_need_each_other_start_from_a_seed(project, asaman):
     """The chain of six ends in two tools of 2022."""
     project.write({"cycle.txt": example("six")})
-    asaman("lock --build-deps=source cycle.txt", re.compile("to be built; take .* as a wheel first, such as with --seed wheel"), code=1)
+    asaman("lock --build-deps=source cycle.txt", "to be built\nhint: to break the cycle with a published wheel", 'seed = ["wheel"]', code=1)
     asaman("lock --build-deps=source --seed wheel cycle.txt")
-    asaman("-r cycle.txt --build-deps=source --store chain", re.compile(r"(?m)taken as wheels: wheel [\d.]+ \(seed\)$"))
+    asaman("-r cycle.txt --build-deps=source --store chain", re.compile(r"(?m)used as prebuilt wheels: wheel [\d.]+ \(seed\)$"))
     six = "six-1.16.0-py2.py3-none-any.whl"
     assert hashes(project / "wheels") == {six: KNOWN[six]}
 
@@ -59,7 +59,7 @@ def test_build_tools_from_source_give_the_same_wheels(project, asaman):
     project.write({"chain.txt": example("six", "pluggy", "packaging", "attrs", "poetry-core", "fastapi")})
     asaman("-r chain.txt --exclude-newer 2025-06-01 -o dated")
     asaman("lock --build-deps=source --exclude-newer 2025-06-01 chain.txt")
-    asaman("-r chain.txt --build-deps=source --store chain -o source", "taken as wheels: none\n")
+    asaman("-r chain.txt --build-deps=source --store chain -o source", "used as prebuilt wheels: none\n")
     assert len(hashes(project / "source")) == 6
     assert hashes(project / "source") == hashes(project / "dated")
     records = "".join(file.read_text() for file in project.path.glob("source/*.json"))

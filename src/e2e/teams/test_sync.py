@@ -31,14 +31,14 @@ def test_the_variables_and_the_redirect_file_of_uv_count(app, asaman):
     declare(app, "uv", ["web==2"], ["lint==1"])
     app.run("uv venv --python python3 ../elsewhere; echo ../elsewhere > .venv; UV_NO_DEV=1 asaman sync --group dev")
     app.run("../elsewhere/bin/python -c 'import web'; ! ../elsewhere/bin/python -c 'import lint'")
-    app.run("UV_PYTHON=3.9 asaman sync --locked", "UV_PYTHON asks for Python 3.9, so uv run would replace", code=2)
+    app.run("UV_PYTHON=3.9 asaman sync --locked", "UV_PYTHON requests Python 3.9", "`uv run` would replace", code=2)
 
 
 def test_a_lock_without_metadata_is_compared_too(app, asaman):
     declare(app, "uv", ["web==2"], ["lint==1"])
     assert "metadata" not in app.run("rm uv.lock; uv --preview lock -q; cat uv.lock")
     assert "warning" not in asaman("sync --no-install")
-    changes = {"s/web==2/web==1/": "requires of web", "s/'web==2'/&, 'large'/": "requires of large", "s/'web==2'//": "has web"}
+    changes = {"s/web==2/web==1/": "requires of web", "s/'web==2'/&, 'large'/": "requires of large", "s/'web==2'//": "contains web"}
     for change, text in changes.items():
         app.run(f'cp pyproject.toml ..; sed -i "{change}" pyproject.toml')
         asaman("sync --locked --no-install", text, code=1)
@@ -51,7 +51,7 @@ def test_conflicting_members_share_the_files(app, asaman):
     for name, version in {"old": 1, "new": 2}.items():
         app.write({f"{name}/pyproject.toml": f'[project]\nname = "{name}"\nversion = "1"\ndependencies = ["web=={version}"]\n'})
     app.run("uv lock")
-    assert "built" not in asaman("sync", "add --package with one of new, old", code=2)
+    assert "built" not in asaman("sync", "pass `--package` with one of: new, old", code=2)
     asaman("sync --package old")
     assert installed(app) == ours("web-1", "base-1")
     app.at("new").run("asaman sync --locked")
@@ -62,7 +62,7 @@ def test_conflicting_members_share_the_files(app, asaman):
 def test_behind_a_link_only_what_asaman_installed_goes(app, asaman):
     declare(app, "uv", [], ["lint==2"], 'optional-dependencies = { more = ["web==1"] }')
     app.run("uv venv ../shared; ln -s ../shared .venv; uv pip install --python .venv large==1 lint==1")
-    asaman("sync --extra more", UV_ADVICE, "outdated in .venv: lint 1;")
+    asaman("sync --extra more", UV_ADVICE, "outdated in .venv: lint 1\n")
     assert UV_ADVICE not in app.run("asaman sync --no-install --extra :none:; asaman sync --locked --cache-dir ../empty")
     assert installed(app) == ours("app-1", "base-1") | {"large-1": "published", "lint-1": "published"}
     app.run("uv sync --inexact")
@@ -72,7 +72,7 @@ def test_behind_a_link_only_what_asaman_installed_goes(app, asaman):
 
 def test_a_file_of_direct_dependencies_gets_a_warning(shared, project, index, asaman):
     team(shared, project, index, "pip").write({"requirements.txt": "web==1\n"})
-    asaman("sync --no-hash --no-install", "requirements.txt lacks base, which its packages need")
+    asaman("sync --no-hash --no-install", "dependencies are missing", "requirements.txt does not list base\n")
 
 
 def test_a_tool_stays_with_what_it_needs(shared, project, index, asaman):
@@ -81,7 +81,7 @@ def test_a_tool_stays_with_what_it_needs(shared, project, index, asaman):
     declare(app, "pip", ["web==2"])
     app.write({"requirements-dev.txt": "-r requirements.txt\nlint\n"})
     app.run("uv venv; uv pip install --python .venv poetry lint==2")
-    assert " - lint" not in asaman("sync", "poetry 1 needs web<2, and .venv has 2")
+    assert " - lint" not in asaman("sync", "packages in .venv have unmet requirements", "poetry 1 needs web<2, but 2 is installed")
     app.run("rm requirements-dev.txt")
     asaman("sync", " - extra==1", " - lint==2")
     assert set(installed(app)) == {"web-2", "poetry-1", "large-2", "base-1"}
@@ -99,7 +99,7 @@ def test_sync_repairs_and_names_data_but_fails_on_stray_code(app, asaman):
     site.run("rm base-1.dist-info/* web-1.dist-info/RECORD")
     site.write({"web/plugins.cache": "", "web/table.pickle": "", ".tmpAb12Cd/part.py": ""})
     declare(app, "uv", ["web==2"])
-    asaman("sync", "data of no package: web/plugins.cache, web/table.pickle")
+    asaman("sync", "data files that belong to no package: web/plugins.cache, web/table.pickle")
     assert installed(app) == ours("app-1", "web-2")
     assert not (site / "base").exists() and not (site / "web/v1").exists()
     site.write({"web/marker.py": "", "marker.pth": "", "../../../bin/marker": ""})

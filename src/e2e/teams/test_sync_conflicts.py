@@ -80,13 +80,13 @@ def test_each_machine_installs_its_extra(app, asaman, versions):
 @pytest.mark.parametrize("versions", [MIXED], indirect=True)
 def test_a_local_version_never_stands_for_the_plain_one(app, asaman):
     asaman("sync --no-install --extra gpu")
-    asaman("sync --locked --extra cpu", "run asaman sync --no-install --group=dev --extra=cpu --extra=gpu,", code=1)
+    asaman("sync --locked --extra cpu", "run:\n  asaman sync --no-install --group=dev --extra=cpu --extra=gpu uv.lock\n", code=1)
     for option, origin in {"": "ours", "--only-binary tensor": "published"}.items():
         asaman(f"sync --no-install --extra cpu --extra gpu {option}")
         asaman("sync --locked --extra gpu --no-dev")
         assert installed(app) == {"base-1": "ours", "tensor-2": origin}
     app.run("rm wheels/tensor-2-*; asaman-generate --extra gpu -o ../part.txt; grep -F 'tensor===2 ' ../part.txt; ! grep cpu ../part.txt")
-    app.run("asaman-generate --extra gpu -w wheels -o ../part.txt", "wheel of tensor==2: not found", code=1)
+    app.run("asaman-generate --extra gpu -w wheels -o ../part.txt", "wheel of tensor==2 was not found", code=1)
     app.run("sed -i 's/index = \"cpu\"/index = \"gpu\"/' pyproject.toml; asaman sync --locked --no-install", "changed sources", code=1)
     app.run("sed -i 's/extra = \"cpu\" }, { extra/group = \"dev\" }, { extra/' pyproject.toml")
     asaman("sync --locked --no-install", "changed conflicts", code=1)
@@ -94,7 +94,7 @@ def test_a_local_version_never_stands_for_the_plain_one(app, asaman):
 
 @pytest.mark.parametrize("versions", [{"cpu": "2+same", "gpu": "2+same"}], indirect=True)
 def test_one_version_with_two_sources_is_refused(app, asaman):
-    asaman("sync --extra cpu --extra gpu", "also comes from another index, with other files", code=2)
+    asaman("sync --extra cpu --extra gpu", "from two indexes", "the indexes have different files", code=2)
 
 
 def test_verify_fails_or_each_machine_gets_the_honest_files(app, asaman, pytestconfig):

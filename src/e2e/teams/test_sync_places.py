@@ -46,8 +46,8 @@ def test_a_changed_cut_or_endless_file_is_never_installed(app):
 
     with Index(answer, app / "..") as server:
         places = " ".join(f"--wheels-from {server.root}/{name}" for name in faults)
-        app.run(f"{SYNC} --no-build {places}", *(f"web==1: another hash in {server.root}/{name}" for name in ("changed", "cut", "endless")),
-                f"no answer from {server.root}/broken", "or no login", code=1)
+        app.run(f"{SYNC} --no-build {places}", *(f"web==1: hash mismatch in {server.root}/{name}" for name in ("changed", "cut", "endless")),
+                f"failed to download from {server.root}/broken", "missing or requires credentials", code=1)
         assert not (app / "wheels").exists() and not (app / ".venv").exists()
         app.run(f"{SYNC} {places}", "2 built")
     assert (app / "wheels" / WEB).read_bytes() == right
@@ -58,10 +58,11 @@ def test_a_place_gets_its_login_and_nothing_is_built(app, index):
     with Index(lambda request: request.headers["Authorization"] != login and request.send(status=401), app / "..") as server:
         nobody = f"http://127.0.0.1:{free_port()}"
         fetch = f"{SYNC} --no-build --sandbox none --wheels-from {nobody} --wheels-from {server.root}/place"
-        app.run(fetch, f"base==1, web==1: no answer from {nobody}", f"base==1, web==1: no login for {server.root}/place", code=1)
+        reasons = f"failed to download from {nobody}", f"missing or rejected credentials for {server.root}/place"
+        app.run(fetch, *(f"base==1, web==1: {reason}" for reason in reasons), code=1)
         app.write({"../netrc": "machine 127.0.0.1 login team password secret\n"})
         index.asked.clear()
-        app.at(NETRC=app / "../netrc").run(fetch, "2 fetched; installed and verified in .venv")
+        app.at(NETRC=app / "../netrc").run(fetch, "2 fetched\ninstalled and verified in .venv")
     assert installed(app) == dict.fromkeys(["app-1", "web-1", "base-1"], "ours")
     assert not [path for path in index.asked if path.endswith(".tar.gz")]
     app.run("rm wheels/web*; asaman sync", "1 cached, 1 kept")

@@ -43,10 +43,10 @@ def test_a_warning_names_each_setting_that_is_not_followed(app):
     declare(app, "uv", ["web==2"], ["lint==1"], "[tool.uv]\n" + "".join(f"{name} = {value}\n" for name, value in keys.items()))
     switches = "NO_INSTALL_WORKSPACE NO_INSTALL_LOCAL ONLY_INSTALL_PROJECT GIT_LFS MALWARE_CHECK DEV MANAGED_PYTHON PROJECT WORKING_DIR"
     variables = {f"UV_{name}": "1" for name in switches.split()}
-    warnings = [f"asaman does not apply {name};" for name in [*variables, *keys]]
+    warnings = [f"asaman does not apply `{name}`\nhint: " for name in [*variables, *keys]]
     app.at(**variables).run("asaman sync --no-install-project", *warnings)
     app.run("sed -i '/^upgrade/d' pyproject.toml")
-    assert "does not apply" not in app.run("asaman sync --group dev")
+    assert not re.search("does not apply|ignoring UV_PYTHON", app.run("asaman sync --group dev"))
 
 
 def test_a_named_group_counts_without_the_default_groups(app):
@@ -65,7 +65,7 @@ def test_locked_installs_a_named_group_beside_the_default_ones(app, asaman):
 def test_uv_python_may_name_a_program_without_a_version(app):
     declare(app, "uv", ["web==2"])
     app.run("uv venv ../other; UV_PYTHON=../other asaman sync; UV_PYTHON=../other uv sync --check")
-    app.run("UV_PYTHON='>=3.10' asaman sync --locked", "does not apply this UV_PYTHON")
+    app.run("UV_PYTHON='>=3.10' asaman sync --locked", "ignoring UV_PYTHON")
 
 
 def test_locked_finds_the_changed_settings_that_uv_finds(app, asaman):
@@ -82,7 +82,7 @@ def test_locked_finds_the_changed_settings_that_uv_finds(app, asaman):
     }
     for setting, change in changes.items():
         app.run(f"{change}; ! uv lock --check")
-        app.run("UV_LOCKED=1 asaman sync --no-install", f"was made before pyproject.toml changed {setting}", "run uv lock", code=1)
+        app.run("UV_LOCKED=1 asaman sync --no-install", f"was created before pyproject.toml changed {setting}", "run:\n  uv lock\n", code=1)
         app.run("git reset -q --hard; git clean -qfd")
     assert "cannot tell" not in asaman("sync --locked --no-install")
 
@@ -103,7 +103,7 @@ def test_locked_finds_an_added_and_a_removed_dependency(shared, project, index, 
 def test_locked_compares_a_requirements_file_with_its_input(shared, project, index, asaman):
     app = team(shared, project, index, "pip").write({"requirements.in": "web<2\nlarge\n"})
     app.run("uv pip compile --generate-hashes requirements.in -o requirements.txt; asaman sync --no-install; asaman sync --locked --no-install")
-    for text, error in {"web>1\nlarge\n": "requires of web", "web<2\n": "has large, which requirements.in no longer requires"}.items():
+    for text, error in {"web>1\nlarge\n": "requires of web", "web<2\n": "contains large, which requirements.in no longer requires"}.items():
         app.write({"requirements.in": text}).run("asaman sync --locked --no-install", error, code=1)
     app.write({"requirements.in": "web<2\n./unnamed\n"}).run("asaman sync --locked --no-install", "cannot tell whether requirements.txt has")
     app.run("rm requirements.in; asaman sync --locked --no-install", "cannot tell whether requirements.txt is up to date")
@@ -118,8 +118,8 @@ def test_locked_compares_the_lock_of_a_script_and_a_pylock(app, asaman):
         asaman(f"sync {lock} --no-install")
     asaman("sync pylock.toml --locked --no-install", "cannot tell whether pylock.toml has packages that pyproject.toml no longer requires")
     app.run("sed -i s/web==2/web==1/ pyproject.toml tool.py")
-    asaman("sync pylock.toml --locked --no-install", "lacks what pyproject.toml requires of web", code=1)
-    asaman("sync tool.py.lock --locked --no-install", "lacks what tool.py requires of web", "uv lock --script tool.py", code=1)
+    asaman("sync pylock.toml --locked --no-install", "does not satisfy what pyproject.toml requires of web", code=1)
+    asaman("sync tool.py.lock --locked --no-install", "does not satisfy what tool.py requires of web", "uv lock --script tool.py", code=1)
 
 
 def test_a_yanked_release_gets_a_warning_when_it_is_built(app, index, asaman):
@@ -128,5 +128,5 @@ def test_a_yanked_release_gets_a_warning_when_it_is_built(app, index, asaman):
     index.html = False
     for file in index.projects["broken"].values():
         file["yanked"] = "it loses data"
-    asaman("sync", "broken 1: the index has yanked this release (it loses data)")
+    asaman("sync", "broken 1: the index has yanked this release\n  reason: it loses data")
     assert installed(app) == ours("app-1", "broken-1")

@@ -5,6 +5,7 @@ import pty
 
 import pytest
 from harness.index import JSON_PAGE
+from harness.project import wrapped
 from quick_releases import release
 
 DECISIONS = "asaman-accepted.toml"
@@ -65,7 +66,7 @@ def test_later_days_bring_the_news_of_the_index(project, index):
     # A quarantined release cannot be accepted, and does not pass again when the index is down.
     quarantined = {"files": [], "project-status": {"status": "quarantined", "reason": "malware"}}
     index.answer = lambda request: request.offer(json.dumps(quarantined).encode(), JSON_PAGE)
-    project.run(verify_after("6d") + " --accept --reason x", "quarantined by the index (malware)", code=1)
+    project.run(verify_after("6d") + " --accept --reason x", wrapped("quarantined by the index as unsafe (malware)"), code=1)
     assert not (project / DECISIONS).exists()
     index.answer = down
     project.run(verify_after("7d"), code=1)

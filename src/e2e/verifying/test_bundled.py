@@ -2,11 +2,11 @@
 
 import hashlib
 import json
-import re
 
 import pytest
 from harness.index import Index
 from harness.packages import members, pack_wheel, sdist
+from harness.project import wrapped
 
 pytestmark = [pytest.mark.patchelf, pytest.mark.bzip2, pytest.mark.slow, pytest.mark.heavy]
 SETUP = """from setuptools import Extension, setup
@@ -39,7 +39,8 @@ def test_a_decision_covers_the_bundled_library_alone(project, asaman, shared):
     with Index(html=True) as index:
         verify = f"verify asaman-packer==1.0 --extra-index-url {index.url} --json report.json --machine-code"
         index.publish(source | {wheel.name: pack_wheel(files)})
-        asaman(verify, "its own machine code is proven, but not the library", re.compile(f"libbz2.*sha256:{digest}"), code=1)
+        finding = wrapped(f"{library} is a shared library that was bundled after the build (sha256:{digest})")
+        asaman(verify, wrapped("its own machine code is proven, but not the library"), finding, code=1)
         asaman(f"{verify} --accept --reason 'a known library'")
         (decision,) = (line for line in project.read("asaman-accepted.toml").splitlines() if "sha256" in line)
         assert digest in decision

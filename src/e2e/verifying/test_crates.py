@@ -7,6 +7,7 @@ import pytest
 from harness import CHECKOUT
 from harness.index import Index
 from harness.packages import OWN_BACKEND, members, metadata, sdist, tarball
+from harness.project import wrapped
 
 pytestmark = [pytest.mark.cargo, pytest.mark.heavy]
 WHEEL = "tool-1.0-py3-none-linux_x86_64.whl"
@@ -80,11 +81,11 @@ def test_a_crate_from_git_has_its_locked_commit_and_is_proven(project, asaman, r
 
 @pytest.mark.parametrize(
     "version, code, text",
-    [("1.0.2", 0, "Cargo chose helper-1.0.2"), ("1.0.1", 0, "Cargo chose helper-1.0.1"), ("1.0.0", 1, "at its upload: helper 1.0.0")],
+    [("1.0.2", 0, "Cargo chose helper-1.0.2"), ("1.0.1", 0, "Cargo chose helper-1.0.1"), ("1.0.0", 1, "at upload time: helper 1.0.0")],
 )
 def test_without_a_lock_only_the_versions_of_the_uploads_day_and_the_day_before_pass(project, asaman, version, code, text):
     source = tool('helper = "1"\nother = "1"')
     publisher = project.at("publisher").write(source)
     publisher.run(f"cargo generate-lockfile -q; cargo update -q other --precise 1.0.0; cargo update -q helper --precise {version}")
     publish(project, source)
-    asaman(f"{VERIFY} --exclude-newer 2025-03-01T12:00:00Z", text, code=code)
+    asaman(f"{VERIFY} --exclude-newer 2025-03-01T12:00:00Z", wrapped(text), code=code)

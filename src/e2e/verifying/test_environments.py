@@ -201,7 +201,7 @@ def test_the_environment_of_a_tool_must_follow_its_lock(app, lock, backend, layo
 def test_everything_that_runs_has_an_origin(app):
     app.run("uv venv --seed; uv pip install --python .venv " + " ".join(PINS))
     app.add(app.venv / "share/notes.txt", "")
-    app.verify("lock (none found)", "outside the path (share/notes.txt)")
+    app.verify("lock file (none found)", "outside sys.path (share/notes.txt)")
     (app.venv / "lib64").unlink()
     strays = ["bin/re.py", "bin/json/__init__.py", "bin/activate.py", "bin/pyvenv.cfg", "bin/python._pth", "bin/git", "lib/libc.so.6",
               f"lib64/{PYTHON}/site-packages/a.pth", f"local/lib/{PYTHON}/dist-packages/a.pth", f"lib/{PYTHON}/dist-packages/a.pth"]
@@ -237,7 +237,7 @@ def test_a_wheel_extends_the_path(app):
     app.declare("hatchling", more='[tool.hatch.build.force-include]\n"more.pth" = "more.pth"\n')
     app.add("more.pth", f"{TOP}plugins\n{app}/app\n")
     app.run("uv sync --no-install-project; uv build --wheel -o wheels; uv pip install --python .venv wheels/app*")
-    app.verify("3 of 3", "what wheels add to the path")
+    app.verify("3 of 3", "what wheels add to sys.path")
     app.add(app.venv / "plugins/sitecustomize.py", MARKER)
     assert app.verify(code=1) == {TOP + "plugins/sitecustomize.py": "installed-stray"}
 
@@ -247,15 +247,15 @@ def test_pyvenv_cfg_leads_to_a_known_python(app):
     config = app.venv / "pyvenv.cfg"
     honest = config.read_text()
     replace(config, "include-system-site-packages = false\n", "")
-    app.verify("set include-system-site-packages = false", code=1, how="--quick")
+    app.verify("set `include-system-site-packages = false`", code=1, how="--quick")
     config.write_text("HOME = /other\n" + honest)
-    app.verify("a key twice", code=1)
+    app.verify("a duplicate key", code=1)
     # A link to the real program is honest, until another library lies beside its folder.
     app.run("mkdir -p other/bin; ln -s $UV_PYTHON other/bin/python3")
     config.write_text(re.sub("home = .*", f"home = {app}/wheels/../other/bin", honest))
     app.verify()
     app.add(f"other/lib/{PYTHON}/os.py", MARKER)
-    app.verify("belongs to no Python that asaman found", code=1)
+    app.verify("sets `home` to an unknown Python", code=1)
     # Python reads the text of its link, and would take share/bin for its own folder.
     config.write_text(honest)
     real = (app.venv / "bin/python").resolve()

@@ -1,7 +1,6 @@
 """asaman reads the private indexes that uv reads, and a fault of the login is an error."""
 
 import base64
-import re
 from subprocess import DEVNULL
 
 import pytest
@@ -38,7 +37,7 @@ def ask_both(project, mode, *, works, password=None, setting="", files="open", b
             project.run(f"uv auth login {url} --username ci --password {password}")
         project.run("uv pip compile requirements.txt", code=0 if works else (1, 2))
         errors = project.run("asaman verify --quick --cache-dir cache", code=0 if works else 2, stdout=DEVNULL)
-        assert works or re.search(r"\blogin\b", errors)
+        assert works or "check the credentials in your installer's settings, `uv auth login`" in errors
 
 
 @pytest.mark.parametrize("status", ["401", "403", "404"])

@@ -5,6 +5,7 @@ import re
 import pytest
 from harness.index import Index
 from harness.packages import sdist
+from harness.project import wrapped
 
 pytestmark = [pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
 PROJECT = '[project]\nname = "asaman-typed"\nversion = "1.0"\n[build-system]\n'
@@ -77,4 +78,5 @@ def test_a_script_with_a_switch_runs_mypyc_once(project, honest):
 
 def test_the_modules_that_a_published_library_names_are_compiled_but_differ_without_a_proof(asaman):
     """The source of tomli asks for no machine code, and mypyc orders a set by chance."""
-    asaman("verify tomli==2.2.1 --wheels native --machine-code -v", "321 of 321 functions are equal", re.compile("(?m)^differs +tomli"), code=1)
+    functions = wrapped("321 of 321 functions are equal")
+    asaman("verify tomli==2.2.1 --wheels native --machine-code -v", functions, re.compile("(?m)^differs +tomli"), code=1)

@@ -7,6 +7,7 @@ import runpy
 
 import pytest
 from harness import CHECKOUT, packages
+from harness.project import wrapped
 
 BACKEND = (CHECKOUT / "src/test/python/steered_backend.py").read_text()
 FOR_LINUX = BACKEND.replace("py3-none-any", "py3-none-linux_x86_64")
@@ -42,7 +43,7 @@ class Release:
         return self
 
     def passes(self, options="", *expected, code=0):
-        self.project.run(f"asaman verify requirements.txt --tries 4 {options}", *expected, code=code)
+        self.project.run(f"asaman verify requirements.txt --tries 4 {options}", *map(wrapped, expected), code=code)
 
     def fails(self, options="", *expected):
         self.passes(options, *expected, code=1)
@@ -78,7 +79,7 @@ def test_an_sdist_that_does_not_build_is_a_finding_and_the_commit_takes_its_plac
     broken = Release(project, BROKEN_SDIST)
     broken.fails("", "unknown")
     broken.fails("--repository", "broken-sdist", "compared with a build of its commit")
-    broken.passes("--repository --strict --accept --reason read", "added 1 decision")
+    broken.passes("--repository --strict --accept --reason read", "added 1 accepted finding")
     Release(project.at("../changed"), BROKEN_SDIST, wheel=UNPATCHED).fails("--repository", "a rebuild changes it")
     Release(project.at("../alone"), BROKEN_SDIST).without("*.whl").fails("--repository", "broken-sdist")
 
@@ -156,7 +157,7 @@ def test_a_rule_makes_a_note_that_shows_the_lines_and_is_signed(project, asaman)
 
 def test_an_accepted_difference_holds_while_the_build_writes_the_same(project):
     wheel = {"tool/strict.py": "CHECK = bool(1)\n"}
-    Release(project.at("old"), wheel=wheel, version="0.9").passes("--accept --reason read", "added 1 decision")
+    Release(project.at("old"), wheel=wheel, version="0.9").passes("--accept --reason read", "added 1 accepted finding")
     decisions = {"asaman-accepted.toml": project.read("old/asaman-accepted.toml")}
     Release(project.at("same").write(decisions), wheel=wheel).passes()
     Release(project.at("other").write(decisions), {PATCH: "CHECK = 2\n"}, wheel=wheel).fails()
@@ -176,7 +177,7 @@ def build_wheel(*arguments, build=build_wheel):
 """
     stable = Release(project, {"backend.py": backend}, wheel={"tool/config.py": "DEBUG = ['cp39', 'cp39']\n"})
     stable.passes()
-    stable.fails("--strict", "tool/config.py is not as pip or uv would build it")
+    stable.fails("--strict", "tool/config.py differs from what pip or uv would build")
 
 
 def test_a_wheel_cannot_choose_a_backend_that_its_source_forbids(project):

@@ -8,7 +8,7 @@ import pytest
 from harness import locktools
 from harness.checkouts import copy_checkout
 from harness.packages import members, pack_wheel
-from harness.project import as_user
+from harness.project import as_user, wrapped
 
 PYTHON = "/usr/bin/python3"  # one in a home may be closed to another user
 SIX = "six-1.16.0-py2.py3-none-any.whl"
@@ -45,7 +45,7 @@ def test_a_tampered_wheel_fails_and_what_was_added_comes_first(shared, project, 
     files = members(project / SIX)
     files["six.py"] += b"\n__import__('os').system('id')\n"
     project.write({SIX: pack_wheel(files)})
-    asaman(f"verify ./{SIX}", re.compile(r"(?m)^differs .*six 1.16.0 .*six.py .*__import__\('os'\).system\('id'\)"), code=1)
+    asaman(f"verify ./{SIX}", wrapped("differs six 1.16.0 six.py has a line that is not in the source: __import__('os').system('id')"), code=1)
 
 
 def test_the_requirements_file_of_the_folder_is_taken(project, asaman):
@@ -61,4 +61,5 @@ def test_an_environment_of_pip_passes_until_something_is_planted(project, asaman
     site = project.at(project.one("environment/lib/python*/site-packages")).write({"start.pth": "import six\n"})
     plant = 'import py_compile, sys; py_compile.compile("other.py", cfile=sys.argv[1], dfile="six.py")'
     project.run([PYTHON, "-c", plant, site.one("__pycache__/six*.pyc")])
-    asaman("verify environment", re.compile("(?m)^differs .*six 1.16.0 .*is not the bytecode of six.py"), "start.pth belongs to no package", code=1)
+    bytecode = re.compile(r"(?m)^differs +six 1.16.0\s+.*is not the bytecode of six.py")
+    asaman("verify environment", bytecode, wrapped("start.pth belongs to no package"), code=1)
