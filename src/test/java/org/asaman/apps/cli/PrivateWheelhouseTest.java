@@ -223,11 +223,11 @@ final class PrivateWheelhouseTest {
         .doesNotContain(notFound + "\n", SECRET);
 
     upload(server, OTHER_WHEEL);
-    assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: " + notFound + "\n"))
+    assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: " + notFound))
         .doesNotContain("status 404", "credentials");
 
     server.remove("any").page("/store", "text/html", "");
-    assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: " + notFound + "\n"))
+    assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: " + notFound))
         .doesNotContain("status 404", "credentials");
   }
 }

@@ -293,7 +293,7 @@ final class SharedWheelhouseTest {
         .doesNotContain("1 of 1");
 
     fixture.runShell("sed -i '/# wheel:/d' " + VERIFIED_REQUIREMENTS);
-    assertExitCode(1, syncFromWheelhouse("--no-build"), "demo==1.0 is missing");
+    assertExitCode(1, syncFromWheelhouse("--no-build"), "missing: demo==1.0");
   }
 
   @Test
@@ -351,7 +351,7 @@ final class SharedWheelhouseTest {
         1,
         verifyWheels("--since", "HEAD"),
         "pylock.verified.toml",
-        "delete this file or regenerate it");
+        "asaman-generate --format pylock");
   }
 
   @Test
