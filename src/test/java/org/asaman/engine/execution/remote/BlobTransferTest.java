@@ -89,7 +89,8 @@ final class BlobTransferTest {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);
     fakeServer.cas.altered = corruption.transform;
     ContentAddressableStorageClient cas = newCasClient();
-    assertThat(fixture.expectServerError(() -> cas.download(List.of(digest)))).contains("content");
+    assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
+        .contains("failed to download a file");
     assertThat(fakeServer.count("Read")).isBetween(1L, 5L);
     assertThat(fixture.store.has(digest)).isFalse();
   }
@@ -371,7 +372,7 @@ final class BlobTransferTest {
     assertThat(fixture.expectServerError(() -> cas.download(List.of(smallDigest))))
         .contains("hash mismatch for sha256:" + smallDigest.hash());
     assertThat(fixture.expectServerError(() -> cas.download(List.of(largeDigest))))
-        .contains("content");
+        .contains("failed to download a file");
     assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(5);
     assertThat(fakeServer.count("Read")).isBetween(2L, 5L);
     assertThat(fixture.store.has(largeDigest)).isFalse();

@@ -221,7 +221,7 @@ final class RemoteWorkerProbeTest {
         new WorkerRequirements(
             "/usr/bin/p0", PythonLdLibraryPath.NONE, List.of(), Optional.of(rootfs));
     assertThat(catchThrowable(() -> client.toolchain(requirements)))
-        .hasMessageContaining("was changed in the cache");
+        .hasMessageContaining("its files were changed in the cache");
     assertThat(fixture.fakeServer.count("Execute")).isZero();
   }
 

@@ -94,12 +94,13 @@ final class LockFieldsTest {
 
   /// Searches the source code of each listed class for TOML keys, and checks that
   /// [BuildLockTomlSchema] declares them. String literals such as `"version"` or `"# options"`
-  /// count as keys.
+  /// count as keys, except in a suggested command.
   @ParameterizedTest
   @ValueSource(strings = {"BuildLockReader", "BuildLockWriter", "BuildLockHeader"})
   void readerAndWriterUseOnlyKeysDeclaredInSchema(String className) throws IOException {
     String source =
-        Files.readString(Path.of("src/main/java/org/asaman/engine/lock/file", className + ".java"));
+        Files.readString(Path.of("src/main/java/org/asaman/engine/lock/file", className + ".java"))
+            .replaceAll("Hint\\.command\\([^()]*\\)", "");
     Set<String> allowedStrings =
         new HashSet<>(Set.of("source", "seed", "allowed", "true", "file", "python"));
     Stream.of(BuildLockTomlSchema.values())

@@ -195,6 +195,6 @@ class GitCommitHistoryTest {
     assertThatThrownBy(() ->
             git.run(
                 "ls-remote", "--upload-pack=for i in $(seq 30); do sleep 30 & done; wait; :", "."))
-        .hasMessageContaining("processes");
+        .hasMessageContaining("process limit");
   }
 }
