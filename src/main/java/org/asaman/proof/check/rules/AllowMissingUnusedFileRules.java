@@ -66,10 +66,7 @@ final class AllowMissingUnusedFileRules {
           ArchiveMemberPaths.fileName(ArchiveMemberPaths.toModulePath(path).orElse(""));
       // Tests that remain in the wheel must not import the missing module either, because the
       // package may use those tests at run time.
-      return !importScanner.mayImport(
-              testName.get(),
-              "test",
-              otherPath -> FileExecutionRisk.findTestModuleName(otherPath).isPresent())
+      return !importScanner.mayImportFromNonTestFile(testName.get())
           && (moduleName.isEmpty()
               || !trees.publishedImports.get().mayImport(moduleName, "", _ -> false));
     }

@@ -5,15 +5,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.result.FileExecutionRisk;
 
 /// Finds the imports in a tree of Python files. To save time, tokenizes only the files that contain
 /// a given search term.
@@ -24,9 +24,24 @@ final class PythonImportScanner {
   /// import everything.
   private static final String UNKNOWN_IMPORT = "?";
 
+  private record Search(String term, boolean skipsTests) {}
+
+  /// The paths of the importing files, by dotted name and by each part of a dotted name.
+  private record Importers(Map<String, Set<String>> byName, Map<String, Set<String>> byNamePart) {
+    void add(String dottedName, String path) {
+      byName.computeIfAbsent(dottedName, _ -> new HashSet<>()).add(path);
+      for (String part : List.of(dottedName.split("\\."))) {
+        byNamePart.computeIfAbsent(part, _ -> new HashSet<>()).add(path);
+      }
+    }
+
+    boolean hasImportOf(String namePart, Predicate<String> isIgnoredPath) {
+      return !byNamePart.getOrDefault(namePart, Set.of()).stream().allMatch(isIgnoredPath);
+    }
+  }
+
   private final FileTree files;
-  private final Map<String, Set<String>> importsBySearchTerm = new HashMap<>();
-  private final Map<String, Set<String>> namePartsBySearchTerm = new HashMap<>();
+  private final Map<Search, Importers> importersBySearch = new HashMap<>();
 
   PythonImportScanner(FileTree files) {
     this.files = files;
@@ -35,17 +50,22 @@ final class PythonImportScanner {
   /// Returns true if any Python file may import `moduleName` or one of its members.
   ///
   /// @param searchTerm a part of `moduleName`; only files that contain this text are scanned
-  /// @param isIgnoredPath selects files to skip; must be the same for every call with this
-  ///   `searchTerm`, because results are cached
+  /// @param isIgnoredPath selects files whose imports do not count
   boolean mayImport(String moduleName, String searchTerm, Predicate<String> isIgnoredPath) {
-    Set<String> nameParts =
-        namePartsBySearchTerm.computeIfAbsent(
-            searchTerm,
-            _ ->
-                findImportsCached(searchTerm, isIgnoredPath).stream()
-                    .flatMap(dottedName -> Stream.of(dottedName.split("\\.")))
-                    .collect(Collectors.toSet()));
-    return nameParts.contains(moduleName) || nameParts.contains(UNKNOWN_IMPORT);
+    return mayImport(moduleName, new Search(searchTerm, /* skipsTests= */ false), isIgnoredPath);
+  }
+
+  private boolean mayImport(String moduleName, Search search, Predicate<String> isIgnoredPath) {
+    return findImporters(search)
+        .map(importers ->
+            importers.hasImportOf(moduleName, isIgnoredPath)
+                || importers.hasImportOf(UNKNOWN_IMPORT, isIgnoredPath))
+        .orElse(true);
+  }
+
+  /// Returns true if a file that is not a test may import the given test module.
+  boolean mayImportFromNonTestFile(String testModuleName) {
+    return mayImport(testModuleName, new Search("test", /* skipsTests= */ true), _ -> false);
   }
 
   /// Returns the names that other modules import from the module at `path`. In the result, `*`
@@ -53,7 +73,7 @@ final class PythonImportScanner {
   Set<String> findNamesImportedFrom(String path) {
     String moduleName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
     Set<String> importedNames = new HashSet<>();
-    for (String dottedName : findImportsCached(moduleName, path::equals)) {
+    for (String dottedName : findImportsOfOtherFiles(moduleName, path)) {
       List<String> nameParts = List.of(dottedName.split("\\."));
       int moduleIndex = nameParts.indexOf(moduleName);
       if (moduleIndex >= 0 || dottedName.equals(UNKNOWN_IMPORT)) {
@@ -70,42 +90,54 @@ final class PythonImportScanner {
   /// scanned do not count.
   boolean hasKnownImportOf(String path) {
     String moduleName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
-    return findImportsCached(moduleName, path::equals).stream()
+    return findImportsOfOtherFiles(moduleName, path).stream()
         .filter(dottedName -> !dottedName.equals(UNKNOWN_IMPORT))
         .anyMatch(dottedName -> List.of(dottedName.split("\\.")).contains(moduleName));
   }
 
-  private Set<String> findImportsCached(String searchTerm, Predicate<String> isIgnoredPath) {
-    if (!importsBySearchTerm.containsKey(searchTerm)
-        && importsBySearchTerm.size() >= MAX_SEARCHES) {
-      return Set.of(UNKNOWN_IMPORT);
-    }
-    return importsBySearchTerm.computeIfAbsent(
-        searchTerm, _ -> scanImports(searchTerm, isIgnoredPath));
+  private List<String> findImportsOfOtherFiles(String searchTerm, String path) {
+    return findImporters(new Search(searchTerm, /* skipsTests= */ false))
+        .map(importers ->
+            importers.byName().entrySet().stream()
+                .filter(entry -> !entry.getValue().equals(Set.of(path)))
+                .map(Map.Entry::getKey)
+                .toList())
+        .orElse(List.of(UNKNOWN_IMPORT));
   }
 
-  private Set<String> scanImports(String searchTerm, Predicate<String> isIgnoredPath) {
+  /// Returns empty if the search would exceed [#MAX_SEARCHES].
+  private Optional<Importers> findImporters(Search search) {
+    if (!importersBySearch.containsKey(search) && importersBySearch.size() >= MAX_SEARCHES) {
+      return Optional.empty();
+    }
+    return Optional.of(importersBySearch.computeIfAbsent(search, this::scanImports));
+  }
+
+  private Importers scanImports(Search search) {
+    String searchTerm = search.term();
     List<String> paths =
         files.paths().stream()
-            .filter(path -> path.endsWith(".py") && !isIgnoredPath.test(path))
+            .filter(path -> path.endsWith(".py"))
+            .filter(path ->
+                !search.skipsTests() || FileExecutionRisk.findTestModuleName(path).isEmpty())
             .toList();
     files.prefetch(paths);
-    Set<String> importedNames = new HashSet<>();
+    Importers importers = new Importers(new HashMap<>(), new HashMap<>());
     for (String path : paths) {
       String text = files.readText(path);
       if (text.isEmpty() && files.readBytes(path).isEmpty()) {
-        importedNames.add(UNKNOWN_IMPORT);
+        importers.add(UNKNOWN_IMPORT, path);
       } else if (text.contains(searchTerm)) {
         try {
           extractImportedNames(PythonTokenizer.tokenize(text), searchTerm).stream()
               .filter(dottedName -> dottedName.contains(searchTerm))
-              .forEach(importedNames::add);
+              .forEach(dottedName -> importers.add(dottedName, path));
         } catch (IllegalArgumentException _) {
-          importedNames.add(UNKNOWN_IMPORT);
+          importers.add(UNKNOWN_IMPORT, path);
         }
       }
     }
-    return importedNames;
+    return importers;
   }
 
   /// Returns the dotted names that a module imports, plus every attribute access of the form

@@ -31,6 +31,25 @@ class PythonImportScannerTest {
     assertThat(scanModule("from _version import *\n").hasKnownImportOf("_version.py")).isTrue();
   }
 
+  @Test
+  void ignoresOnlyTheFilesOfEachQuery() throws IOException {
+    Path directory = Files.createDirectory(tempDir.resolve("a"));
+    Files.writeString(directory.resolve("_version.py"), "from b._version import hook\n");
+    PythonImportScanner scanner = scanModule("");
+    assertThat(scanner.findNamesImportedFrom("a/_version.py")).isEmpty();
+    assertThat(scanner.findNamesImportedFrom("b/_version.py")).containsExactly("hook");
+    assertThat(scanner.mayImport("_version", "_version", path -> path.startsWith("a/"))).isFalse();
+    assertThat(scanner.mayImport("_version", "_version", path -> path.startsWith("b/"))).isTrue();
+  }
+
+  @Test
+  void ignoresImportsAmongTests() throws IOException {
+    Path directory = Files.createDirectory(tempDir.resolve("tests"));
+    Files.writeString(directory.resolve("test_a.py"), "import tests\n");
+    assertThat(scanModule("").mayImportFromNonTestFile("tests")).isFalse();
+    assertThat(scanModule("import tests\n").mayImportFromNonTestFile("tests")).isTrue();
+  }
+
   private PythonImportScanner scanModule(String content) throws IOException {
     Files.writeString(tempDir.resolve("module.py"), content);
     return new PythonImportScanner(DiskFileTree.scanUntrusted(tempDir));
