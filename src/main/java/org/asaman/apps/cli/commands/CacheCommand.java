@@ -170,10 +170,10 @@ public final class CacheCommand extends AbstractCliCommand {
     return String.format(Locale.ROOT, format, size, units[unitIndex]).replace(".0 ", " ");
   }
 
-  /// Parses a size such as `1.5GB` into a number of bytes.
+  /// Parses a size such as `1.5GB` (decimal) or `2GiB` (binary) into a number of bytes.
   static final class ByteSizeConverter implements ITypeConverter<Long> {
     private static final Pattern SIZE_PATTERN =
-        Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?) ?([kMGT])i?B?", Pattern.CASE_INSENSITIVE);
+        Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?) ?([kMGT])(i?)B?", Pattern.CASE_INSENSITIVE);
 
     @Override
     public Long convert(String value) {
@@ -182,7 +182,8 @@ public final class CacheCommand extends AbstractCliCommand {
         throw new TypeConversionException("'" + value + "' is not a size such as 500MB or 50GB");
       }
       int power = "KMGT".indexOf(matcher.group(2).toUpperCase(Locale.ROOT)) + 1;
-      return Math.round(Double.parseDouble(matcher.group(1)) * Math.pow(1000, power));
+      int base = matcher.group(3).isEmpty() ? 1000 : 1024;
+      return Math.round(Double.parseDouble(matcher.group(1)) * Math.pow(base, power));
     }
   }
 }
