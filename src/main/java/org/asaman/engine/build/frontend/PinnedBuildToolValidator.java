@@ -19,6 +19,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.toml.TomlValueFormatter;
 
 /// Checks that a package's pinned build tools are exactly the ones it needs. A tool is needed if
 /// the package, its build backend or the user's settings require it.
@@ -139,7 +140,7 @@ public final class PinnedBuildToolValidator {
                   .withHints(
                       Hint.snippet(
                           "if you want this version, change `python` in your asaman settings",
-                          List.of("python = \"" + pinnedVersion + "\"")))));
+                          List.of("python = " + TomlValueFormatter.value(pinnedVersion))))));
     }
   }
 
