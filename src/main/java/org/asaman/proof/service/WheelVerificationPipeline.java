@@ -82,6 +82,19 @@ record WheelVerificationPipeline(
       UnaryOperator<WheelVerificationResult> adjustQuickResult,
       ProgressListener listener)
       throws InterruptedException {
+    try {
+      return runChecks(plans, checkModeSelector, adjustQuickResult, listener);
+    } finally {
+      repositoryCheckRunner.ifPresent(GitRepositoryCheckRunner::warnOfIgnoredAttestations);
+    }
+  }
+
+  private List<WheelVerificationResult> runChecks(
+      List<ReleaseVerificationPlan> plans,
+      Function<WheelToVerify, CheckMode> checkModeSelector,
+      UnaryOperator<WheelVerificationResult> adjustQuickResult,
+      ProgressListener listener)
+      throws InterruptedException {
     VerificationProgressReporter progress =
         new VerificationProgressReporter(listener, options.policy());
 
@@ -126,7 +139,7 @@ record WheelVerificationPipeline(
                     plan,
                     verifyRelease(plan, quickResults, resultsByRebuildRequest, checkModeSelector));
     if (options.isQuickCheck()) {
-      return finishRun(
+      return flatten(
           ParallelTasks.map(
               MAX_CONCURRENT_DOWNLOADS,
               planIndexes,
@@ -147,7 +160,7 @@ record WheelVerificationPipeline(
     if (!rebuildRequests.isEmpty()) {
       resultsByRebuildRequest.putAll(buildRecordVerifier.verifyAll(rebuildRequests));
     }
-    return finishRun(
+    return flatten(
         SlowestReleaseFirstScheduler.run(
             options.buildRequest().settings().jobs(), plans, fetcher.store(), verifyAndReport));
   }
@@ -165,12 +178,6 @@ record WheelVerificationPipeline(
                         plan.knownResults().stream(),
                         quickCheck.check(plan.wheels()).values().stream())
                     .toList()));
-  }
-
-  private List<WheelVerificationResult> finishRun(
-      List<List<WheelVerificationResult>> resultsByRelease) {
-    repositoryCheckRunner.ifPresent(GitRepositoryCheckRunner::warnOfIgnoredAttestations);
-    return flatten(resultsByRelease);
   }
 
   private static List<WheelVerificationResult> flatten(

@@ -89,16 +89,19 @@ public record ValidatingWheelWriter(
       List<PendingOutcome> buildOutcomes, List<WheelDownloadPlan> publishedPlans, int jobs)
       throws InterruptedException {
     List<PendingOutcome> outcomes = new ArrayList<>(buildOutcomes);
-    downloadPublished(publishedPlans)
-        .forEach(outcome -> outcomes.add(() -> loadTestPublished(outcome)));
-    List<PackageBuildOutcome> results = ParallelTasks.map(jobs, outcomes, PendingOutcome::finish);
     // Discarded wheels are checked again by the retry, which then reports what they are missing.
-    boolean areWheelsDiscarded =
-        isAllOrNothing && results.stream().anyMatch(PackageBuildOutcome.Failed.class::isInstance);
-    for (ProgressEvent message : incompleteCheck.groupedMessages()) {
-      listener.onEvent(areWheelsDiscarded ? new ProgressEvent.VerboseMessage(message) : message);
+    boolean areWheelsDiscarded = isAllOrNothing;
+    try {
+      downloadPublished(publishedPlans)
+          .forEach(outcome -> outcomes.add(() -> loadTestPublished(outcome)));
+      List<PackageBuildOutcome> results = ParallelTasks.map(jobs, outcomes, PendingOutcome::finish);
+      areWheelsDiscarded &= results.stream().anyMatch(PackageBuildOutcome.Failed.class::isInstance);
+      return results;
+    } finally {
+      for (ProgressEvent message : incompleteCheck.groupedMessages()) {
+        listener.onEvent(areWheelsDiscarded ? new ProgressEvent.VerboseMessage(message) : message);
+      }
     }
-    return results;
   }
 
   /// Test-imports wheels that several Python versions share, such as `abi3` wheels. They were built

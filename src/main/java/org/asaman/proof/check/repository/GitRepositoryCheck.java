@@ -151,8 +151,8 @@ public final class GitRepositoryCheck {
 
   /// Issues one warning for all attestations that were ignored since the last call.
   public void warnOfIgnoredAttestations() {
-    List<String> details = List.copyOf(ignoredAttestations);
-    details.forEach(ignoredAttestations::remove);
+    List<String> details =
+        List.copyOf(ignoredAttestations).stream().filter(ignoredAttestations::remove).toList();
     if (!details.isEmpty()) {
       listener.warn(
           Message.of("the publisher's attestation was not used to find the repository")
