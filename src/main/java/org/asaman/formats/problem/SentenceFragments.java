@@ -19,7 +19,7 @@ public final class SentenceFragments {
   }
 
   /// Describes a defect of an archive's member, or of the whole archive if `member` is empty.
-  static String aboutMember(String member, String text) {
+  public static String aboutMember(String member, String text) {
     if (member.isEmpty()) {
       return withSubject("it", text);
     }

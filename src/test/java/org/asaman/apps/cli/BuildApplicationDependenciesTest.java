@@ -262,7 +262,7 @@ final class BuildApplicationDependenciesTest {
 
       fixture.writeFile("pyproject.toml", "[tool.uv.sources]\ntool = { path = 'missing' }");
       assertThat(fixture.build().err())
-          .contains("build dependency tool 1.0 is not the one that your project specifies");
+          .contains("your project now has another source for the build dependency tool 1.0");
     }
   }
 }

@@ -127,6 +127,7 @@ final class DiffCommandTest {
   @Test
   void exitsWith2ForUnreadableInput() throws IOException {
     Files.writeString(rightWheel, "no zip");
+    assertThat(runDiff(leftWheel, rightWheel).err()).contains("cause: it is not a zip archive");
     for (Path unreadableInput : new Path[] {rightWheel, tempDir.resolve("gone.whl"), tempDir}) {
       Result result = runDiff(leftWheel, unreadableInput);
       assertThat(result.exitCode()).isEqualTo(2);
@@ -137,7 +138,7 @@ final class DiffCommandTest {
     Files.writeString(Path.of(rightWheel + ".build.json"), "{");
     Files.copy(leftWheel, rightWheel, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
     assertThat(runDiff(leftWheel, rightWheel).err())
-        .contains(".build.json: the file is not a build record");
+        .contains(".build.json: the file is not a valid build record");
   }
 
   @Test
@@ -146,6 +147,6 @@ final class DiffCommandTest {
     assertThat(result.exitCode()).isZero();
     assertThat(result.out())
         .contains("asaman diff A B", "metadata-only")
-        .containsPattern("Exit codes:\n +0 +identical\n +1 +not identical\n");
+        .containsPattern("Exit codes:\n +0 +the files are identical\n +1 +the files differ\n");
   }
 }

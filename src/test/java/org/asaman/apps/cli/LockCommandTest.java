@@ -145,7 +145,7 @@ final class LockCommandTest {
         .contains(
             "demo-1.0.tar.gz was not found at ",
             ", and nowhere else with its hash",
-            "pass `--find-links` with a directory");
+            "hint: name a folder that has it with --find-links");
   }
 
   @Test

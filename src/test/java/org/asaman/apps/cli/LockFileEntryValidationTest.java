@@ -50,7 +50,8 @@ final class LockFileEntryValidationTest {
     fixture.buildFixture.editLock("[\"lib>=1\"]", "[\"lib>=1\", \"" + tool + "\"]");
     assertFails(
         fixture.buildFixture.run("stress", fixture.resolve("requirements.txt").toString()),
-        "does not need its locked build dependency " + tool);
+        "does not need its locked build dependency " + tool,
+        "\nhint: find out who changed the build lock");
     assertThat(fixture.resolve(DEMO_WHEEL)).doesNotExist();
     assertPasses(fixture.buildFixture.lock("--upgrade"));
     assertPasses(fixture.buildFixture.build());

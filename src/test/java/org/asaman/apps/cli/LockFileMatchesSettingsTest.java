@@ -150,7 +150,7 @@ final class LockFileMatchesSettingsTest {
   @Test
   void failsVerificationWhenToolchainSettingChanges() throws Exception {
     prependLine("asaman.toml", "toolchain = 'gcc=14'");
-    assertExitCode(1, fixture.verify(), "a different toolchain");
+    assertExitCode(1, fixture.verify(), "do not match your `toolchain` setting");
   }
 
   @Test

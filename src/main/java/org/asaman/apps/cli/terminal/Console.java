@@ -212,6 +212,11 @@ public final class Console {
     resultPrinter().note(message);
   }
 
+  /// Prints an error as part of the command's result, normally to standard output.
+  void printResultError(Message message) {
+    resultPrinter().error(message);
+  }
+
   /// Prints a line to standard error, without a prefix such as `error:`.
   public void status(String text) {
     messagePrinter().status(text);

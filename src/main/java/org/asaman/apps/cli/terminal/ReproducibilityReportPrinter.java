@@ -65,8 +65,8 @@ public record ReproducibilityReportPrinter(
         (result.isSdist() ? result.filename() : result.displayName()) + ": " + result.verdict());
     result
         .problem()
-        .ifPresent(problem ->
-            ProblemFormatter.lines(problem).forEach(line -> console.printLine("  " + line)));
+        .ifPresent(
+            problem -> ProblemFormatter.messages(problem).forEach(console::printResultError));
     result.causes().forEach(this::printFinding);
   }
 

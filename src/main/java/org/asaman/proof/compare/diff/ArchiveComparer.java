@@ -11,6 +11,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SentenceFragments;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.proof.result.ArchiveDifference;
 
@@ -96,11 +97,10 @@ public record ArchiveComparer(boolean comparesFunctions) {
       return DiffableArchive.open(file, ArchiveLimits.DEFAULT);
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.BadArchive(String _, String member, String message, _)) {
-        String memberPrefix = member.isEmpty() ? "" : "member '" + member + "' ";
         throw AsamanException.badFile(
             file,
             Message.of("failed to read the archive")
-                .withCause(memberPrefix + message)
+                .withCause(SentenceFragments.aboutMember(member, message))
                 .withHints(Hint.of("if the file is damaged, download or build it again")));
       }
       throw e;

@@ -31,7 +31,7 @@ class ProgressDisplayTest {
   void leavesNoTempFilesWhenKilled(@TempDir Path tempDir) throws Exception {
     Path javaTempDir = Files.createDirectory(tempDir.resolve("tmp"));
     assertThat(runInPseudoTerminal(javaTempDir, tempDir.resolve("out")))
-        .contains("note: LiveProgress");
+        .contains("note:\u001b[0m LiveProgress");
     assertThat(javaTempDir).isEmptyDirectory();
   }
 
