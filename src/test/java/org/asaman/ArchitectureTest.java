@@ -333,7 +333,7 @@ class ArchitectureTest {
     methods()
         .that()
         .haveFullNameMatching(
-            ".*\\.(WheelToSdistQuickCheck\\.check|RebuildCheckResultProvider\\.check|LocallyBuiltWheelVerifier\\.verifyAll|GitRepositoryCheckRunner\\.check(Wheel|Sdists))\\(.+\\)")
+            ".*\\.(WheelToSdistQuickCheck\\.check|WheelRebuildResultProvider\\.check|LocallyBuiltWheelVerifier\\.verifyAll|GitRepositoryCheckRunner\\.check(Wheel|Sdists))\\(.+\\)")
         .should()
         .onlyBeCalled()
         .byClassesThat()

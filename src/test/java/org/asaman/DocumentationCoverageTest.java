@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationResultCause;
 import org.junit.jupiter.api.Test;
 
 /// Checks that the pages in `docs/` cover every finding type, failure cause and setting that the
@@ -27,8 +27,9 @@ final class DocumentationCoverageTest {
                     List.of(FindingType.values()),
                     List.of(GitRepositoryCheckResult.ProblemReason.values()),
                     EnumSet.range(
-                        MismatchOrFailureCause.NO_TOOLS, MismatchOrFailureCause.NO_ANSWER),
-                    List.of(MismatchOrFailureCause.NOT_PROVEN, MismatchOrFailureCause.NOT_REBUILT))
+                        VerificationResultCause.NO_TOOLS, VerificationResultCause.NO_ANSWER),
+                    List.of(
+                        VerificationResultCause.NOT_PROVEN, VerificationResultCause.NOT_REBUILT))
                 .flatMap(ids -> ids.stream().map(Object::toString)))
         .allSatisfy(id -> assertThat(page.contains("\n### " + id + "\n")).as(id).isTrue());
   }

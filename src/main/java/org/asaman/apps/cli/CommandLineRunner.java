@@ -360,9 +360,10 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
   }
 
   /// Returns what to do instead of a command or option known from pip or uv, such as `install`.
-  private static Optional<Hint> findReplacementHint(String name, Set<String> validNames) {
+  private static Optional<Hint> findReplacementHint(
+      String unknownName, Set<String> supportedNames) {
     return Optional.ofNullable(
-        switch (name) {
+        switch (unknownName) {
           case "install" ->
               Hint.command("to build and install your dependencies, run", "asaman", "sync");
           case "wheel" -> Hint.command("to build wheels, run", "asaman", "build");
@@ -395,15 +396,15 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
                   "config-settings",
                   Map.of("KEY", "VALUE"));
           case "--offline" ->
-              validNames.contains("--bundle")
+              supportedNames.contains("--bundle")
                   ? Hint.of("pass `--bundle` with a file that `asaman bundle` created")
                   : null;
           case "--no-cache", "--no-cache-dir" ->
-              validNames.contains("--cache-dir")
+              supportedNames.contains("--cache-dir")
                   ? Hint.of("pass `--cache-dir` with a new directory")
                   : null;
           case "--require-hashes" ->
-              validNames.contains("--no-hash")
+              supportedNames.contains("--no-hash")
                   ? Hint.of("remove it, as hashes are required unless you pass `--no-hash`")
                   : null;
           default -> null;

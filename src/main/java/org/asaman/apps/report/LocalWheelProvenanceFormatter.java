@@ -26,7 +26,7 @@ final class LocalWheelProvenanceFormatter {
                   .add(wheel.displayName());
       wheel
           .localRebuild()
-          .inputs()
+          .provenance()
           .ifPresent(provenance -> {
             switch (provenance.lockStatus()) {
               case LOCK -> countWheel.accept("from the build lock " + provenance.file());

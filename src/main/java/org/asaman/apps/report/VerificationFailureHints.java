@@ -14,7 +14,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
@@ -80,7 +80,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean ca
   private static boolean rebuildMayHelp(WheelsWithSameFindings group) {
     return group.resultLabel() == VerificationResultLabel.UNEXPLAINED
         || (group.repositoryResult().isPresent()
-            && group.firstResult().wheelComparison() instanceof QuickCheckResult
+            && group.firstResult().wheelComparison() instanceof QuickVerificationResult
             && !group.findings().stream().allMatch(VerificationFinding::existsInReference));
   }
 

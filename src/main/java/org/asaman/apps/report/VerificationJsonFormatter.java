@@ -15,7 +15,7 @@ import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.result.DiffPreviewSelector;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.SdistToCommitComparisonResult;
 import org.asaman.proof.result.VerificationCheckResult;
 import org.asaman.proof.result.VerificationFinding;
@@ -56,7 +56,7 @@ public final class VerificationJsonFormatter {
     Map<String, Object> document =
         JsonReportFormatter.createDocument("asaman/verify/1", programVersion);
     document.put("verdict", run.passes() ? "pass" : "fail");
-    document.put("summary", report.summary());
+    document.put("summary", report.summaryWithHints());
     document.put("counts", report.counts());
     document.put(
         "failures",
@@ -73,7 +73,9 @@ public final class VerificationJsonFormatter {
     document.put("left-out", coverage.skippedItems());
     document.put("left-out-summary", SkippedPackagesFormatter.describeSkippedItems(coverage));
     document.put("skipped-groups", coverage.skippedGroups());
-    coverage.baseline().ifPresent(loosenedSettings -> document.put("since", loosenedSettings));
+    coverage
+        .loosenedSettings()
+        .ifPresent(loosenedSettings -> document.put("since", loosenedSettings));
     coverage
         .wheelDirectory()
         .ifPresent(directory -> document.put("wheel-folder", directory.toString()));
@@ -112,10 +114,10 @@ public final class VerificationJsonFormatter {
     static UnacceptedFindingsJson of(WheelWithPolicyDecisions wheel) {
       WheelToSdistComparisonResult unacceptedResult = wheel.wheelDecision().remainingResult();
       return new UnacceptedFindingsJson(
-          unacceptedResult instanceof QuickCheckResult
+          unacceptedResult instanceof QuickVerificationResult
               ? List.of()
               : listFindingPaths(unacceptedResult),
-          unacceptedResult instanceof QuickCheckResult
+          unacceptedResult instanceof QuickVerificationResult
               ? listFindingPaths(unacceptedResult)
               : List.of(),
           listFindingPaths(
@@ -188,7 +190,7 @@ public final class VerificationJsonFormatter {
               .map(repositoryDecision ->
                   new CheckDecisionsJson(
                       formatDecision(wheel.wheelDecision()), formatDecision(repositoryDecision))),
-          result.localRebuild().inputs().map(provenance -> provenance.lockStatus().toString()));
+          result.localRebuild().provenance().map(provenance -> provenance.lockStatus().toString()));
     }
   }
 

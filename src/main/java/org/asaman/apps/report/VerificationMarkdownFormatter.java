@@ -29,7 +29,7 @@ public final class VerificationMarkdownFormatter {
   public static String format(VerificationReport report) {
     VerificationMarkdownFormatter formatter = new VerificationMarkdownFormatter();
     formatter.appendParagraph("## asaman verify: " + (report.passes() ? "passed" : "failed"));
-    List<String> summary = new ArrayList<>(report.summary());
+    List<String> summary = new ArrayList<>(report.summaryWithHints());
     report.warnings().forEach(warning -> summary.add("warning: " + warning.oneLine()));
     formatter.appendCodeBlock("text", summary);
     List<WheelsWithSameFindings> failures = report.mergeFailuresByRelease();
@@ -68,7 +68,7 @@ public final class VerificationMarkdownFormatter {
         .formatBuildHookNote()
         .ifPresent(buildHookNote -> appendParagraph(formatCodeSpan(buildHookNote)));
     List<VerificationFinding> findings = group.findings();
-    if (group.needsSummary()) {
+    if (group.needsFailureMessage()) {
       appendParagraph(formatCodeSpan(group.summaryWithoutHints()));
     }
     List<List<VerificationFinding>> findingGroups =

@@ -70,7 +70,7 @@ public record VerificationReport(
   }
 
   /// Returns the summary lines followed by their advice, for formats without `hint:` lines.
-  public List<String> summary() {
+  public List<String> summaryWithHints() {
     return Stream.concat(summaryLines.stream(), summaryHints.stream().map(Hint::oneLine)).toList();
   }
 

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
@@ -36,7 +36,7 @@ public record VerificationResultCounts(
         wheels.size(),
         wheels.stream().filter(WheelWithPolicyDecisions::fails).count(),
         wheels.stream()
-            .filter(wheel -> wheel.result().wheelComparison() instanceof QuickCheckResult)
+            .filter(wheel -> wheel.result().wheelComparison() instanceof QuickVerificationResult)
             .count(),
         results,
         run.results().stream()
@@ -60,7 +60,7 @@ public record VerificationResultCounts(
   static boolean isNonPackageFailure(WheelVerificationResult entry) {
     return (entry.matchLevel() == WheelMatchLevel.DIFFERS
             || entry.isAltered()
-            || entry.hasCause(MismatchOrFailureCause.NOT_IN_PLAN))
+            || entry.hasCause(VerificationResultCause.NOT_IN_PLAN))
         && entry.artifact().version().isEmpty();
   }
 }

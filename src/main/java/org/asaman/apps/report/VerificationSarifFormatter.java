@@ -17,7 +17,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.VerificationFinding;
@@ -65,7 +65,7 @@ public final class VerificationSarifFormatter {
     report.failures().forEach(formatter::addFailureAlerts);
     report
         .coverage()
-        .baseline()
+        .loosenedSettings()
         .ifPresent(loosenedSettings ->
             loosenedSettings.settings().forEach(formatter::addLoosenedSettingAlert));
     ObjectNode sarifLog =
@@ -90,7 +90,7 @@ public final class VerificationSarifFormatter {
             .addObject()
             .put("executionSuccessful", true)
             .putArray("toolExecutionNotifications");
-    Stream.concat(report.summary().stream(), report.formatVerifiedReleases().stream())
+    Stream.concat(report.summaryWithHints().stream(), report.formatVerifiedReleases().stream())
         .forEach(line -> putMessage(notifications.addObject(), "note", List.of(line)));
     report
         .warnings()
@@ -181,12 +181,12 @@ public final class VerificationSarifFormatter {
 
   /// The content of one SARIF result.
   ///
-  /// @param member the path of the affected file in the archive, or the detail of a failure without
-  ///   a file
+  /// @param subject the path of the affected file in the archive, or the detail of a failure
+  ///   without a file
   /// @param distinguishingDetail text that gives findings with the same rule and path different
   ///   fingerprints
   private record AlertContent(
-      String member,
+      String subject,
       String distinguishingDetail,
       FileExecutionRisk risk,
       String headline,
@@ -195,9 +195,10 @@ public final class VerificationSarifFormatter {
       return new AlertContent(
           finding.path(),
           finding
-              .headlineDetail()
-              .filter(detail -> !(detail instanceof FindingHeadlineDetail.ExplainingRule))
-              .map(FindingHeadlineDetail::text)
+              .messageDetail()
+              .filter(
+                  detail -> !(detail instanceof FindingMessageDetail.HarmlessDifferenceRuleName))
+              .map(FindingMessageDetail::text)
               .orElse(""),
           finding.executionRisk(),
           VerificationFindingFormatter.formatHeadline(finding),
@@ -252,7 +253,7 @@ public final class VerificationSarifFormatter {
     putPhysicalLocation(location, fileLocation);
     putFingerprints(
         result,
-        hashParts(artifact.displayName(), group.sha256(), rule.id(), content.member()),
+        hashParts(artifact.displayName(), group.sha256(), rule.id(), content.subject()),
         content.distinguishingDetail());
     putSecuritySeverity(result, content.risk());
     alerts.add(new Alert(rule, Optional.of(content.risk()), result));

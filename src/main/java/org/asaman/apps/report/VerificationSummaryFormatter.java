@@ -27,12 +27,12 @@ import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.LoosenedSettingsReport;
 import org.asaman.proof.result.LoosenedVerificationSetting;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
-import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
 import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
@@ -80,7 +80,7 @@ record VerificationSummaryFormatter(
                 formatNonPackageFailures()));
     addReleaseList(
         "not built by asaman: ",
-        allResults().filter(wheel -> wheel.hasCause(MismatchOrFailureCause.NO_RECORD)));
+        allResults().filter(wheel -> wheel.hasCause(VerificationResultCause.NO_RECORD)));
     addCoverage();
   }
 
@@ -131,7 +131,7 @@ record VerificationSummaryFormatter(
             .filter(wheel -> wheel.publication().status() == WheelPublicationInfo.Status.NOT_YET));
     addReleaseList(
         "compared with a build of its commit, as its source distribution does not build: ",
-        allResults().filter(wheel -> wheel.hasCause(MismatchOrFailureCause.FROM_COMMIT)));
+        allResults().filter(wheel -> wheel.hasCause(VerificationResultCause.FROM_COMMIT)));
     addReleaseList(
         "compiled differently, so not proven to match the source: ",
         passingResults().filter(wheel -> wheel.matchLevel() == WheelMatchLevel.COMPILED));
@@ -162,7 +162,7 @@ record VerificationSummaryFormatter(
     List<WheelVerificationResult> uncheckedWheels =
         allResults()
             .filter(wheel ->
-                wheel.effectiveWheelComparison() instanceof QuickCheckResult quickCheck
+                wheel.effectiveWheelComparison() instanceof QuickVerificationResult quickCheck
                     && quickCheck.hasMachineCode())
             .toList();
     Predicate<WheelVerificationResult> isOnlyBinary =
@@ -187,7 +187,7 @@ record VerificationSummaryFormatter(
         formatPackageNames(
             allResults()
                 .filter(wheel ->
-                    wheel.hasCause(MismatchOrFailureCause.NO_SDIST)
+                    wheel.hasCause(VerificationResultCause.NO_SDIST)
                         && wheel.artifact().isPlatformSpecificWheel()));
     if (!packagesWithoutSdist.isEmpty()) {
       lines.add(
@@ -209,7 +209,7 @@ record VerificationSummaryFormatter(
     allResults()
         .forEach(wheel ->
             wheel.localRebuild().manylinuxImage().ifPresent(image -> addImageHint(wheel, image)));
-    if (allResults().anyMatch(wheel -> wheel.hasCause(MismatchOrFailureCause.NOT_PROVEN))) {
+    if (allResults().anyMatch(wheel -> wheel.hasCause(VerificationResultCause.NOT_PROVEN))) {
       hints.add(BUILD_YOURSELF_HINT);
     }
   }
@@ -247,7 +247,7 @@ record VerificationSummaryFormatter(
                 + (formatter.counts.wheels() == 0
                         && formatter
                             .allResults()
-                            .anyMatch(wheel -> wheel.hasCause(MismatchOrFailureCause.NOT_IN_PLAN))
+                            .anyMatch(wheel -> wheel.hasCause(VerificationResultCause.NOT_IN_PLAN))
                     ? "no wheel was rebuilt" + formatter.formatNonPackageFailures()
                     : formatter.formatTotal()));
       }
@@ -261,7 +261,7 @@ record VerificationSummaryFormatter(
     return run.coverage().hasNoDependencies()
         ? "nothing to verify: the project has no dependencies"
         : run.coverage()
-            .baseline()
+            .loosenedSettings()
             .map(baseline -> "no new wheel since " + baseline.reference())
             .orElse("no wheel was verified");
   }
@@ -314,7 +314,7 @@ record VerificationSummaryFormatter(
     return bestResultCount
         + ofTotalText
         + (isSingleWheel ? " matches its" : " match their")
-        + (allResults().anyMatch(wheel -> wheel.hasCause(MismatchOrFailureCause.FROM_COMMIT))
+        + (allResults().anyMatch(wheel -> wheel.hasCause(VerificationResultCause.FROM_COMMIT))
             ? " source"
             : " source distribution")
         + timestampSuffix
@@ -333,7 +333,7 @@ record VerificationSummaryFormatter(
     return allResults()
         .filter(VerificationResultCounts::isNonPackageFailure)
         .map(failure ->
-            failure.hasCause(MismatchOrFailureCause.NOT_IN_PLAN)
+            failure.hasCause(VerificationResultCause.NOT_IN_PLAN)
                 ? "; some generated files do not match the project"
                 : failure.matchLevel() == WheelMatchLevel.DIFFERS
                     ? "; some files belong to no package"
@@ -345,7 +345,7 @@ record VerificationSummaryFormatter(
   /// Returns true if `--machine-code` could not prove that all of the wheel's binaries come from
   /// the source.
   private static boolean hasUnprovenMachineCode(WheelVerificationResult wheel) {
-    return wheel.hasCause(MismatchOrFailureCause.NOT_PROVEN)
+    return wheel.hasCause(VerificationResultCause.NOT_PROVEN)
         && (wheel.matchLevel() == WheelMatchLevel.COMPILED
             || wheel.wheelComparison().findings().stream()
                 .anyMatch(finding -> finding.category() == FindingCategory.COMPILED));
@@ -459,7 +459,7 @@ record VerificationSummaryFormatter(
       for (boolean refused : List.of(true, false)) {
         String prefix = refused ? "not counted: builder " : "outvoted: builder ";
         builderResults
-            .groupDissentersByReason(builderResult -> builderResult.refused() == refused)
+            .groupDisagreeingBuildersByReason(builderResult -> builderResult.refused() == refused)
             .forEach((description, builderNames) ->
                 releasesByDisagreement.merge(
                     prefix + builderNames + " (" + description + ")",
@@ -488,7 +488,7 @@ record VerificationSummaryFormatter(
     String suffix = skippedItems.isEmpty() ? "" : "; skipped: " + skippedItems;
     run.coverage().pythonVersion().ifPresent(python -> lines.add("for Python " + python + suffix));
     for (LoosenedVerificationSetting change :
-        run.coverage().baseline().map(SettingsLoosenedSinceBaseline::settings).orElse(List.of())) {
+        run.coverage().loosenedSettings().map(LoosenedSettingsReport::settings).orElse(List.of())) {
       lines.add("review " + change.file() + ": " + change.describe());
     }
   }
@@ -504,7 +504,7 @@ record VerificationSummaryFormatter(
     addReleaseList(
         "not counted, as no such wheel is published: ",
         resultsWithStatus(PolicyDecisionStatus.NOT_COUNTED)
-            .filter(wheel -> wheel.hasCause(MismatchOrFailureCause.NO_WHEEL))
+            .filter(wheel -> wheel.hasCause(VerificationResultCause.NO_WHEEL))
             .filter(isBuiltByInstaller.negate()));
     addReleaseList(
         "not counted, as your installer builds the sdist: ",
@@ -569,10 +569,10 @@ record VerificationSummaryFormatter(
   }
 
   private Stream<WheelVerificationResult> quickCheckedResults(
-      Predicate<QuickCheckResult> predicate) {
+      Predicate<QuickVerificationResult> predicate) {
     return allResults()
         .filter(wheel ->
-            wheel.wheelComparison() instanceof QuickCheckResult quickCheck
+            wheel.wheelComparison() instanceof QuickVerificationResult quickCheck
                 && predicate.test(quickCheck));
   }
 

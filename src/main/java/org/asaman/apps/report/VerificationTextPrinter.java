@@ -154,7 +154,7 @@ public record VerificationTextPrinter(TextReportOutput output, boolean quiet, bo
                 : MAX_LOW_RISK_FILES)) {
       List<VerificationFinding> similarFindings = findingGroups.get(shownCount);
       VerificationFinding firstFinding = similarFindings.getFirst();
-      if (shownCount > 0 || !group.summaryNamesFirstFile()) {
+      if (shownCount > 0 || !group.messageDescribesFirstFinding()) {
         printProse(INDENT + VerificationFindingFormatter.formatHeadline(similarFindings));
       }
       if (shownCount == 0 || firstFinding.executionRisk() != FileExecutionRisk.DATA) {
@@ -172,7 +172,7 @@ public record VerificationTextPrinter(TextReportOutput output, boolean quiet, bo
     List<VerificationFinding> omittedFindings =
         Stream.concat(
                 findingGroups.stream()
-                    .limit(group.summaryNamesFirstFile() ? 1 : 0)
+                    .limit(group.messageDescribesFirstFinding() ? 1 : 0)
                     .flatMap(similarFindings -> similarFindings.stream().skip(1)),
                 findingGroups.stream().skip(shownCount).flatMap(List::stream))
             .toList();

@@ -19,10 +19,10 @@ import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -35,14 +35,15 @@ import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 /// show the group as a single entry.
 ///
 /// @param message what went wrong
-/// @param summaryNamesFirstFile true if the message's summary is the first finding's headline
+/// @param messageDescribesFirstFinding true if the message's summary is the first finding's
+///   headline
 /// @param findings the findings that the user has not accepted, most severe first
 public record WheelsWithSameFindings(
     List<WheelWithPolicyDecisions> wheels,
     VerificationPolicyDecision<?> decision,
     VerificationResultLabel resultLabel,
     Message message,
-    boolean summaryNamesFirstFile,
+    boolean messageDescribesFirstFinding,
     List<VerificationFinding> findings) {
   static final Comparator<WheelsWithSameFindings> WORST_FIRST =
       Comparator.comparing((WheelsWithSameFindings group) -> !group.hasDifferences())
@@ -70,7 +71,7 @@ public record WheelsWithSameFindings(
     return groupBy(
             groups.stream(),
             group ->
-                group.needsSummary() || group.repositoryResult().isPresent()
+                group.needsFailureMessage() || group.repositoryResult().isPresent()
                     ? group
                     : List.of(group.subject(), group.resultLabel))
         .map(WheelsWithSameFindings::merge)
@@ -174,14 +175,14 @@ public record WheelsWithSameFindings(
     Message message;
     if (namesFirstFile) {
       message = summarizeFindings(findings, findings.size());
-    } else if (comparison instanceof QuickCheckResult quickCheck
+    } else if (comparison instanceof QuickVerificationResult quickCheck
         && (quickCheck.isExplainedBySdist() || (needsNewSummary && findings.isEmpty()))) {
       message =
           Message.of(
               "only a rebuild can give the result that you require",
               Hint.of("run `asaman verify` without `--quick`"));
     } else {
-      namesFirstFile = !findings.isEmpty() && isDescribedBy(comparison, findings.getFirst());
+      namesFirstFile = !findings.isEmpty() && isMainCauseOfFailure(comparison, findings.getFirst());
       message =
           addSdistAndVoteDetails(
               wheel,
@@ -195,10 +196,10 @@ public record WheelsWithSameFindings(
   }
 
   /// Returns true if `finding` is the main reason why the comparison failed.
-  private static boolean isDescribedBy(
+  private static boolean isMainCauseOfFailure(
       WheelToSdistComparisonResult comparison, VerificationFinding finding) {
     return comparison.explanation().isEmpty()
-        && (comparison instanceof QuickCheckResult
+        && (comparison instanceof QuickVerificationResult
             || comparison.matchLevel() == WheelMatchLevel.DIFFERS)
         && comparison.findingsWithoutNotes().indexOf(finding) == 0
         && !VerificationFinding.isProvenExceptBundledLibraries(comparison.findings());
@@ -241,7 +242,7 @@ public record WheelsWithSameFindings(
   /// Returns the advice for this failure. [VerificationFailureHints] has the advice for all.
   List<Hint> hints() {
     return message.hints().isEmpty() && !canBeAccepted()
-        ? UnwaivableFailureHints.findRequiredFix(this).map(Message::hints).orElse(List.of())
+        ? VerificationFixSuggester.findRequiredFix(this).map(Message::hints).orElse(List.of())
         : message.hints();
   }
 
@@ -309,7 +310,7 @@ public record WheelsWithSameFindings(
   /// Returns true if the group's only problem is that the release has no sdist.
   boolean onlyLacksSdist() {
     return repositoryResult().isEmpty()
-        && firstResult().hasCause(MismatchOrFailureCause.NO_SDIST)
+        && firstResult().hasCause(VerificationResultCause.NO_SDIST)
         && findings.isEmpty()
         && resultLabel == VerificationResultLabel.UNKNOWN
         && !isUnconfirmed();
@@ -318,7 +319,8 @@ public record WheelsWithSameFindings(
   /// Returns a note that the sdist has a build hook, which may have generated the reported files.
   /// Applies only to wheels that were checked without a rebuild.
   Optional<String> formatBuildHookNote() {
-    return decision.remainingResult() instanceof QuickCheckResult quickCheck && !findings.isEmpty()
+    return decision.remainingResult() instanceof QuickVerificationResult quickCheck
+            && !findings.isEmpty()
         ? quickCheck
             .buildHook()
             .map(name ->
@@ -334,8 +336,8 @@ public record WheelsWithSameFindings(
 
   /// Returns true if the summary has information that the list of findings lacks, so a report must
   /// print both.
-  boolean needsSummary() {
-    return !summaryNamesFirstFile() || firstResult().builderResults().isPresent();
+  boolean needsFailureMessage() {
+    return !messageDescribesFirstFinding() || firstResult().builderResults().isPresent();
   }
 
   /// Returns the result of the comparison with the Git repository, without the findings that the

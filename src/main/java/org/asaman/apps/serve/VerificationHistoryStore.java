@@ -23,9 +23,9 @@ record VerificationHistoryStore(
   /// Archives the passing results that older, less strict versions of asaman recorded, and queues
   /// those wheels to be verified again.
   ///
-  /// @param rulesVersion the current version number of the verification logic
-  void archiveResultsOlderThan(int rulesVersion) {
-    Map<String, Integer> parameters = Map.of("rules", rulesVersion);
+  /// @param currentRulesVersion the current version number of the verification logic
+  void archiveOutdatedResults(int currentRulesVersion) {
+    Map<String, Integer> parameters = Map.of("rules", currentRulesVersion);
     database.runInTransaction(() -> {
       // Clear outdated repository results, so that a server started with `--repository` checks
       // these wheels again. Then archive, requeue and clear the wheel results. A byte-for-byte

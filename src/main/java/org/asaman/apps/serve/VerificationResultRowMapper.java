@@ -6,8 +6,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.json.GitRepositoryCheckResultJson;
@@ -71,7 +71,7 @@ record VerificationResultRowMapper(boolean checksMachineCode) {
         row.getBoolean("unexplained"),
         row.getBoolean("noted"),
         checksMachineCode && row.getBoolean("other_instructions")
-            ? List.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+            ? List.of(VerificationResultCause.OTHER_INSTRUCTIONS)
             : List.of(),
         Optional.of(row.getString("repository"))
             .filter(json -> !json.isEmpty())

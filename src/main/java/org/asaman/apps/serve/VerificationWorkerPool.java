@@ -14,8 +14,8 @@ import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
@@ -131,7 +131,7 @@ final class VerificationWorkerPool implements AutoCloseable {
       }
       WheelVerificationResult report = jobExecutor.verify(wheel);
       failureReason = report.summary();
-      isTransient = report.hasCause(MismatchOrFailureCause.NO_ANSWER);
+      isTransient = report.hasCause(VerificationResultCause.NO_ANSWER);
       if (!isTransient || wheel.attempts() >= MAX_VERIFY_ATTEMPTS) {
         saveVerificationResult(wheel, workerId, report);
         return;
@@ -193,7 +193,7 @@ final class VerificationWorkerPool implements AutoCloseable {
       WheelVerificationRow wheel, String workerId, WheelVerificationResult report)
       throws InterruptedException {
     WheelMatchLevel result = report.matchLevel();
-    Optional<QuickCheckResult> quickCheck =
+    Optional<QuickVerificationResult> quickCheck =
         report.quickCheck().filter(_ -> result == WheelMatchLevel.UNKNOWN);
     String summary =
         report.wheelComparison().summary()
@@ -244,7 +244,7 @@ final class VerificationWorkerPool implements AutoCloseable {
     boolean _ = tryDatabaseUpdate(() -> workerIds.forEach(database::releaseClaimedWheels));
   }
 
-  private static String formatQuickCheck(QuickCheckResult quickCheck) {
+  private static String formatQuickCheck(QuickVerificationResult quickCheck) {
     String text = "; quick check: " + quickCheck.label();
     if (!quickCheck.isExplainedBySdist()) {
       return text + ": " + quickCheck.summary();

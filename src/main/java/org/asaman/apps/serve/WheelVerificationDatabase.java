@@ -23,7 +23,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.flywaydb.core.Flyway;
@@ -111,7 +111,7 @@ public final class WheelVerificationDatabase implements AutoCloseable {
         database.writer.update("update wheel set alive = 0", Map.of());
       }
       new VerificationHistoryStore(database.writer, database.resultMapper)
-          .archiveResultsOlderThan(FindingType.RULES_VERSION);
+          .archiveOutdatedResults(FindingType.RULES_VERSION);
       if (checksMachineCode) {
         database.requeueForMachineCodeCheck();
       }
@@ -241,7 +241,7 @@ where state = 'done' and report not like '%"not-proven"%'
         Map.of(
             "result", outcome.matchLevel().toString(),
             "noted", outcome.passesWithNotes(),
-            "weaker", outcome.causes().contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
+            "weaker", outcome.causes().contains(VerificationResultCause.OTHER_INSTRUCTIONS),
             "summary", sanitizeSummary(summary),
             "unexplained", quickCheckFailed,
             "report", reportJson,

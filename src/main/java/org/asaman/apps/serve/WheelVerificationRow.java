@@ -11,8 +11,8 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.RebuildCheckResult;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 
@@ -37,7 +37,7 @@ public record WheelVerificationRow(
     boolean isRequested,
     boolean quickCheckFailed,
     boolean passesWithNotes,
-    List<MismatchOrFailureCause> causes,
+    List<VerificationResultCause> causes,
     Optional<GitRepositoryCheckResult> repositoryResult) {
 
   /// Returns the verification result (such as `match`) if the wheel is done, or else the queue
@@ -102,10 +102,10 @@ public record WheelVerificationRow(
 
   /// Fills in this wheel's SHA-256 if the package index lists the wheel without one, so that
   /// downloads can be checked against the hash. Returns any other file unchanged.
-  public DistributionFile addHashIfMissing(DistributionFile file) {
-    return file.sha256().isEmpty() && file.filename().equals(filename)
-        ? file.withHash(Hash.sha256(sha256))
-        : file;
+  public DistributionFile addHashIfMissing(DistributionFile indexEntry) {
+    return indexEntry.sha256().isEmpty() && indexEntry.filename().equals(filename)
+        ? indexEntry.withHash(Hash.sha256(sha256))
+        : indexEntry;
   }
 
   /// Returns the verification summary, followed by the result of the Git repository check if there

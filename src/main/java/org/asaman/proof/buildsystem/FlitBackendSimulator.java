@@ -40,7 +40,7 @@ final class FlitBackendSimulator implements BuildBackendSimulator {
         .ifPresent(dataDirectory ->
             context.addFilesToWheel(
                 dataDirectory, ".data/data", file -> !file.contains("/__pycache__/")));
-    List<BoundedGlobMatcher> sdistExcludes =
+    List<PathGlobMatcher> sdistExcludes =
         flitSettings.tableAt("sdist").strings("exclude").stream()
             .map(projectFiles::compileGlob)
             .toList();

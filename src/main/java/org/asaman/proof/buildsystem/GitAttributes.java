@@ -22,7 +22,7 @@ public final class GitAttributes {
       Pattern.compile("\\s*+(?:\"([^\"]*+)\"|([^\\s#!]\\S*+))\\s++(\\S.*+)");
 
   private record AttributeRule(
-      BoundedGlobMatcher glob, boolean directoriesOnly, List<String> attributes) {}
+      PathGlobMatcher glob, boolean directoriesOnly, List<String> attributes) {}
 
   private final ProjectFileReader projectFiles;
   private final Map<String, List<AttributeRule>> rulesByDirectory = new HashMap<>();

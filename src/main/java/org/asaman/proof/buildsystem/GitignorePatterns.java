@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /// Matches paths against `.gitignore`-style patterns, following the `pathspec` library that
 /// hatchling uses.
 record GitignorePatterns(List<IgnoreRule> rules) {
-  record IgnoreRule(BoundedGlobMatcher glob, boolean isNegated, boolean directoriesOnly) {}
+  record IgnoreRule(PathGlobMatcher glob, boolean isNegated, boolean directoriesOnly) {}
 
   static GitignorePatterns parse(Stream<String> patterns, ProjectFileReader projectFiles) {
     return new GitignorePatterns(

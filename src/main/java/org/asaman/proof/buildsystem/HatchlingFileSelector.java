@@ -27,7 +27,7 @@ final class HatchlingFileSelector {
   private final List<String> packages;
   private final List<String> onlyIncludePaths;
   private final boolean packageDetectionFailed;
-  private final boolean includeVersionDependentFiles;
+  private final boolean keepAmbiguousFiles;
   private final GitignorePatterns includePatterns;
   private final GitignorePatterns excludePatterns;
   private final GitignorePatterns explicitExcludePatterns;
@@ -39,14 +39,14 @@ final class HatchlingFileSelector {
   ///
   /// @param settings the `[tool.hatch.build]` table
   /// @param targetName `wheel` or `sdist`
-  /// @param includeVersionDependentFiles true to also select files whose exclusion depends on the
-  ///   version of hatchling's pattern library, `pathspec`
+  /// @param keepAmbiguousFiles true to also select files whose exclusion depends on the version of
+  ///   hatchling's pattern library, `pathspec`
   HatchlingFileSelector(
       BuildSimulationContext context,
       TomlTableReader settings,
       String targetName,
-      boolean includeVersionDependentFiles) {
-    this.includeVersionDependentFiles = includeVersionDependentFiles;
+      boolean keepAmbiguousFiles) {
+    this.keepAmbiguousFiles = keepAmbiguousFiles;
     projectFiles = context.projectFiles();
     globalSettings = settings;
     targetSettings = settings.tableAt("targets." + targetName);
@@ -216,7 +216,7 @@ final class HatchlingFileSelector {
                 || includePatterns.matches(path))
             && (!isOptionEnabled("only-packages")
                 || projectFiles.hasFile(ArchiveMemberPaths.parentDirectory(source) + "__init__.py"))
-            && !(includeVersionDependentFiles
+            && !(keepAmbiguousFiles
                 ? excludePatterns.matchesInAllPathspecVersions(path)
                 : excludePatterns.matches(path)));
   }

@@ -38,7 +38,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
     predictedContents.markIncomplete();
     context.buildScripts().addEntryScript(BUILD_FILE_NAME);
     DefaultLayoutPackageFinder.addDiscoveredPackages(context);
-    Map<String, PredictedWheelContents.PredictedFile> conventionalFiles =
+    Map<String, PredictedWheelContents.PredictedFile> guessedWheelFiles =
         new TreeMap<>(predictedContents.files());
     predictedContents.removeIf((_, _) -> true);
     context
@@ -59,14 +59,14 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
       }
       context.buildScripts().addHelperScript(script.path());
       try {
-        pendingScripts.addAll(analyzeBuildFile(context, script, conventionalFiles, listedSources));
+        pendingScripts.addAll(analyzeBuildFile(context, script, guessedWheelFiles, listedSources));
       } catch (IllegalArgumentException _) {
         predictedContents.nativeBinaries.inferFromNativeSources(context.projectFiles());
         pendingScripts.addAll(script.listSubdirectoryBuildFiles(context));
       }
     }
     // A directory without its own `meson.build` is installed either completely or not at all.
-    conventionalFiles.forEach((path, entry) -> {
+    guessedWheelFiles.forEach((path, entry) -> {
       if (!listedSources.contains(entry.sourcePath())) {
         boolean directoryHasBuildFile =
             context
@@ -112,14 +112,14 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
 
   /// Adds the files that one `meson.build` installs or compiles to the predicted wheel.
   ///
-  /// @param conventionalFiles the files found in usual package locations such as `src`, keyed by
+  /// @param guessedWheelFiles the files found in usual package locations such as `src`, keyed by
   ///   wheel path
   /// @param listedSources collects the paths passed to `install_sources()`
   /// @return the nested `meson.build` files to analyze next
   private static List<MesonBuildFile> analyzeBuildFile(
       BuildSimulationContext context,
       MesonBuildFile buildFile,
-      Map<String, PredictedWheelContents.PredictedFile> conventionalFiles,
+      Map<String, PredictedWheelContents.PredictedFile> guessedWheelFiles,
       Set<String> listedSources) {
     String scriptPath = buildFile.path();
     List<PythonToken> tokens =
@@ -183,7 +183,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
                       ArchiveMemberPaths.join(directory, ArchiveMemberPaths.fileName(name)))
                   .orElse(source.replaceFirst("^(src|lib|python)/", ""));
           if (context.projectFiles().hasFile(source)
-              && (installDirectory.isPresent() || conventionalFiles.containsKey(wheelPath))) {
+              && (installDirectory.isPresent() || guessedWheelFiles.containsKey(wheelPath))) {
             listedSources.add(source);
             context
                 .predictedContents()

@@ -21,9 +21,7 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
           .thenComparingInt(pattern ->
               -splitIntoSegments(pattern).stream()
                   .mapToInt(segment ->
-                      segment.equals("**")
-                          ? 2
-                          : BoundedGlobMatcher.containsWildcard(segment) ? 1 : 0)
+                      segment.equals("**") ? 2 : PathGlobMatcher.containsWildcard(segment) ? 1 : 0)
                   .sum());
 
   @Override

@@ -44,7 +44,7 @@ final class PoetryMetadataReader {
                       extrasByDependency.getOrDefault(ProjectName.normalize(name), List.of());
                   return dependencies.isString(name)
                       ? Stream.of(
-                          assignToExtras(
+                          addExtraMarkers(
                               PartiallyKnownList.of(
                                   List.of(createRequirement(name, dependencies.string(name)))),
                               dependencyExtras,
@@ -54,7 +54,7 @@ final class PoetryMetadataReader {
                               : dependencies.tables(name))
                           .stream()
                               .map(dependencyTable ->
-                                  assignToExtras(
+                                  addExtraMarkers(
                                       parseDependencyTable(name, dependencyTable),
                                       dependencyExtras,
                                       dependencyTable.isTrue("optional")));
@@ -180,7 +180,7 @@ final class PoetryMetadataReader {
   /// `extra == "name"` marker for each given extra.
   ///
   /// @param isOptional whether the dependency is declared with `optional = true`
-  private static PartiallyKnownList<DeclaredRequirement> assignToExtras(
+  private static PartiallyKnownList<DeclaredRequirement> addExtraMarkers(
       PartiallyKnownList<DeclaredRequirement> requirements,
       List<String> extras,
       boolean isOptional) {

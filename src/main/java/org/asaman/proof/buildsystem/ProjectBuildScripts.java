@@ -91,7 +91,7 @@ public final class ProjectBuildScripts {
   /// Returns true if the build scripts appear to mention the file or directory name.
   ///
   /// Even a docstring can match, so a match is no proof that the build uses the file.
-  public boolean mayReferTo(String name) {
+  public boolean mentionsInCodeOrDocs(String name) {
     // Anyone can add a name to a comment. Callers may use this result to reject a file, but must
     // use `mentionsInCode` to allow one.
     scanPendingScripts();

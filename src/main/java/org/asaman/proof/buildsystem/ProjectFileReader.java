@@ -104,12 +104,12 @@ final class ProjectFileReader {
     return List.copyOf(children);
   }
 
-  BoundedGlobMatcher compileGlob(String glob) {
-    return new BoundedGlobMatcher(List.of(ArchiveMemberPaths.normalize(glob).split("/")), this);
+  PathGlobMatcher compileGlob(String glob) {
+    return new PathGlobMatcher(List.of(ArchiveMemberPaths.normalize(glob).split("/")), this);
   }
 
   boolean matchesAny(Collection<String> patterns, String text) {
-    return patterns.stream().anyMatch(pattern -> BoundedGlobMatcher.fnmatch(pattern, text, this));
+    return patterns.stream().anyMatch(pattern -> PathGlobMatcher.fnmatch(pattern, text, this));
   }
 
   /// Returns the files and directories that match a glob.
@@ -123,7 +123,7 @@ final class ProjectFileReader {
       while (!pendingPaths.isEmpty()) {
         String directory = pendingPaths.pop();
         consumeSteps(100);
-        if (!BoundedGlobMatcher.containsWildcard(segment)) {
+        if (!PathGlobMatcher.containsWildcard(segment)) {
           Optional.of(ArchiveMemberPaths.join(directory, segment))
               .filter(path -> hasFile(path) || hasDirectory(path))
               .ifPresent(nextMatches::add);
@@ -134,7 +134,7 @@ final class ProjectFileReader {
                       || segment.startsWith(".")
                       || !ArchiveMemberPaths.fileName(child).startsWith("."))
               .filter(child ->
-                  BoundedGlobMatcher.fnmatch(segment, ArchiveMemberPaths.fileName(child), this))
+                  PathGlobMatcher.fnmatch(segment, ArchiveMemberPaths.fileName(child), this))
               .forEach(segment.equals("**") ? pendingPaths::add : nextMatches::add);
         }
       }

@@ -192,12 +192,13 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
 
   /// Records that a Python list or dict may have been modified by code that cannot be analyzed.
   ///
-  /// @param cause the value that the code may have inserted
-  private void markContentsUnknown(SetupPyExpressionValue container, SetupPyExpressionValue cause) {
+  /// @param possiblyInsertedValue the value that the code may have inserted
+  private void markContentsUnknown(
+      SetupPyExpressionValue container, SetupPyExpressionValue possiblyInsertedValue) {
     if (container instanceof ListValue(List<SetupPyExpressionValue> items, _)) {
       evaluator.consumeSteps(items.size() / 4);
       items.replaceAll(SetupPyExpressionValue::orAbsent);
-      items.add(new UnknownValue(List.of(cause)).orAbsent());
+      items.add(new UnknownValue(List.of(possiblyInsertedValue)).orAbsent());
     } else if (container
         instanceof
         DictValue(
@@ -205,7 +206,7 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
             List<SetupPyExpressionValue> unknownEntrySources,
             _)) {
       evaluator.consumeSteps(entries.size() / 4);
-      unknownEntrySources.add(cause);
+      unknownEntrySources.add(possiblyInsertedValue);
     }
   }
 
@@ -577,7 +578,7 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
         value ->
             value instanceof StringValue(String text)
                 ? PartiallyKnownList.of(List.of(text.split("")))
-                : new SetupPyArgumentFlattener(projectFiles).flattenToStrings(value);
+                : new SetupPyValueToListConverter(projectFiles).flattenToStrings(value);
     PartiallyKnownList<String> excludePatterns = toPatterns.apply(excludeArgument);
     PartiallyKnownList<String> includePatterns =
         toPatterns.apply(includeArgument.isNoneOrAbsent() ? new StringValue("*") : includeArgument);

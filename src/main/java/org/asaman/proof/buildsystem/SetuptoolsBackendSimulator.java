@@ -30,7 +30,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
     context.buildScripts().addEntryScript("setup.py");
     MergedSetuptoolsOptions options =
         new MergedSetuptoolsOptions(context.projectFiles(), context.pyproject());
-    SetupPyArgumentFlattener converter = new SetupPyArgumentFlattener(context.projectFiles());
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(context.projectFiles());
     PartiallyKnownList<String> commands =
         converter.flatMapEntries(
             options.get("cmdclass"), (name, _) -> PartiallyKnownList.of(List.of(name)));
@@ -91,7 +91,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
         .flatMap(key -> options.setupCfg.option("versioneer", key).stream())
         .map(ArchiveMemberPaths::normalize)
         .forEach(versionFiles::add);
-    new SetupPyArgumentFlattener(context.projectFiles())
+    new SetupPyValueToListConverter(context.projectFiles())
         .collectReachableStrings(options.get("use_scm_version")).stream()
             .map(ArchiveMemberPaths::normalize)
             .forEach(versionFiles::add);
@@ -158,7 +158,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
 
   static DeclaredProjectMetadata readMetadata(
       ProjectFileReader projectFiles, MergedSetuptoolsOptions options) {
-    SetupPyArgumentFlattener converter = new SetupPyArgumentFlattener(projectFiles);
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);
     PartiallyKnownList<DeclaredRequirement> extraRequirements =
         converter.flatMapEntries(
             options.get("extras_require"),
@@ -222,7 +222,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   /// that it refers to.
   private static PartiallyKnownList<DeclaredRequirement> readRequirements(
       ProjectFileReader projectFiles, SetupPyExpressionValue value) {
-    SetupPyArgumentFlattener converter = new SetupPyArgumentFlattener(projectFiles);
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);
     PartiallyKnownList<DeclaredRequirement> requirements =
         converter.flattenToStrings(value).flatMap(DeclaredRequirement::parseRequirementsFile);
     if (!requirements.mayHaveUnknownItems()

@@ -16,7 +16,7 @@ record SetuptoolsExtensionModuleFinder(
   /// @param hasCustomBuildCommands true if the project may override commands such as `build_ext`
   void recordNativeBinaries(boolean hasCustomBuildCommands) {
     ExpectedNativeBinaries nativeBinaries = context.predictedContents().nativeBinaries;
-    SetupPyArgumentFlattener converter = new SetupPyArgumentFlattener(context.projectFiles());
+    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(context.projectFiles());
     context
         .pyproject()
         .tableAt("tool.setuptools")
@@ -52,7 +52,7 @@ record SetuptoolsExtensionModuleFinder(
         nativeBinaries.mayHaveUnknownBinaries |=
             names.mayHaveUnknownItems()
                 || name.isNoneOrAbsent()
-                || names.possibleItems().stream().anyMatch(BoundedGlobMatcher::containsWildcard);
+                || names.possibleItems().stream().anyMatch(PathGlobMatcher::containsWildcard);
         nativeBinaries.usesMypyc |= calleeName.equals("mypycify");
         if (calleeName.equals("mypycify")
             && converter.flattenToStrings(sources).mayHaveUnknownItems()) {

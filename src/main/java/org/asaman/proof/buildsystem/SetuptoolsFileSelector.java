@@ -26,7 +26,7 @@ final class SetuptoolsFileSelector {
   private final ProjectFileReader projectFiles;
   private final PredictedWheelContents predictedContents;
   private final MergedSetuptoolsOptions options;
-  private final SetupPyArgumentFlattener converter;
+  private final SetupPyValueToListConverter converter;
   private final boolean hasCustomCommands;
   private final Map<String, String> packageDirs;
 
@@ -41,7 +41,7 @@ final class SetuptoolsFileSelector {
     this.options = options;
     projectFiles = context.projectFiles();
     predictedContents = context.predictedContents();
-    converter = new SetupPyArgumentFlattener(projectFiles);
+    converter = new SetupPyValueToListConverter(projectFiles);
     packageDirs = new HashMap<>(options.discoveredPackageDirs);
   }
 
@@ -279,14 +279,14 @@ final class SetuptoolsFileSelector {
         .flatMap(key -> excludePatterns.getOrDefault(key, Map.of()).entrySet().stream())
         .anyMatch(pattern ->
             pattern.getValue() == ExpectedPresence.ALWAYS
-                && BoundedGlobMatcher.fnmatch(
-                    sourceDirectory + pattern.getKey(), path, projectFiles));
+                && PathGlobMatcher.fnmatch(sourceDirectory + pattern.getKey(), path, projectFiles));
   }
 
   /// Predicts the data files that setuptools' `include_package_data` option adds to the wheel.
   ///
-  /// @param defaultFiles the source files that other options, such as `packages`, already selected
-  private void addManifestData(Set<String> defaultFiles) {
+  /// @param alreadySelectedFiles the source files that other options, such as `packages`, already
+  ///   selected
+  private void addManifestData(Set<String> alreadySelectedFiles) {
     Optional<Boolean> includePackageData = options.get("include_package_data").evaluateAsBoolean();
     if (!includePackageData.orElse(true)) {
       return;
@@ -325,7 +325,7 @@ final class SetuptoolsFileSelector {
             : new SetuptoolsManifestEvaluator(projectFiles)
                 .applyTo(
                     Stream.concat(
-                            defaultFiles.stream().filter(path -> path.endsWith(".py")),
+                            alreadySelectedFiles.stream().filter(path -> path.endsWith(".py")),
                             manifestFiles)
                         .toList())) {
       ArchiveMemberPaths.ancestorDirectories(path).stream()

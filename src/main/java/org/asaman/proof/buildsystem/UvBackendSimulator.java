@@ -14,7 +14,7 @@ final class UvBackendSimulator implements BuildBackendSimulator {
     TomlTableReader settings = context.pyproject().tableAt("tool.uv.build-backend");
     boolean usesDefaultExcludes =
         !settings.has("default-excludes") || settings.isTrue("default-excludes");
-    List<BoundedGlobMatcher> excludeGlobs =
+    List<PathGlobMatcher> excludeGlobs =
         Stream.of(
                 usesDefaultExcludes ? List.of("__pycache__", "*.pyc", "*.pyo") : List.<String>of(),
                 settings.strings("wheel-exclude"),

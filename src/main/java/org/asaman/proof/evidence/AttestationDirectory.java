@@ -67,12 +67,12 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
   /// earlier summary.
   ///
   /// @param recipe the inputs and settings of the rebuild
-  /// @param votes the results that other trusted builders signed for this wheel
+  /// @param otherBuilderResults the results that other trusted builders signed for this wheel
   public void addRebuildProvenance(
       RebuildRecipe recipe,
       RebuiltWheelInfo rebuiltWheel,
       SlsaProvenance.PublishedWheelComparison publishedWheel,
-      Optional<TrustedBuilderResults> votes) {
+      Optional<TrustedBuilderResults> otherBuilderResults) {
     WheelName wheel = WheelName.parse(publishedWheel.fileName());
     String path =
         attestationPath(
@@ -89,7 +89,7 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
           publishedWheel.sha256(),
           Optional.of(publishedWheel.result()),
           Optional.of(localProvenance),
-          votes,
+          otherBuilderResults,
           publishedWheel.repositoryCheck());
     } else {
       deleteVerificationSummary(wheel);
@@ -120,13 +120,13 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
   ///
   /// @param rebuildResult the result of the local rebuild, if there was one
   /// @param localProvenance the provenance file of that rebuild
-  /// @param votes the results that other trusted builders signed for this wheel
+  /// @param otherBuilderResults the results that other trusted builders signed for this wheel
   public void addVerificationSummary(
       WheelName wheel,
       String sha256,
       Optional<WheelMatchLevel> rebuildResult,
       Optional<TrustedBuilderResults.AttestationStoreFile> localProvenance,
-      Optional<TrustedBuilderResults> votes,
+      Optional<TrustedBuilderResults> otherBuilderResults,
       Optional<GitRepositoryCheckResult> repositoryCheck) {
     if (repositoryCheck
         .filter(checkResult -> checkResult.status() != GitRepositoryCheckResult.Status.VERIFIED)
@@ -136,7 +136,13 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
     }
     InTotoStatement summary =
         SlsaVerificationSummary.createStatement(
-            wheel, sha256, rebuildResult, localProvenance, votes, repositoryCheck, author);
+            wheel,
+            sha256,
+            rebuildResult,
+            localProvenance,
+            otherBuilderResults,
+            repositoryCheck,
+            author);
     write(
         attestationPath(
             wheel, SlsaVerificationSummary.FILE_NAME_LABEL, author.shortId(), author.fileSuffix()),

@@ -18,7 +18,7 @@ import org.asaman.formats.evidence.OssRebuildAttestation;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
@@ -70,9 +70,9 @@ public record SlsaProvenance(
   ///
   /// @param result how closely the wheels match if even minor differences count
   /// @param summary the differences in one line
-  /// @param resultIgnoringNotes how closely the wheels match if minor differences are ignored;
-  ///   empty if no better than `result`
-  /// @param notes the minor differences, one line each
+  /// @param lenientResult how closely the wheels match if minor differences are ignored; empty if
+  ///   no better than `result`
+  /// @param minorDifferences the minor differences, one line each
   /// @param hasDifferentInstructions true if the machine code uses different instructions but was
   ///   proven to behave the same
   /// @param rulesVersion the version of asaman's verification rules, or 0 if unknown
@@ -82,8 +82,8 @@ public record SlsaProvenance(
       String sha256,
       WheelMatchLevel result,
       String summary,
-      Optional<WheelMatchLevel> resultIgnoringNotes,
-      List<String> notes,
+      Optional<WheelMatchLevel> lenientResult,
+      List<String> minorDifferences,
       boolean hasDifferentInstructions,
       int rulesVersion,
       Optional<GitRepositoryCheckResult> repositoryCheck) {}
@@ -199,11 +199,13 @@ public record SlsaProvenance(
     if (comparison.hasDifferentInstructions()) {
       byproduct
           .withObjectProperty("annotations")
-          .put(MismatchOrFailureCause.OTHER_INSTRUCTIONS.toString(), true);
+          .put(VerificationResultCause.OTHER_INSTRUCTIONS.toString(), true);
     }
-    comparison.notes().forEach(note -> byproduct.withArray("/annotations/notes").add(note));
     comparison
-        .resultIgnoringNotes()
+        .minorDifferences()
+        .forEach(note -> byproduct.withArray("/annotations/notes").add(note));
+    comparison
+        .lenientResult()
         .ifPresent(result ->
             byproduct
                 .withObjectProperty("annotations")
@@ -388,7 +390,7 @@ public record SlsaProvenance(
         stringAt(byproduct, "/annotations/what"),
         parseMatchLevel(byproduct.at("/annotations/" + RESULT_IGNORING_NOTES_KEY).asString("")),
         List.of(),
-        byproduct.at("/annotations/" + MismatchOrFailureCause.OTHER_INSTRUCTIONS).asBoolean(false),
+        byproduct.at("/annotations/" + VerificationResultCause.OTHER_INSTRUCTIONS).asBoolean(false),
         byproduct.at("/annotations/rules").asInt(0),
         Optional.empty());
   }

@@ -31,14 +31,14 @@ final class SlsaVerificationSummary {
       String sha256,
       Optional<WheelMatchLevel> result,
       Optional<TrustedBuilderResults.AttestationStoreFile> localAttestation,
-      Optional<TrustedBuilderResults> votes,
+      Optional<TrustedBuilderResults> otherBuilderResults,
       Optional<GitRepositoryCheckResult> repositoryCheck,
       AttestationAuthor author) {
     List<TrustedBuilderResults.AttestationStoreFile> statements =
         new ArrayList<>(localAttestation.stream().toList());
-    votes.stream()
-        .flatMap(builderVotes -> builderVotes.confirmingResults().stream())
-        .flatMap(vote -> vote.statement().stream())
+    otherBuilderResults.stream()
+        .flatMap(builderResults -> builderResults.confirmingResults().stream())
+        .flatMap(builderResult -> builderResult.statement().stream())
         .forEach(statements::add);
     ObjectNode predicate = JsonMapper.shared().createObjectNode();
     author.writeIdentity(predicate.putObject("verifier"));

@@ -32,10 +32,10 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.TrustedBuilderResults.BuilderResult;
 import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
 
@@ -149,7 +149,7 @@ public record TrustedAttestationFetcher(
     return publishedWheel
         .filter(wheel -> wheel.source().isPresent())
         .map(wheel ->
-            collectVotes(
+            collectBuilderResults(
                 new WheelQuery(
                     SlsaProvenance.BuildType.REBUILD,
                     wheel.name(),
@@ -159,7 +159,7 @@ public record TrustedAttestationFetcher(
         .orElse(new TrustedBuilderResults(trustConfig.quorum(), requiredLevel, List.of()));
   }
 
-  public TrustedBuilderResults collectVotes(WheelQuery query) {
+  public TrustedBuilderResults collectBuilderResults(WheelQuery query) {
     return new TrustedBuilderResults(
         trustConfig.quorum(),
         requiredLevel,
@@ -167,17 +167,18 @@ public record TrustedAttestationFetcher(
             .filter(builder -> builder.isTrustedFor(query.wheel().name()))
             .filter(builder ->
                 !builder.ossRebuild() || query.buildType() == SlsaProvenance.BuildType.REBUILD)
-            .map(builder -> fetchVote(builder, query))
+            .map(builder -> fetchBuilderResult(builder, query))
             .toList());
   }
 
   /// Downloads a trusted builder's attestations for a wheel, and returns the build result from the
   /// newest valid one. If none is valid, the returned [BuilderResult] holds no result, only the
   /// reason for any rejection.
-  private BuilderResult fetchVote(TrustedBuildersConfig.TrustedBuilder builder, WheelQuery query) {
+  private BuilderResult fetchBuilderResult(
+      TrustedBuildersConfig.TrustedBuilder builder, WheelQuery query) {
     String builderName = builder.name();
     Optional<AttestationRejectedException> lastRejection = Optional.empty();
-    Optional<BuilderResult> latestVote = Optional.empty();
+    Optional<BuilderResult> latestResult = Optional.empty();
     Instant latestTime = Instant.MIN;
     for (VerifyingKey key : builder.keys()) {
       if (unreachableBuilders.contains(builderName)) {
@@ -197,17 +198,18 @@ public record TrustedAttestationFetcher(
                 InTotoStatement.MAX_FILE_BYTES);
         if (content.isPresent()) {
           buildersWithAttestations.add(builderName);
-          TrustedBuilderResults.AttestationStoreFile statement =
+          TrustedBuilderResults.AttestationStoreFile attestationFile =
               new TrustedBuilderResults.AttestationStoreFile(path, Digest.of(content.get()).hash());
           SlsaProvenance provenance =
               builder.ossRebuild()
                   ? SlsaProvenance.readVerifiedOssRebuild(content.get(), key)
                   : SlsaProvenance.readVerified(content.get(), key, query.buildType());
-          BuilderResult vote = evaluateAttestation(builder, provenance, query, statement);
+          BuilderResult builderResult =
+              evaluateAttestation(builder, provenance, query, attestationFile);
           if (provenance.finishTime().isAfter(latestTime)) {
             latestTime = provenance.finishTime();
             attestationSink.accept(content.get());
-            latestVote = Optional.of(vote);
+            latestResult = Optional.of(builderResult);
           }
         }
       } catch (AttestationRejectedException e) {
@@ -221,7 +223,7 @@ public record TrustedAttestationFetcher(
         }
       }
     }
-    return latestVote.orElse(
+    return latestResult.orElse(
         new BuilderResult(
             builderName,
             Optional.empty(),
@@ -243,14 +245,16 @@ public record TrustedAttestationFetcher(
   /// Downloads a trusted builder's version of a wheel that differs from the local build, so that
   /// the two can be compared.
   ///
-  /// @param vote the builder's signed result for the wheel
+  /// @param builderResult the builder's signed result for the wheel
   /// @return the digest of the download in `store`, or empty if the builder has no differing wheel
   ///   or the download fails
-  public Optional<Digest> downloadDifferingWheel(BuilderResult vote, DiskCacheStore store) {
-    return vote.other()
+  public Optional<Digest> downloadDifferingWheel(
+      BuilderResult builderResult, DiskCacheStore store) {
+    return builderResult
+        .other()
         .flatMap(wheel ->
             trustConfig.builders().stream()
-                .filter(builder -> builder.name().equals(vote.builder()))
+                .filter(builder -> builder.name().equals(builderResult.builder()))
                 .findFirst()
                 .flatMap(builder -> downloadWheel(builder, wheel, store)));
   }
@@ -275,30 +279,31 @@ public record TrustedAttestationFetcher(
   ///   wheel or other build inputs
   private BuilderResult evaluateAttestation(
       TrustedBuildersConfig.TrustedBuilder builder,
-      SlsaProvenance provenance,
+      SlsaProvenance attestation,
       WheelQuery query,
-      TrustedBuilderResults.AttestationStoreFile statement)
+      TrustedBuilderResults.AttestationStoreFile attestationFile)
       throws AttestationRejectedException {
-    requireTrustedAndRelevant(builder, provenance, query);
+    requireTrustedAndRelevant(builder, attestation, query);
     WheelMatchLevel result = WheelMatchLevel.MATCH;
     String description = "";
     boolean mayHaveNotes = false;
-    List<MismatchOrFailureCause> causes = new ArrayList<>();
+    List<VerificationResultCause> causes = new ArrayList<>();
     Optional<TrustedBuilderResults.AttestationStoreFile> differingWheel = Optional.empty();
-    if (provenance.comparison().isPresent()) {
-      SlsaProvenance.PublishedWheelComparison comparison = provenance.comparison().get();
+    if (attestation.comparison().isPresent()) {
+      SlsaProvenance.PublishedWheelComparison comparison = attestation.comparison().get();
       rejectUnless(
           comparison.sha256().equals(query.sha256()), AttestationRejectionReason.OTHER_CONTENT);
       WheelMatchLevel attestedLevel =
           strictness.computeEffectiveMatchLevel(
-              comparison.resultIgnoringNotes().orElse(comparison.result()),
-              comparison.resultIgnoringNotes().isPresent());
+              comparison.lenientResult().orElse(comparison.result()),
+              comparison.lenientResult().isPresent());
       // A byte-for-byte match from a build with default options is valid whichever version of the
       // verification rules the builder used.
       boolean dependsOnRules =
           attestedLevel.isAtLeastAsGoodAs(WheelMatchLevel.COMPILED)
               && (attestedLevel != WheelMatchLevel.MATCH
-                  || (strictness == VerificationStrictness.STRICT && !provenance.isPlainRebuild()));
+                  || (strictness == VerificationStrictness.STRICT
+                      && !attestation.isPlainRebuild()));
       rejectUnless(
           !dependsOnRules || strictness.trustsRulesVersion(comparison.rulesVersion()),
           AttestationRejectionReason.OLD_RULES);
@@ -316,21 +321,21 @@ public record TrustedAttestationFetcher(
               ? comparison.summary()
               : VerificationMessageFormatter.OTHER_COMPILER_SUMMARY;
       description = result == WheelMatchLevel.MATCH ? summary : result + ": " + summary;
-      if (result == WheelMatchLevel.MATCH && !provenance.sha256().equals(comparison.sha256())) {
-        causes.add(MismatchOrFailureCause.CLOCK);
+      if (result == WheelMatchLevel.MATCH && !attestation.sha256().equals(comparison.sha256())) {
+        causes.add(VerificationResultCause.CLOCK);
       }
       if (result == WheelMatchLevel.EQUIVALENT && comparison.hasDifferentInstructions()) {
-        causes.add(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
+        causes.add(VerificationResultCause.OTHER_INSTRUCTIONS);
       }
-    } else if (!provenance.sha256().equals(query.sha256())) {
+    } else if (!attestation.sha256().equals(query.sha256())) {
       result = WheelMatchLevel.DIFFERS;
       description = "built a different wheel from the same source";
       String path =
-          statement.path().replace(InTotoStatement.SUFFIX, AttestationDirectory.WHEEL_SUFFIX);
+          attestationFile.path().replace(InTotoStatement.SUFFIX, AttestationDirectory.WHEEL_SUFFIX);
       differingWheel =
-          Optional.of(new TrustedBuilderResults.AttestationStoreFile(path, provenance.sha256()));
+          Optional.of(new TrustedBuilderResults.AttestationStoreFile(path, attestation.sha256()));
     } else if (query.expectedInputs().isPresent()) {
-      requireExpectedInputs(provenance, query.expectedInputs().get());
+      requireExpectedInputs(attestation, query.expectedInputs().get());
     }
     // Attach the attestation for republishing only if the build used the sdist and no differences
     // were tolerated. Other attestations prove too little.
@@ -338,8 +343,8 @@ public record TrustedAttestationFetcher(
         builder.name(),
         Optional.of(result),
         description,
-        provenance.sdistSha256().isPresent() && !mayHaveNotes
-            ? Optional.of(statement)
+        attestation.sdistSha256().isPresent() && !mayHaveNotes
+            ? Optional.of(attestationFile)
             : Optional.empty(),
         differingWheel,
         causes,

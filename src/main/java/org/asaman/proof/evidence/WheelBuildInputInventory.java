@@ -49,10 +49,10 @@ public record WheelBuildInputInventory(
 
   /// Lists the build dependencies, Rust crates and native libraries that went into a wheel.
   ///
-  /// @param bundlesLibraries true if the project runs auditwheel on its wheels, which makes
+  /// @param usesAuditwheel true if the project runs auditwheel on its wheels, which makes
   ///   auditwheel a build dependency too
   public static WheelBuildInputInventory of(
-      String fileName, SbomWheelEntry wheelWithInputs, boolean bundlesLibraries) {
+      String fileName, SbomWheelEntry wheelWithInputs, boolean usesAuditwheel) {
     SbomPythonPackage wheel = wheelWithInputs.wheel();
     if (wheelWithInputs.isPublished()) {
       return forUnknownBuild(fileName, wheel.sha256(), wheel.file());
@@ -66,7 +66,7 @@ public record WheelBuildInputInventory(
                     .map(dependency ->
                         SbomComponent.purl("pypi", dependency.name(), dependency.version())),
                 AuditwheelDownloader.PINS.stream()
-                    .filter(_ -> bundlesLibraries && !isPure)
+                    .filter(_ -> usesAuditwheel && !isPure)
                     .map(dependency ->
                         SbomComponent.purl(
                             "pypi", dependency.name().value(), dependency.version().toString())),

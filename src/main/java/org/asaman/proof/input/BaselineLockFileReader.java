@@ -45,15 +45,15 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.LoosenedSettingsReport;
 import org.asaman.proof.result.LoosenedVerificationSetting;
-import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
 
 /// Reads the earlier versions of the lock and requirements files for `verify --since`. If a file
 /// cannot be compared reliably, all of its dependencies count as new.
 public final class BaselineLockFileReader {
-  private final BaselineRevision baseline;
+  private final EarlierLockFileRevision baseline;
   private final PythonInterpreter python;
-  private final GroupAndExtraSelection selection;
+  private final GroupAndExtraSelection commandLineSelection;
   private final Set<Release> otherPlatformReleases;
   private final ProgressListener listener;
   private final Set<LoosenedVerificationSetting> loosenedSettings = new LinkedHashSet<>();
@@ -62,20 +62,20 @@ public final class BaselineLockFileReader {
 
   /// Creates a reader for the lock files as they were at `baseline`.
   ///
-  /// @param selection the dependency groups and extras given on the command line; those from a
-  ///   settings file must not be included
+  /// @param commandLineSelection the dependency groups and extras given on the command line; those
+  ///   from a settings file must not be included
   /// @param otherPlatformReleases the releases in the current lock files that are installed only on
   ///   other platforms
   public BaselineLockFileReader(
-      BaselineRevision baseline,
+      EarlierLockFileRevision baseline,
       PythonInterpreter python,
-      GroupAndExtraSelection selection,
+      GroupAndExtraSelection commandLineSelection,
       Set<Release> otherPlatformReleases,
       ProgressListener listener) {
     this.otherPlatformReleases = otherPlatformReleases;
     this.baseline = baseline;
     this.python = python;
-    this.selection = selection;
+    this.commandLineSelection = commandLineSelection;
     this.listener = listener;
   }
 
@@ -93,7 +93,7 @@ public final class BaselineLockFileReader {
                 .resolveSibling("")
                 .toRealPath()
                 .resolve(String.valueOf(absolutePath.getFileName()));
-        BaselineRevision.FileSnapshot snapshot =
+        EarlierLockFileRevision.FileSnapshot snapshot =
             baseline.extractAtMergeBase(
                 currentFile, scratch.path().toRealPath(), deduplicatingListener);
         List<DependencyToVerify> inputBaseline =
@@ -103,7 +103,7 @@ public final class BaselineLockFileReader {
         baselineDependencies.addAll(inputBaseline);
         baselineKeysByProject
             .computeIfAbsent(computeProjectKey(input), _ -> new HashSet<>())
-            .addAll(inputBaseline.stream().map(DependencyToVerify::allowedFilesKey).toList());
+            .addAll(inputBaseline.stream().map(DependencyToVerify::deduplicationKey).toList());
         if (inputBaseline.isEmpty()) {
           listDependenciesOnAllPlatforms(input)
               .forEach(dependency -> releasesToRecheck.add(dependency.release()));
@@ -120,12 +120,12 @@ public final class BaselineLockFileReader {
               baselineKeysByProject.size() > 1
                   && !baselineKeysByProject
                       .getOrDefault(computeProjectKey(input), Set.of())
-                      .contains(dependency.allowedFilesKey()))
+                      .contains(dependency.deduplicationKey()))
           .forEach(dependency -> releasesToRecheck.add(dependency.release()));
     }
     baselineDependencies.removeIf(dependency -> releasesToRecheck.contains(dependency.release()));
     return new LockFileChangeDetector(
-        new SettingsLoosenedSinceBaseline(baseline.reference(), List.copyOf(loosenedSettings)),
+        new LoosenedSettingsReport(baseline.reference(), List.copyOf(loosenedSettings)),
         baselineDependencies,
         baselineLines,
         baselineDirectLines);
@@ -143,7 +143,7 @@ public final class BaselineLockFileReader {
         otherPlatformReleases.isEmpty()
             ? List.of()
             : OtherPlatformRequirementFinder.findRequirements(
-                input, selection.withAllGroups().withAllExtras());
+                input, commandLineSelection.withAllGroups().withAllExtras());
     return Stream.concat(
         listDependencies(input),
         otherPlatformLines.stream().flatMap(line -> DependencyToVerify.of(line).stream()));
@@ -177,7 +177,7 @@ public final class BaselineLockFileReader {
   private List<DependencyToVerify> readBaselineFromRevision(
       InterpreterFilteredRequirements input,
       Path currentFile,
-      BaselineRevision.FileSnapshot snapshot)
+      EarlierLockFileRevision.FileSnapshot snapshot)
       throws IOException {
     ProjectConfig currentConfig =
         UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(currentFile));
@@ -196,7 +196,7 @@ public final class BaselineLockFileReader {
         return treatAllAsNew(input, baseline + " does not contain this file");
       }
       snapshot.extractIncludedFiles(
-          new DependencyFileReader(baseline.environment(), python::markers, selection));
+          new DependencyFileReader(baseline.environment(), python::markers, commandLineSelection));
       InterpreterFilteredRequirements baselineInput =
           readRequirements(snapshot.file(), baselineConfig.verify());
       if (!checkIndexesUnchanged(
@@ -234,7 +234,7 @@ public final class BaselineLockFileReader {
   private ProjectSettingsComparer compareSettings(
       ProjectConfig baselineConfig,
       ProjectConfig currentConfig,
-      BaselineRevision.FileSnapshot snapshot) {
+      EarlierLockFileRevision.FileSnapshot snapshot) {
     Path file =
         Path.of(
             currentConfig.file().isEmpty()
@@ -255,7 +255,7 @@ public final class BaselineLockFileReader {
 
   private InterpreterFilteredRequirements readRequirements(Path file, VerificationConfig settings) {
     GroupAndExtraSelection effectiveSelection =
-        selection.withAll(
+        commandLineSelection.withAll(
             settings.isEnabled(BooleanVerificationSetting.ALL_GROUPS),
             settings.isEnabled(BooleanVerificationSetting.ALL_EXTRAS));
     InterpreterFilteredRequirements input =
@@ -383,7 +383,7 @@ public final class BaselineLockFileReader {
 
   private List<DependencyToVerify> warnBaselineUnreadable(
       InterpreterFilteredRequirements input,
-      BaselineRevision.FileSnapshot snapshot,
+      EarlierLockFileRevision.FileSnapshot snapshot,
       AsamanException cause) {
     return treatAllAsNew(
         input,

@@ -13,22 +13,22 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.result.DependencyToVerify;
-import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
+import org.asaman.proof.result.LoosenedSettingsReport;
 
 /// Decides which dependencies `verify --since` can skip because they are unchanged from an earlier
 /// lock file, the baseline. A requirement without hashes is compared by version.
 ///
 /// @param loosenedSettings the verification settings that have become less strict since the
 ///   baseline
-/// @param baselineDependencies the baseline's dependencies that may be skipped if unchanged
+/// @param skippableDependencies the baseline's dependencies that may be skipped if unchanged
 /// @param baselineLines all requirements of the baseline
-/// @param baselineDirectLines the baseline's requirements against which Git and URL dependencies
-///   are compared
+/// @param skippableUrlLines the baseline's requirements against which Git and URL dependencies are
+///   compared
 public record LockFileChangeDetector(
-    SettingsLoosenedSinceBaseline loosenedSettings,
-    List<DependencyToVerify> baselineDependencies,
+    LoosenedSettingsReport loosenedSettings,
+    List<DependencyToVerify> skippableDependencies,
     List<RequirementLine> baselineLines,
-    List<RequirementLine> baselineDirectLines) {
+    List<RequirementLine> skippableUrlLines) {
   /// Returns true if a git or URL dependency is pinned to the same commit or hashes as in the
   /// baseline lock file.
   public boolean isUnchanged(RequirementLine currentLine) {
@@ -38,7 +38,7 @@ public record LockFileChangeDetector(
             : currentLine.target() instanceof RequirementTarget.Url
                 && !currentLine.hashes().isEmpty();
     return isPinned
-        && baselineDirectLines.stream()
+        && skippableUrlLines.stream()
             .anyMatch(oldLine ->
                 oldLine.target().equals(currentLine.target())
                     && oldLine.hashes().equals(currentLine.hashes()));
@@ -95,7 +95,7 @@ public record LockFileChangeDetector(
   }
 
   private Stream<DependencyToVerify> findInBaseline(DependencyToVerify currentDependency) {
-    return baselineDependencies.stream()
+    return skippableDependencies.stream()
         .filter(oldDependency ->
             oldDependency.release().equals(currentDependency.release())
                 && oldDependency.index().equals(currentDependency.index()));

@@ -29,14 +29,15 @@ record LockFileHashCheck(
     List<UnavailableDistributionFile> unavailableFiles,
     List<String> otherPlatformWheels,
     List<Hash> surplusHashes) {
-  /// Compares a dependency's locked hashes with the `files` on the index. Throws on a
+  /// Compares a dependency's locked hashes with the `indexFiles` on the index. Throws on a
   /// contradiction, such as a file whose hash differs from the locked one.
   ///
   /// @param unconfiguredIndex present if the lock file names an index other than the configured
-  ///   ones. A different hash is then no contradiction, because `files` come from another index.
+  ///   ones. A different hash is then no contradiction, because `indexFiles` come from another
+  ///   index.
   static LockFileHashCheck check(
       DependencyToVerify dependency,
-      List<DistributionFile> files,
+      List<DistributionFile> indexFiles,
       InstallableWheelNameMatcher nameMatcher,
       Optional<LockedPackageIndex> unconfiguredIndex,
       boolean includesAllPlatforms) {
@@ -46,13 +47,13 @@ record LockFileHashCheck(
       String name = lockedFile.name();
       List<Hash> lockedHashes = List.of(lockedFile.hash());
       List<DistributionFile> sameNameFiles =
-          files.stream().filter(file -> file.filename().equals(name)).toList();
+          indexFiles.stream().filter(file -> file.filename().equals(name)).toList();
       boolean isForOtherPlatform = !includesAllPlatforms && nameMatcher.isForOtherPlatform(name);
       if (name.isEmpty()
           || sameNameFiles.stream().anyMatch(file -> file.hasAnyHash(lockedHashes))) {
         continue;
       }
-      boolean isRenamed = files.stream().anyMatch(file -> file.hasAnyHash(lockedHashes));
+      boolean isRenamed = indexFiles.stream().anyMatch(file -> file.hasAnyHash(lockedHashes));
       boolean isReplaced =
           !sameNameFiles.isEmpty()
               && sameNameFiles.stream().noneMatch(file -> file.mayHaveAnyHash(lockedHashes));
@@ -68,17 +69,17 @@ record LockFileHashCheck(
             new UnavailableDistributionFile(name, lockedHashes, unconfiguredIndex));
       }
     }
-    List<Hash> unmatchedHashes = findUnmatchedHashes(dependency, files);
+    List<Hash> unmatchedHashes = findUnmatchedHashes(dependency, indexFiles);
     if (!unmatchedHashes.isEmpty()) {
       if (unconfiguredIndex.isEmpty()
-          && (hasOnlyUnlockedFiles(files, dependency)
+          && (hasOnlyUnlockedFiles(indexFiles, dependency)
               || hasOnlyUnlockedFiles(
-                  files.stream().filter(nameMatcher::isInstallable).toList(), dependency))) {
+                  indexFiles.stream().filter(nameMatcher::isInstallable).toList(), dependency))) {
         throw createHashMismatchError(dependency, unmatchedHashes.getFirst(), Optional.empty());
       }
       if (!includesAllPlatforms
           && unconfiguredIndex.isEmpty()
-          && locksAllInstallableFiles(dependency, files, nameMatcher)) {
+          && locksAllInstallableFiles(dependency, indexFiles, nameMatcher)) {
         return new LockFileHashCheck(unavailableFiles, otherPlatformWheels, unmatchedHashes);
       }
       unavailableFiles.add(new UnavailableDistributionFile("", unmatchedHashes, unconfiguredIndex));

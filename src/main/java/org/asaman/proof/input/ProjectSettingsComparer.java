@@ -108,7 +108,7 @@ final class ProjectSettingsComparer {
   /// Returns true if the old settings tolerated a verification failure of this package that the
   /// current settings do not.
   boolean hasLostExemption(ProjectName name) {
-    return findUncoveredAllowEntries(baselineConfig.verify(), currentConfig.verify())
+    return findExemptionsOnlyIn(baselineConfig.verify(), currentConfig.verify())
             .anyMatch(removedEntry -> removedEntry.name().equals(name))
         || packagesWithRevokedAcceptance.contains(name);
   }
@@ -131,7 +131,7 @@ final class ProjectSettingsComparer {
 
   private void compareVerifySettings(
       VerificationConfig oldSettings, VerificationConfig newSettings) {
-    findUncoveredAllowEntries(newSettings, oldSettings)
+    findExemptionsOnlyIn(newSettings, oldSettings)
         .forEach(entry ->
             recordLoosenedSetting(
                 Kind.ALLOW_ENTRY,
@@ -177,7 +177,7 @@ final class ProjectSettingsComparer {
 
   /// Returns the entries of the `allow` list in `settings` that tolerate a verification failure
   /// that `otherSettings` does not.
-  private static Stream<VerificationConfig.AllowEntry> findUncoveredAllowEntries(
+  private static Stream<VerificationConfig.AllowEntry> findExemptionsOnlyIn(
       VerificationConfig settings, VerificationConfig otherSettings) {
     return settings.allow().stream()
         .filter(entry ->

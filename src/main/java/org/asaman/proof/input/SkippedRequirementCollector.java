@@ -72,7 +72,7 @@ public record SkippedRequirementCollector(
   /// unlisted dependencies.
   ///
   /// @param skippedFiles the files that were skipped within the verified releases
-  public VerificationScope reportCoverage(
+  public VerificationScope reportSkippedItems(
       List<WheelVerificationResult> results, List<VerificationScope.SkippedItem> skippedFiles) {
     List<DistributionFileId> artifacts =
         results.stream().map(WheelVerificationResult::artifact).toList();

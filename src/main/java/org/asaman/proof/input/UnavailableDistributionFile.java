@@ -10,8 +10,8 @@ import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -47,8 +47,8 @@ public record UnavailableDistributionFile(
             describe(),
             List.of(
                 isValidName(filename)
-                    ? MismatchOrFailureCause.NOT_IN_INDEX
-                    : MismatchOrFailureCause.UNREADABLE),
+                    ? VerificationResultCause.NOT_IN_INDEX
+                    : VerificationResultCause.UNREADABLE),
             remarks));
   }
 

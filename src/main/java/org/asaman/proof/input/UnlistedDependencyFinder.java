@@ -35,16 +35,16 @@ public record UnlistedDependencyFinder(
 
   private record ProjectWithExtras(ProjectName name, Set<String> extras) {}
 
-  /// Returns a map from each dependency that is missing from `lines` to one project that requires
-  /// it.
+  /// Returns a map from each dependency that is missing from `listedRequirements` to one project
+  /// that requires it.
   SortedMap<ProjectName, ProjectName> find(
-      List<RequirementLine> lines, List<DistributionFileId> artifacts) {
-    Map<String, List<DistributionFileId>> artifactsByProject =
-        artifacts.stream()
+      List<RequirementLine> listedRequirements, List<DistributionFileId> wheels) {
+    Map<String, List<DistributionFileId>> wheelsByProject =
+        wheels.stream()
             .collect(Collectors.groupingBy(artifact -> ProjectName.normalize(artifact.name())));
     Set<ProjectName> listedProjects = new HashSet<>();
     Deque<ProjectWithExtras> queue = new ArrayDeque<>();
-    for (RequirementLine line : lines) {
+    for (RequirementLine line : listedRequirements) {
       line.target()
           .name()
           .ifPresent(name -> {
@@ -54,14 +54,14 @@ public record UnlistedDependencyFinder(
     }
     // Download no wheels if the requirements have hashes: pip then rejects unlisted dependencies
     // itself, and a cached run must work offline.
-    boolean mayDownload = lines.stream().allMatch(line -> line.hashes().isEmpty());
+    boolean mayDownload = listedRequirements.stream().allMatch(line -> line.hashes().isEmpty());
     SortedMap<ProjectName, ProjectName> dependentsByUnlistedName = new TreeMap<>();
     Set<ProjectWithExtras> seen = new HashSet<>(queue);
     Set<String> unreadableReleases = new TreeSet<>();
     while (!queue.isEmpty()) {
       ProjectWithExtras project = queue.remove();
       List<Requirement> requirements =
-          artifactsByProject.getOrDefault(project.name().value(), List.of()).stream()
+          wheelsByProject.getOrDefault(project.name().value(), List.of()).stream()
               .flatMap(wheel ->
                   readRequirements(wheel, project.extras(), mayDownload, unreadableReleases)
                       .stream())
@@ -70,7 +70,7 @@ public record UnlistedDependencyFinder(
         ProjectWithExtras dependency =
             new ProjectWithExtras(requirement.name(), requirement.extras());
         if (!listedProjects.contains(requirement.name())
-            && !artifactsByProject.containsKey(requirement.name().value())) {
+            && !wheelsByProject.containsKey(requirement.name().value())) {
           dependentsByUnlistedName.putIfAbsent(requirement.name(), project.name());
         } else if (seen.add(dependency)) {
           queue.add(dependency);

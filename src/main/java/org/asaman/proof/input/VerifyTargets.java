@@ -49,7 +49,7 @@ public record VerifyTargets(
     List<VirtualEnvironment> environments,
     List<WheelVerificationResult> unverifiableResults,
     List<VerificationScope.SkippedItem> skippedPackages,
-    Optional<BaselineRevision> baseline,
+    Optional<EarlierLockFileRevision> baseline,
     ResolvedInputs resolvedInputs) {
 
   /// The information gathered from reading the lock and requirements files.
@@ -106,7 +106,7 @@ public record VerifyTargets(
 
   /// Returns a copy that verifies only the dependencies that were added or changed since
   /// `newBaseline`.
-  public VerifyTargets withBaseline(BaselineRevision newBaseline) {
+  public VerifyTargets withBaseline(EarlierLockFileRevision newBaseline) {
     return new VerifyTargets(
         dependencyFiles,
         pipedFiles,
@@ -127,7 +127,7 @@ public record VerifyTargets(
   public VerifyTargets withWheel(Path path) {
     List<WheelToVerify> newWheelsAndRecipes = new ArrayList<>(wheelsAndRecipes);
     List<WheelWithBuildRecord> newWheelsWithRecords = new ArrayList<>(wheelsWithRecords);
-    VerifyTargetsParser.addWheel(
+    VerifyCommandArgumentParser.addWheel(
         path, /* isExplicitlyNamed= */ false, newWheelsAndRecipes, newWheelsWithRecords);
     return new VerifyTargets(
         dependencyFiles,
@@ -165,12 +165,12 @@ public record VerifyTargets(
   /// Returns a test for whether a package name may appear in a lock or requirements file that this
   /// run did not read. [VerifyTargetsResolver] must have run first.
   ///
-  /// @param settingsLookupPath a file in the project directory, such as `pyproject.toml`
-  public Predicate<ProjectName> mayBeListedInUnreadFiles(Path settingsLookupPath) {
+  /// @param projectFile a file in the project directory, such as `pyproject.toml`
+  public Predicate<ProjectName> mayBeListedInUnreadFiles(Path projectFile) {
     if (dependencyFiles.isEmpty() || !pipedFiles.isEmpty()) {
       return _ -> true;
     }
-    Path directory = settingsLookupPath.resolveSibling("");
+    Path directory = projectFile.resolveSibling("");
     String unreadFilesText =
         Stream.of(
                 ProjectDependencyFiles.glob(directory, "*.{txt,in,lock}"),
@@ -230,7 +230,7 @@ public record VerifyTargets(
   }
 
   /// Returns the wheels in this run that asaman built, including those from `asaman sync`.
-  public List<WheelWithBuildRecord> locallyBuiltWheels(SyncOutputCheckResults syncResults) {
+  public List<WheelWithBuildRecord> locallyBuiltWheels(SyncCommandFileCheckResults syncResults) {
     return Stream.concat(
             wheelsWithRecords.stream(),
             syncResults.wheels().stream()

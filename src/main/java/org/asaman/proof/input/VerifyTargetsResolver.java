@@ -217,7 +217,7 @@ public final class VerifyTargetsResolver {
 
   private void removeDuplicateDependencies() {
     Set<List<?>> seen = new HashSet<>();
-    dependencies.removeIf(dependency -> !seen.add(dependency.allowedFilesKey()));
+    dependencies.removeIf(dependency -> !seen.add(dependency.deduplicationKey()));
   }
 
   private void warnOfUnreadFiles(

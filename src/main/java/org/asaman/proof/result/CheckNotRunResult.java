@@ -10,14 +10,14 @@ import org.asaman.formats.problem.Message;
 /// @param causes the reasons that prevented the check, such as a missing sdist
 public record CheckNotRunResult(
     String summary,
-    List<MismatchOrFailureCause> causes,
+    List<VerificationResultCause> causes,
     List<String> remarks,
     List<VerificationFinding> findings,
     Optional<Message> explanation)
     implements WheelToSdistComparisonResult, SdistToCommitComparisonResult {
   public CheckNotRunResult(
       String summary,
-      List<MismatchOrFailureCause> causes,
+      List<VerificationResultCause> causes,
       List<String> remarks,
       List<VerificationFinding> findings) {
     this(summary, causes, remarks, findings, Optional.empty());

@@ -57,7 +57,7 @@ public record DependencyToVerify(
 
   /// Returns a key for removing duplicate dependencies. The key ignores where a dependency is
   /// listed.
-  public List<?> allowedFilesKey() {
+  public List<?> deduplicationKey() {
     return List.of(release, Set.copyOf(hashes), files, index);
   }
 }

@@ -99,11 +99,11 @@ public final class DiffPreviewSelector {
   private static List<String> findPublishedOnlyLines(VerificationFinding finding) {
     Optional<String> addedLine =
         finding
-            .headlineDetail()
+            .messageDetail()
             .filter(detail ->
-                detail instanceof FindingHeadlineDetail.AddedLine
+                detail instanceof FindingMessageDetail.AddedLine
                     && finding.type() != FindingType.NOT_IN_COMMIT)
-            .map(FindingHeadlineDetail::text);
+            .map(FindingMessageDetail::text);
     boolean isUnrecognizedInstalledFile =
         finding.type() == FindingType.INSTALLED_LAUNCHER
             || finding.type() == FindingType.INSTALLED_OWN_FILE;

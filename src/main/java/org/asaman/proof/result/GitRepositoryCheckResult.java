@@ -130,7 +130,7 @@ public record GitRepositoryCheckResult(
         " names none; if it is the right one, add it to [tool.asaman.verify.repositories]";
 
     /// Creates the problem that an earlier version of the package names no repository.
-    public static RepositoryProblem ofNewRepository(Version earlierVersion) {
+    public static RepositoryProblem ofUnconfirmedRepository(Version earlierVersion) {
       return new RepositoryProblem(
           ProblemReason.NEW_REPOSITORY, earlierVersion + NO_EARLIER_REPOSITORY_SUFFIX);
     }

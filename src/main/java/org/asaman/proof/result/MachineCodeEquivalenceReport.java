@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
-import org.asaman.proof.compare.machinecode.PublishedOrRebuilt;
+import org.asaman.proof.compare.machinecode.PublishedOrRebuiltFile;
 
 /// The result of trying to prove that a published binary is equivalent to the rebuilt binary.
 ///
@@ -21,7 +21,7 @@ import org.asaman.proof.compare.machinecode.PublishedOrRebuilt;
 public record MachineCodeEquivalenceReport(
     Optional<ElfEquivalenceResult.Cause> cause,
     String where,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PublishedOrRebuilt> side,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PublishedOrRebuiltFile> side,
     int equal,
     int rewritten,
     int functions,
@@ -62,7 +62,7 @@ public record MachineCodeEquivalenceReport(
   public String describe(String publishedLabel, String rebuiltLabel) {
     String fileLabel =
         side.map(failedSide ->
-                failedSide == PublishedOrRebuilt.PUBLISHED ? publishedLabel : rebuiltLabel)
+                failedSide == PublishedOrRebuiltFile.PUBLISHED ? publishedLabel : rebuiltLabel)
             .orElse("one of the files");
     List<String> parts = new ArrayList<>();
     if (functions > 0) {

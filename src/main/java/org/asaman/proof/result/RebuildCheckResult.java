@@ -14,7 +14,7 @@ public record RebuildCheckResult(
     String summary,
     boolean timestampsCopied,
     boolean passesWithNotes,
-    List<MismatchOrFailureCause> causes,
+    List<VerificationResultCause> causes,
     List<String> remarks,
     List<VerificationFinding> findings,
     Optional<Message> explanation)
@@ -24,7 +24,7 @@ public record RebuildCheckResult(
       String summary,
       boolean timestampsCopied,
       boolean passesWithNotes,
-      List<MismatchOrFailureCause> causes,
+      List<VerificationResultCause> causes,
       List<String> remarks,
       List<VerificationFinding> findings) {
     this(
@@ -41,7 +41,7 @@ public record RebuildCheckResult(
   /// Creates the result for a rebuilt wheel that is identical to the published wheel except for
   /// file timestamps.
   public static RebuildCheckResult ofMatchExceptTimestamps(
-      List<MismatchOrFailureCause> causes,
+      List<VerificationResultCause> causes,
       List<String> remarks,
       List<VerificationFinding> findings) {
     return new RebuildCheckResult(

@@ -35,7 +35,7 @@ public record TrustedBuilderResults(
       Optional<AttestationStoreFile> statement,
       Optional<AttestationStoreFile> other,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
-          List<MismatchOrFailureCause> causes,
+          List<VerificationResultCause> causes,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refused) {}
 
   /// A file in a builder's attestation directory. The path is relative to that directory.
@@ -93,18 +93,19 @@ public record TrustedBuilderResults(
               .map(BuilderResult::builder)
               .collect(Collectors.joining(", ", " (", ")")));
     }
-    groupDissentersByReason()
+    groupDisagreeingBuildersByReason()
         .forEach((reason, builders) -> text.append("; " + builders + ": " + reason));
     return text.toString();
   }
 
   /// Groups the other builders that did not confirm the wheel by their reason. Each map value is a
   /// list of names, such as `alice, bob`.
-  public SortedMap<String, String> groupDissentersByReason() {
-    return groupDissentersByReason(_ -> true);
+  public SortedMap<String, String> groupDisagreeingBuildersByReason() {
+    return groupDisagreeingBuildersByReason(_ -> true);
   }
 
-  public SortedMap<String, String> groupDissentersByReason(Predicate<BuilderResult> resultFilter) {
+  public SortedMap<String, String> groupDisagreeingBuildersByReason(
+      Predicate<BuilderResult> resultFilter) {
     return votes.stream()
         .filter(resultFilter)
         .filter(builderResult ->
@@ -152,21 +153,21 @@ public record TrustedBuilderResults(
   /// Combines the results of all trusted builders into one result for the wheel.
   public WheelToSdistComparisonResult toComparisonResult() {
     if (quorumMatchLevel() == WheelMatchLevel.MATCH
-        && hasConfirmationWithCause(MismatchOrFailureCause.CLOCK)) {
+        && hasConfirmationWithCause(VerificationResultCause.CLOCK)) {
       return RebuildCheckResult.ofMatchExceptTimestamps(List.of(), List.of(), List.of());
     }
     return quorumMatchLevel() == WheelMatchLevel.EQUIVALENT
-            && hasConfirmationWithCause(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+            && hasConfirmationWithCause(VerificationResultCause.OTHER_INSTRUCTIONS)
         ? WheelToSdistComparisonResult.of(
             quorumMatchLevel(),
-            MismatchOrFailureCause.OTHER_INSTRUCTIONS.description(),
-            List.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
+            VerificationResultCause.OTHER_INSTRUCTIONS.description(),
+            List.of(VerificationResultCause.OTHER_INSTRUCTIONS),
             List.of(),
             List.of())
         : WheelToSdistComparisonResult.of(quorumMatchLevel(), "");
   }
 
-  private boolean hasConfirmationWithCause(MismatchOrFailureCause cause) {
+  private boolean hasConfirmationWithCause(VerificationResultCause cause) {
     return confirmingResults().stream()
         .anyMatch(builderResult -> builderResult.causes().contains(cause));
   }

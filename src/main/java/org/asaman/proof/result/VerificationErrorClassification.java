@@ -17,31 +17,31 @@ import org.asaman.formats.requirements.Release;
 ///
 /// @param isIntegrityFailure true if a file has the wrong hash or is an invalid wheel
 public record VerificationErrorClassification(
-    MismatchOrFailureCause cause, boolean isIntegrityFailure) {
+    VerificationResultCause cause, boolean isIntegrityFailure) {
   /// Classifies a problem that occurred while verifying a release.
   ///
   /// @throws AsamanException if the problem is not specific to the release
   public static VerificationErrorClassification classify(Problem problem) {
-    MismatchOrFailureCause cause =
+    VerificationResultCause cause =
         switch (problem) {
           case Problem.NotFound notFound ->
               notFound.isUnpublishedSdist()
-                  ? MismatchOrFailureCause.NO_SDIST
-                  : MismatchOrFailureCause.NOT_IN_INDEX;
-          case Problem.InvalidPin _ -> MismatchOrFailureCause.OTHER_INPUTS;
-          case Problem.Quarantined _ -> MismatchOrFailureCause.QUARANTINED;
-          case Problem.StaleLock _, Problem.BuildFailed _ -> MismatchOrFailureCause.BUILD_FAILS;
+                  ? VerificationResultCause.NO_SDIST
+                  : VerificationResultCause.NOT_IN_INDEX;
+          case Problem.InvalidPin _ -> VerificationResultCause.OTHER_INPUTS;
+          case Problem.Quarantined _ -> VerificationResultCause.QUARANTINED;
+          case Problem.StaleLock _, Problem.BuildFailed _ -> VerificationResultCause.BUILD_FAILS;
           case Problem.UnresolvedBuildRequirements resolutionFailure ->
               resolutionFailure.indexUnreachable()
-                  ? MismatchOrFailureCause.NO_ANSWER
-                  : MismatchOrFailureCause.NO_TOOLS;
-          case Problem.BadInterpreter _ -> MismatchOrFailureCause.NO_TOOLS;
+                  ? VerificationResultCause.NO_ANSWER
+                  : VerificationResultCause.NO_TOOLS;
+          case Problem.BadInterpreter _ -> VerificationResultCause.NO_TOOLS;
           case Problem.BadArchive _,
               Problem.InvalidInput _,
               Problem.BadWheel _,
               Problem.HashMismatch _ ->
-              MismatchOrFailureCause.UNREADABLE;
-          case Problem.IndexFailed _, Problem.BadTool _ -> MismatchOrFailureCause.NO_ANSWER;
+              VerificationResultCause.UNREADABLE;
+          case Problem.IndexFailed _, Problem.BadTool _ -> VerificationResultCause.NO_ANSWER;
           default -> throw new AsamanException(problem);
         };
     return new VerificationErrorClassification(
@@ -73,7 +73,7 @@ public record VerificationErrorClassification(
 
   /// Describes the classified problem for a report line that already names the release.
   public Message describe(Problem problem) {
-    return cause == MismatchOrFailureCause.NO_SDIST && problem instanceof Problem.NotFound notFound
+    return cause == VerificationResultCause.NO_SDIST && problem instanceof Problem.NotFound notFound
         ? Message.of("has no source distribution " + notFound.location())
         : ProblemFormatter.message(problem);
   }

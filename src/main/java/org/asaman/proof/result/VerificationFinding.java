@@ -23,7 +23,7 @@ public record VerificationFinding(
     FindingType type,
     FindingCategory category,
     String path,
-    Optional<FindingHeadlineDetail> headlineDetail,
+    Optional<FindingMessageDetail> messageDetail,
     boolean existsInPublished,
     boolean existsInReference,
     List<ArchiveDifference> differences,
@@ -101,7 +101,7 @@ public record VerificationFinding(
 
   /// Returns a copy that is no longer flagged as a note for the user, if the difference is harmless
   /// (as in metadata). Use this only to rank rebuild attempts, never for the final result.
-  public VerificationFinding treatNoteAsHarmless() {
+  public VerificationFinding normalizeForRanking() {
     return isNote() && type.category().matchLevel() != WheelMatchLevel.DIFFERS
         ? withTypeAndCategory(type, type.category())
         : this;
@@ -119,7 +119,7 @@ public record VerificationFinding(
         newType,
         newCategory,
         path,
-        headlineDetail,
+        messageDetail,
         existsInPublished,
         existsInReference,
         differences,
@@ -134,11 +134,11 @@ public record VerificationFinding(
         : this;
   }
 
-  public VerificationFinding withHeadlineDetail(FindingHeadlineDetail detail) {
-    return withHeadlineDetail(Optional.of(detail));
+  public VerificationFinding withMessageDetail(FindingMessageDetail detail) {
+    return withMessageDetail(Optional.of(detail));
   }
 
-  public VerificationFinding withHeadlineDetail(Optional<FindingHeadlineDetail> detail) {
+  public VerificationFinding withMessageDetail(Optional<FindingMessageDetail> detail) {
     return new VerificationFinding(
         type,
         category,
@@ -161,7 +161,7 @@ public record VerificationFinding(
         type,
         category,
         path,
-        headlineDetail,
+        messageDetail,
         existsInPublished,
         existsInReference,
         differences,
@@ -175,7 +175,7 @@ public record VerificationFinding(
         type,
         category,
         path,
-        headlineDetail,
+        messageDetail,
         existsInPublished,
         existsInReference,
         differences,
@@ -185,12 +185,12 @@ public record VerificationFinding(
   }
 
   /// Returns a copy with the given differences and without the file excerpt.
-  public VerificationFinding withOnlyDifferences(List<ArchiveDifference> newDifferences) {
+  public VerificationFinding withDifferencesAndNoExcerpt(List<ArchiveDifference> newDifferences) {
     return new VerificationFinding(
         type,
         category,
         path,
-        headlineDetail,
+        messageDetail,
         existsInPublished,
         existsInReference,
         newDifferences,
@@ -210,7 +210,7 @@ public record VerificationFinding(
         type,
         category,
         path,
-        headlineDetail,
+        messageDetail,
         existsInPublished,
         existsInReference,
         allDifferences,

@@ -46,16 +46,16 @@ public final class VerificationMessageFormatter {
       WheelMatchLevel matchLevel,
       List<VerificationFinding> findings,
       List<String> remarks,
-      List<MismatchOrFailureCause> causes) {
+      List<VerificationResultCause> causes) {
     return switch (matchLevel) {
       case MATCH -> "";
       case REPACKED -> "only the archive or the package's description differs";
       case EQUIVALENT ->
-          causes.contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
-              ? MismatchOrFailureCause.OTHER_INSTRUCTIONS.description()
+          causes.contains(VerificationResultCause.OTHER_INSTRUCTIONS)
+              ? VerificationResultCause.OTHER_INSTRUCTIONS.description()
               : "its machine code has the same instructions and data as a rebuild";
       case COMPILED ->
-          causes.contains(MismatchOrFailureCause.NOT_PROVEN)
+          causes.contains(VerificationResultCause.NOT_PROVEN)
               ? remarks.getFirst()
               : OTHER_COMPILER_SUMMARY;
       case DIFFERS, UNKNOWN ->
@@ -121,7 +121,7 @@ public final class VerificationMessageFormatter {
               : "is missing, but a rebuild has it";
       case GZIP -> "was packed with gzip after the build";
       case METADATA, ENTRY_POINTS_FORMAT ->
-          finding.headlineDetail().isPresent()
+          finding.messageDetail().isPresent()
               ? "differs in spelling or order, which may affect installers"
               : "describes the package differently";
       case WHEEL_TAGS, SBOM, BUILD_NOTE, SOURCE_DOCUMENT -> "describes the package differently";
@@ -151,7 +151,7 @@ public final class VerificationMessageFormatter {
           "is malformed, or lists other packages' files, which uninstalling would delete";
       case MISPLACED_FILE ->
           "equals "
-              + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("a file")
+              + finding.messageDetail().map(FindingMessageDetail::text).orElse("a file")
               + " of the source distribution, but the project's layout does not install it here";
       case UNEXPECTED_MACHINE_CODE ->
           "is machine code that nothing in the source distribution accounts for";
@@ -161,7 +161,7 @@ public final class VerificationMessageFormatter {
       case MISSING_MODULE -> "is missing, but the source distribution has it";
       case GENERATED_FILE ->
           "does not match what a build generates from "
-              + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("its input");
+              + finding.messageDetail().map(FindingMessageDetail::text).orElse("its input");
       case MALFORMED_METADATA -> "is missing or malformed";
       case NOT_IN_COMMIT ->
           "is not in the commit"
@@ -170,7 +170,7 @@ public final class VerificationMessageFormatter {
                   : "");
       case CHANGED_SINCE_COMMIT -> describeChangedFile(finding, "the commit");
       case CHANGED_SINCE_ACCEPTED -> describeChangedFile(finding, "the accepted file");
-      case NEW_IN_UPDATE -> finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("");
+      case NEW_IN_UPDATE -> finding.messageDetail().map(FindingMessageDetail::text).orElse("");
       case ONLY_IN_COMMIT -> "is missing, but the commit has it";
       case NOT_DECLARED_IN_COMMIT ->
           "differs from what the commit declares" + formatDetailSuffix(finding);
@@ -187,9 +187,9 @@ public final class VerificationMessageFormatter {
       case INSTALLED_PYTHON -> "is not the environment's base Python";
       case INSTALLED_BYTECODE ->
           "is not the bytecode of "
-              + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("its module");
+              + finding.messageDetail().map(FindingMessageDetail::text).orElse("its module");
       case OTHER_BUILDER -> describeBuilderMismatch(finding);
-      case UNNAMED -> finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("");
+      case UNNAMED -> finding.messageDetail().map(FindingMessageDetail::text).orElse("");
       case RECORD -> "lists different hashes";
       case ARCHIVE -> describeArchiveDifferences(finding);
     };
@@ -200,8 +200,8 @@ public final class VerificationMessageFormatter {
             && !finding.differences().isEmpty()
         ? "is a binary that a rebuild does not produce (it may need a build option)"
         : finding
-                .headlineDetail()
-                .filter(FindingHeadlineDetail.SourceFile.class::isInstance)
+                .messageDetail()
+                .filter(FindingMessageDetail.RelatedFilePath.class::isInstance)
                 .map(sourceFile ->
                     "is not among the files that the source installs, though the source has "
                         + sourceFile.text())
@@ -213,8 +213,8 @@ public final class VerificationMessageFormatter {
 
   private static String describeChangedMachineCode(VerificationFinding finding) {
     return finding
-        .headlineDetail()
-        .map(FindingHeadlineDetail::text)
+        .messageDetail()
+        .map(FindingMessageDetail::text)
         .map(capability -> capability + ", and the rebuilt file does not")
         .orElse("contains different machine code");
   }
@@ -236,7 +236,7 @@ public final class VerificationMessageFormatter {
             Collectors.joining(
                 ", ",
                 "is different for the trusted builder "
-                    + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse("")
+                    + finding.messageDetail().map(FindingMessageDetail::text).orElse("")
                     + " (",
                 ")"));
   }
@@ -256,13 +256,13 @@ public final class VerificationMessageFormatter {
             .map(line -> line.substring(1).strip())
             .findFirst();
     if (finding
-        .headlineDetail()
-        .filter(FindingHeadlineDetail.AddedLine.class::isInstance)
+        .messageDetail()
+        .filter(FindingMessageDetail.AddedLine.class::isInstance)
         .isPresent()) {
       return "has a line that is not in "
           + referenceLabel
           + ": "
-          + finding.headlineDetail().get().text();
+          + finding.messageDetail().get().text();
     }
     if (differences.isEmpty() || differences.getFirst().kind() != ArchiveDifference.Kind.TEXT) {
       return "differs from "
@@ -329,8 +329,8 @@ public final class VerificationMessageFormatter {
 
   private static String formatDetailSuffix(VerificationFinding finding) {
     return finding
-        .headlineDetail()
-        .map(FindingHeadlineDetail::text)
+        .messageDetail()
+        .map(FindingMessageDetail::text)
         .map(detail -> ": " + detail)
         .orElse("");
   }

@@ -18,7 +18,7 @@ public record VerificationScope(
     List<SkippedItem> skippedItems,
     List<String> skippedGroups,
     boolean hasNoDependencies,
-    Optional<SettingsLoosenedSinceBaseline> baseline,
+    Optional<LoosenedSettingsReport> loosenedSettings,
     Optional<Path> wheelDirectory,
     boolean isQuickCheck) {
   public static final VerificationScope NONE =
@@ -39,14 +39,14 @@ public record VerificationScope(
         false);
   }
 
-  public VerificationScope withBaselineAndQuickMode(
-      Optional<SettingsLoosenedSinceBaseline> newBaseline, boolean isQuickMode) {
+  public VerificationScope withLoosenedSettingsAndQuickMode(
+      Optional<LoosenedSettingsReport> newLoosenedSettings, boolean isQuickMode) {
     return new VerificationScope(
         pythonVersion,
         skippedItems,
         skippedGroups,
         hasNoDependencies,
-        newBaseline,
+        newLoosenedSettings,
         wheelDirectory,
         isQuickMode);
   }

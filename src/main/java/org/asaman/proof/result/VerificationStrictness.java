@@ -22,10 +22,10 @@ public enum VerificationStrictness {
   }
 
   /// Returns `DIFFERS` if the wheel has informational notes and this strictness treats notes as
-  /// failures. Otherwise returns `levelIgnoringNotes`.
+  /// failures. Otherwise returns `matchLevel`.
   public WheelMatchLevel computeEffectiveMatchLevel(
-      WheelMatchLevel levelIgnoringNotes, boolean hasNotes) {
-    return hasNotes && this != DEFAULT ? WheelMatchLevel.DIFFERS : levelIgnoringNotes;
+      WheelMatchLevel matchLevel, boolean hasHarmlessDifferences) {
+    return hasHarmlessDifferences && this != DEFAULT ? WheelMatchLevel.DIFFERS : matchLevel;
   }
 
   /// Returns the result with all informational notes converted into failing findings. `DEFAULT`
@@ -62,7 +62,7 @@ public enum VerificationStrictness {
 
   public boolean rejectsMachineCodeProof(WheelToSdistComparisonResult comparison) {
     return this == STRICT
-        && comparison.causes().contains(MismatchOrFailureCause.OTHER_INSTRUCTIONS);
+        && comparison.causes().contains(VerificationResultCause.OTHER_INSTRUCTIONS);
   }
 
   /// Returns true if results from the given version of the verification rules are recent enough to

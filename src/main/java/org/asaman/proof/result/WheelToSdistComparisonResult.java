@@ -8,13 +8,13 @@ import org.asaman.formats.problem.Message;
 
 /// The result of comparing a wheel with its sdist, with or without a rebuild.
 public sealed interface WheelToSdistComparisonResult extends VerificationCheckResult
-    permits RebuildCheckResult, QuickCheckResult, CheckNotRunResult {
+    permits RebuildCheckResult, QuickVerificationResult, CheckNotRunResult {
   /// Creates the result of comparing a wheel with its rebuild. A `matchLevel` of `UNKNOWN` means
   /// that the comparison did not run.
   static WheelToSdistComparisonResult of(
       WheelMatchLevel matchLevel,
       String summary,
-      List<MismatchOrFailureCause> causes,
+      List<VerificationResultCause> causes,
       List<String> remarks,
       List<VerificationFinding> findings) {
     return matchLevel == WheelMatchLevel.UNKNOWN
@@ -37,11 +37,11 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
   static WheelToSdistComparisonResult ofFailure(
       WheelMatchLevel matchLevel,
       Message message,
-      List<MismatchOrFailureCause> causes,
+      List<VerificationResultCause> causes,
       List<String> remarks) {
     // A failed build's details name a local log file, which is useless in a shared summary.
     String summary =
-        causes.contains(MismatchOrFailureCause.BUILD_FAILS)
+        causes.contains(VerificationResultCause.BUILD_FAILS)
             ? message.oneLine()
             : VerificationMessageFormatter.toSummary(message);
     return matchLevel == WheelMatchLevel.UNKNOWN
@@ -51,7 +51,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
   }
 
   static WheelToSdistComparisonResult ofFailure(
-      WheelMatchLevel matchLevel, Message message, MismatchOrFailureCause... causes) {
+      WheelMatchLevel matchLevel, Message message, VerificationResultCause... causes) {
     return ofFailure(matchLevel, message, List.of(causes), List.of());
   }
 
@@ -59,7 +59,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
   /// findings.
   static WheelToSdistComparisonResult of(
       WheelMatchLevel matchLevel,
-      List<MismatchOrFailureCause> causes,
+      List<VerificationResultCause> causes,
       List<String> remarks,
       List<VerificationFinding> findings) {
     return of(
@@ -76,7 +76,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
   static WheelToSdistComparisonResult ofRebuild(
       ByteForByteMatchStatus byteMatchStatus,
       List<VerificationFinding> findings,
-      List<MismatchOrFailureCause> causes,
+      List<VerificationResultCause> causes,
       List<String> remarks) {
     WheelMatchLevel matchLevel = WheelMatchLevel.ofRebuild(byteMatchStatus, findings);
     boolean hasRewrittenFunctions =
@@ -91,7 +91,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
             matchLevel,
             Stream.concat(
                     causes.stream(),
-                    Stream.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+                    Stream.of(VerificationResultCause.OTHER_INSTRUCTIONS)
                         .filter(_ -> hasRewrittenFunctions))
                 .toList(),
             remarks,
@@ -114,7 +114,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
     return Optional.empty();
   }
 
-  List<MismatchOrFailureCause> causes();
+  List<VerificationResultCause> causes();
 
   default List<String> remarks() {
     return List.of();

@@ -23,7 +23,7 @@ public record WheelVerificationResult(
     DistributionFileId artifact,
     WheelToSdistComparisonResult wheelComparison,
     SdistToCommitComparisonResult commitComparison,
-    Optional<QuickCheckResult> quickCheck,
+    Optional<QuickVerificationResult> quickCheck,
     LocalRebuildSummary localRebuild,
     WheelPublicationInfo publication,
     Optional<TrustedBuilderResults> builderResults,
@@ -34,7 +34,7 @@ public record WheelVerificationResult(
         artifact,
         wheelComparison,
         new CheckNotRunResult(""),
-        wheelComparison instanceof QuickCheckResult quickResult
+        wheelComparison instanceof QuickVerificationResult quickResult
             ? Optional.of(quickResult)
             : Optional.empty(),
         LocalRebuildSummary.NONE,
@@ -61,7 +61,7 @@ public record WheelVerificationResult(
         DistributionFileId.of(name, version),
         new CheckNotRunResult(
             "does not come from an index, so it cannot be verified",
-            List.of(MismatchOrFailureCause.DIRECT_REFERENCE),
+            List.of(VerificationResultCause.DIRECT_REFERENCE),
             urls,
             List.of()));
   }
@@ -79,7 +79,7 @@ public record WheelVerificationResult(
     return artifact.displayName();
   }
 
-  public boolean hasCause(MismatchOrFailureCause cause) {
+  public boolean hasCause(VerificationResultCause cause) {
     return wheelComparison.causes().contains(cause);
   }
 
@@ -142,7 +142,7 @@ public record WheelVerificationResult(
             false,
             wheelComparison.passesWithNotes(),
             wheelComparison.causes().stream()
-                .filter(cause -> cause != MismatchOrFailureCause.OTHER_INSTRUCTIONS)
+                .filter(cause -> cause != VerificationResultCause.OTHER_INSTRUCTIONS)
                 .toList(),
             wheelComparison.remarks(),
             findings));
@@ -232,7 +232,7 @@ public record WheelVerificationResult(
         requirementLocation);
   }
 
-  public WheelVerificationResult withQuickCheck(Optional<QuickCheckResult> newQuickCheck) {
+  public WheelVerificationResult withQuickCheck(Optional<QuickVerificationResult> newQuickCheck) {
     return new WheelVerificationResult(
         artifact,
         wheelComparison,
@@ -259,13 +259,19 @@ public record WheelVerificationResult(
   /// Returns true if the wheel has the given status in the project's lock files, such as
   /// `NOT_IN_LOCK`.
   public boolean hasLockStatus(LocalWheelProvenance.LockStatus lockStatus) {
-    return localRebuild.inputs().filter(inputs -> inputs.lockStatus() == lockStatus).isPresent();
+    return localRebuild
+        .provenance()
+        .filter(inputs -> inputs.lockStatus() == lockStatus)
+        .isPresent();
   }
 
   /// Returns true if the user built this wheel, as opposed to downloading it from an index.
   public boolean isUsersOwnWheel() {
     return publication.status() == WheelPublicationInfo.Status.NOT_YET
-        || localRebuild.inputs().filter(LocalWheelProvenance::isForLocallyBuiltWheel).isPresent();
+        || localRebuild
+            .provenance()
+            .filter(LocalWheelProvenance::isForLocallyBuiltWheel)
+            .isPresent();
   }
 
   /// Creates the failure for an output file of `asaman sync` that contradicts the project's lock
@@ -277,6 +283,6 @@ public record WheelVerificationResult(
         WheelToSdistComparisonResult.ofFailure(
             file.release().isPresent() ? WheelMatchLevel.UNKNOWN : WheelMatchLevel.DIFFERS,
             reason,
-            MismatchOrFailureCause.NOT_IN_PLAN));
+            VerificationResultCause.NOT_IN_PLAN));
   }
 }

@@ -26,7 +26,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.UncommittedFileInWheelDetector;
-import org.asaman.proof.check.commit.WheelToCommitBuildComparer;
+import org.asaman.proof.check.commit.WheelBuiltFromCommitCheck;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -35,11 +35,11 @@ import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
@@ -59,12 +59,12 @@ final class GitRepositoryCheckRunner {
 
   /// The per-wheel checks that run after a release's files have been compared with its Git commit.
   ///
-  /// @param strayFileDetector detects whether a wheel installs sdist files that are not in the
-  ///   commit
+  /// @param uncommittedFileDetector detects whether a wheel installs sdist files that are not in
+  ///   the commit
   /// @param buildComparer builds a wheel from the commit for comparison; empty if no build will run
   private record FollowUpChecks(
-      UncommittedFileInWheelDetector strayFileDetector,
-      Optional<WheelToCommitBuildComparer> buildComparer) {}
+      UncommittedFileInWheelDetector uncommittedFileDetector,
+      Optional<WheelBuiltFromCommitCheck> buildComparer) {}
 
   private record CommitComparison(
       GitRepositoryCheckResult repositoryResult, FollowUpChecks followUpChecks) {}
@@ -96,29 +96,31 @@ final class GitRepositoryCheckRunner {
   /// Compares the wheel's sdist, or the wheel itself if there is no sdist, with the release's Git
   /// commit.
   ///
-  /// @param result the result of the wheel's earlier checks, which determines whether and how the
-  ///   commit is built
-  GitRepositoryCheckResult checkWheel(WheelToVerify wheel, WheelVerificationResult result)
+  /// @param sdistCheckResult the result of the wheel's earlier checks, which determines whether and
+  ///   how the commit is built
+  GitRepositoryCheckResult checkWheel(WheelToVerify wheel, WheelVerificationResult sdistCheckResult)
       throws InterruptedException {
     try {
       CommitComparison comparison =
           compareFilesWithCommit(wheel.release(), fetcher.findSdistOrWheel(wheel));
       List<VerificationFinding> additionalFindings =
           new ArrayList<>(
-              findStrayFilesInWheel(comparison.followUpChecks().strayFileDetector(), wheel));
+              findUncommittedFilesInWheel(
+                  comparison.followUpChecks().uncommittedFileDetector(), wheel));
       if (comparison.followUpChecks().buildComparer().isPresent()) {
-        WheelToCommitBuildComparer buildComparer =
-            comparison.followUpChecks().buildComparer().get();
+        WheelBuiltFromCommitCheck buildComparer = comparison.followUpChecks().buildComparer().get();
         additionalFindings.addAll(
-            switch (result.wheelComparison()) {
-              case QuickCheckResult _ -> List.of();
-              case RebuildCheckResult _ when result.hasCause(MismatchOrFailureCause.FROM_COMMIT) ->
+            switch (sdistCheckResult.wheelComparison()) {
+              case QuickVerificationResult _ -> List.of();
+              case RebuildCheckResult _
+                  when sdistCheckResult.hasCause(VerificationResultCause.FROM_COMMIT) ->
                   List.of(
                       VerificationFinding.of(FindingType.BROKEN_SDIST, buildComparer.fileName()));
-              case CheckNotRunResult _ when !result.hasCause(MismatchOrFailureCause.NO_SDIST) ->
+              case CheckNotRunResult _
+                  when !sdistCheckResult.hasCause(VerificationResultCause.NO_SDIST) ->
                   buildComparer.createNotBuiltNote("the wheel was not rebuilt");
               case CheckNotRunResult _, RebuildCheckResult _ ->
-                  buildComparer.compare(result.localRebuild());
+                  buildComparer.compare(sdistCheckResult.localRebuild());
             });
       }
       return comparison.repositoryResult().withAddedFindings(additionalFindings);
@@ -157,7 +159,7 @@ final class GitRepositoryCheckRunner {
         CommitComparison comparison =
             compareFilesWithCommit(
                 release, sdist.file().withHash(Hash.sha256(archiveDigest.hash())));
-        Optional<WheelToCommitBuildComparer> buildComparer =
+        Optional<WheelBuiltFromCommitCheck> buildComparer =
             comparison.followUpChecks().buildComparer();
         repositoryResults.add(
             comparison
@@ -180,9 +182,9 @@ final class GitRepositoryCheckRunner {
     repositoryCheck.warnOfIgnoredAttestations();
   }
 
-  private List<VerificationFinding> findStrayFilesInWheel(
-      UncommittedFileInWheelDetector strayFileDetector, WheelToVerify wheel) {
-    if (strayFileDetector.findingsByContentHash().isEmpty()) {
+  private List<VerificationFinding> findUncommittedFilesInWheel(
+      UncommittedFileInWheelDetector uncommittedFileDetector, WheelToVerify wheel) {
+    if (uncommittedFileDetector.findingsByContentHash().isEmpty()) {
       return List.of();
     }
     Path file =
@@ -196,7 +198,7 @@ final class GitRepositoryCheckRunner {
                         fetcher.findWheelAndSdist(wheel).wheel().orElseThrow()));
     try (WheelFileTree files =
         new WheelFileTree("the wheel of " + wheel.release().displayName(), file)) {
-      return strayFileDetector.findUncommittedFiles(files);
+      return uncommittedFileDetector.findUncommittedFiles(files);
     }
   }
 
@@ -220,14 +222,14 @@ final class GitRepositoryCheckRunner {
                 ReleaseToCommitComparer.ComparisonResult fileComparison =
                     ReleaseToCommitComparer.compare(
                         release, files, commit, projectDirectory, rebuilders, config);
-                Optional<WheelToCommitBuildComparer> buildComparer =
+                Optional<WheelBuiltFromCommitCheck> buildComparer =
                     rebuilders.stream()
                         .findFirst()
                         .map(rebuilder ->
-                            WheelToCommitBuildComparer.readCommitSource(
+                            WheelBuiltFromCommitCheck.readCommitSource(
                                 commit, projectDirectory, release, rebuilder, config))
                         .map(commitSource ->
-                            new WheelToCommitBuildComparer(
+                            new WheelBuiltFromCommitCheck(
                                 release,
                                 file.filename(),
                                 archiveDigest,
@@ -237,7 +239,7 @@ final class GitRepositoryCheckRunner {
                                 config));
                 checksByCommitAndDirectory.put(
                     List.of(commit.commit(), projectDirectory),
-                    new FollowUpChecks(fileComparison.strayFileDetector(), buildComparer));
+                    new FollowUpChecks(fileComparison.uncommittedFileDetector(), buildComparer));
                 return fileComparison;
               });
       FollowUpChecks followUpChecks =
@@ -261,7 +263,7 @@ final class GitRepositoryCheckRunner {
   private static GitRepositoryCheckResult createErrorResult(Problem problem) {
     boolean isTransient =
         VerificationErrorClassification.classify(problem).cause()
-            == MismatchOrFailureCause.NO_ANSWER;
+            == VerificationResultCause.NO_ANSWER;
     return GitRepositoryCheckResult.ofEarlyFailure(
         isTransient
             ? GitRepositoryCheckResult.ProblemReason.UNREACHABLE

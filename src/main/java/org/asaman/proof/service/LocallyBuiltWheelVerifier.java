@@ -33,14 +33,14 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.diff.ArchiveComparer;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
-import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.input.WheelsFromSyncCommand;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -59,7 +59,7 @@ record LocallyBuiltWheelVerifier(
     PackageIndexClient index,
     Optional<TrustedAttestationFetcher> attestationFetcher,
     LocalRebuildPolicy rebuildPolicy,
-    IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.LocallyBuiltWheel> syncedWheels,
+    IdentityHashMap<WheelRebuildRequest, WheelsFromSyncCommand.LocallyBuiltWheel> syncedWheels,
     ProgressListener listener) {
   private static final Message MISSING_SDIST_MESSAGE =
       Message.of(
@@ -78,7 +78,7 @@ record LocallyBuiltWheelVerifier(
       WheelWithBuildRecord wheel = request.wheel();
       Optional<WheelReproducibilityResult> earlierRebuild =
           Optional.ofNullable(syncedWheels.get(request))
-              .flatMap(SyncedWheelsToVerify.LocallyBuiltWheel::rebuildResult);
+              .flatMap(WheelsFromSyncCommand.LocallyBuiltWheel::rebuildResult);
       Optional<WheelVerificationResult> earlyResult =
           findInputMismatch(request)
               .map(outcome ->
@@ -87,7 +87,7 @@ record LocallyBuiltWheelVerifier(
         TrustedBuilderResults builderResults =
             attestationFetcher
                 .get()
-                .collectVotes(
+                .collectBuilderResults(
                     TrustedAttestationFetcher.WheelQuery.of(wheel.record(), request.expected()));
         builderResultsByRequest.put(request, builderResults);
         earlyResult =
@@ -164,7 +164,7 @@ record LocallyBuiltWheelVerifier(
                       .withoutHints()
                       .withHints(Hint.of("delete " + wheel.wheel()), SyncedProjectHints.THEN_SYNC)
                   : message,
-              List.of(MismatchOrFailureCause.OTHER_INPUTS),
+              List.of(VerificationResultCause.OTHER_INPUTS),
               problem.differences());
         })
         .or(() ->
@@ -174,7 +174,7 @@ record LocallyBuiltWheelVerifier(
                     WheelToSdistComparisonResult.ofFailure(
                         WheelMatchLevel.UNKNOWN,
                         describe(request, problem),
-                        MismatchOrFailureCause.OTHER_INPUTS)));
+                        VerificationResultCause.OTHER_INPUTS)));
   }
 
   /// Returns true if `asaman sync` manages the project, even if the user named a single wheel.
@@ -287,7 +287,7 @@ record LocallyBuiltWheelVerifier(
       differencesByMember.forEach((path, differences) ->
           findings.add(
               new VerificationFinding(FindingType.OTHER_BUILDER, path, true, true, differences)
-                  .withHeadlineDetail(new FindingHeadlineDetail.BuilderName(builderName))));
+                  .withMessageDetail(new FindingMessageDetail.BuilderName(builderName))));
       return result.withWheelComparison(result.wheelComparison().withFindings(findings));
     } catch (AsamanException _) {
       return result; // The builder's file is not a valid wheel, so there is nothing to compare.
@@ -331,7 +331,7 @@ record LocallyBuiltWheelVerifier(
           request.wheel(),
           rebuildResult,
           Optional.ofNullable(syncedWheels.get(request))
-              .map(SyncedWheelsToVerify.LocallyBuiltWheel::hints)
+              .map(WheelsFromSyncCommand.LocallyBuiltWheel::hints)
               .orElse(List.of()));
     }
     if (rebuildResult.problem().isPresent()) {
@@ -372,18 +372,18 @@ record LocallyBuiltWheelVerifier(
         Stream.concat(causes.stream(), rebuildResult.notes().stream()).toList());
   }
 
-  private static MismatchOrFailureCause classifyFailure(Problem problem) {
+  private static VerificationResultCause classifyFailure(Problem problem) {
     return switch (problem) {
       case Problem.AtLine locatedProblem -> classifyFailure(locatedProblem.problem());
       case Problem.BuildDependencyFailed dependencyFailure ->
           classifyFailure(dependencyFailure.problem());
       case Problem.InvalidPin _, Problem.StaleLock _, Problem.HashMismatch _ ->
-          MismatchOrFailureCause.OTHER_INPUTS;
-      case Problem.NotFound _ -> MismatchOrFailureCause.NOT_IN_INDEX;
+          VerificationResultCause.OTHER_INPUTS;
+      case Problem.NotFound _ -> VerificationResultCause.NOT_IN_INDEX;
       default ->
           problem.isTransient()
-              ? MismatchOrFailureCause.NO_ANSWER
-              : MismatchOrFailureCause.BUILD_FAILS;
+              ? VerificationResultCause.NO_ANSWER
+              : VerificationResultCause.BUILD_FAILS;
     };
   }
 
@@ -404,7 +404,7 @@ record LocallyBuiltWheelVerifier(
     return WheelVerificationResult.of(
             DistributionFileId.of(expectedInputs.wheel(), request.wheel().digest().hash()), outcome)
         .withLocalRebuild(
-            rebuildSummary.withInputs(
+            rebuildSummary.withProvenance(
                 new LocalWheelProvenance(
                     lockStatus,
                     expectedInputs.authoritativeFile().toString(),

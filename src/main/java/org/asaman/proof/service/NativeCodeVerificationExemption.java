@@ -9,16 +9,16 @@ import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelTag;
-import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
+import org.asaman.proof.check.rules.AllowExpectedNativeBinaryRule;
 import org.asaman.proof.check.rules.NeverLoadedFileDetector;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
-import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.input.WheelsFromSyncCommand;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.WheelMemberSource;
+import org.asaman.proof.result.WheelFileOrigin;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// Exempts native binaries from verification in a published wheel that the user selected with
@@ -43,7 +43,7 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
   /// Returns an exemption from verification for the wheel's native binaries. Returns empty unless
   /// the wheel has binaries and the user listed the package in `only-binary`.
   static Optional<NativeCodeVerificationExemption> forWheel(
-      SyncedWheelsToVerify.OnlyBinaryWheel wheel) {
+      WheelsFromSyncCommand.OnlyBinaryWheel wheel) {
     if (!wheel.isNamedInSettings()
         || wheel.name().tags().stream().anyMatch(WheelTag::isAnyPlatform)) {
       return Optional.empty();
@@ -51,7 +51,7 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
     try (WheelFileTree tree = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
       Set<String> binaryPaths =
           tree.paths().stream()
-              .filter(path -> AllowDeclaredNativeBinaryRule.isMachineCode(tree, path))
+              .filter(path -> AllowExpectedNativeBinaryRule.isMachineCode(tree, path))
               .collect(Collectors.toSet());
       return binaryPaths.isEmpty()
           ? Optional.empty()
@@ -65,14 +65,14 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
   /// Returns a copy of the result in which findings about compiler output, such as extension
   /// modules, are only informational.
   WheelVerificationResult downgradeBuildOutputFindings(WheelVerificationResult result) {
-    if (!(result.wheelComparison() instanceof QuickCheckResult quickCheck)) {
+    if (!(result.wheelComparison() instanceof QuickVerificationResult quickCheck)) {
       return result;
     }
     Set<String> packageDirectories =
         quickCheck.memberSources().stream()
             .filter(memberSource ->
-                memberSource.kind() == WheelMemberSource.Kind.COPIED
-                    || memberSource.kind() == WheelMemberSource.Kind.MACHINE_CODE)
+                memberSource.kind() == WheelFileOrigin.Kind.COPIED
+                    || memberSource.kind() == WheelFileOrigin.Kind.MACHINE_CODE)
             .map(memberSource -> findPackageDirectory(memberSource.path()))
             .filter(directory -> !directory.isEmpty())
             .collect(Collectors.toSet());
@@ -81,8 +81,8 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
             .map(finding -> isBuildOutput(finding, packageDirectories) ? finding.asNote() : finding)
             .sorted(VerificationFinding.WORST_FIRST)
             .toList();
-    QuickCheckResult updatedQuickCheck =
-        new QuickCheckResult(
+    QuickVerificationResult updatedQuickCheck =
+        new QuickVerificationResult(
             findings,
             quickCheck.memberSources(),
             true,

@@ -174,7 +174,7 @@ final class PublishedWheelVerificationRunner {
         .ifPresent(TrustedAttestationFetcher::warnOfBuildersWithoutAttestations);
     wheelListCache.createStaleCacheWarning().ifPresent(listener::onEvent);
     return results.stream()
-        .map(new PreviouslyAcceptedFileComparer(fetcher, options.policy())::applyTo)
+        .map(new FileChangesSinceLastReviewFinder(fetcher, options.policy())::applyTo)
         .toList();
   }
 
@@ -236,7 +236,7 @@ final class PublishedWheelVerificationRunner {
   VerificationScope computeCoverage(
       List<InterpreterFilteredRequirements> inputs, List<WheelVerificationResult> results) {
     return new SkippedRequirementCollector(inputs, python, fetcher, listener)
-        .reportCoverage(results, skippedItems);
+        .reportSkippedItems(results, skippedItems);
   }
 
   private WheelVerificationPipeline.CheckMode selectCheckMode(WheelToVerify wheel) {

@@ -16,8 +16,8 @@ import org.asaman.proof.input.UnavailableDistributionFile;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
@@ -79,7 +79,7 @@ record ReleaseVerificationPlan(
   static ReleaseVerificationPlan forSdistOnly(DependencyToVerify dependency) {
     return forKnownResult(
         dependency,
-        new VerificationErrorClassification(MismatchOrFailureCause.NO_WHEEL, false)
+        new VerificationErrorClassification(VerificationResultCause.NO_WHEEL, false)
             .toVerificationResult(dependency.release()));
   }
 
@@ -106,13 +106,13 @@ record ReleaseVerificationPlan(
 
   /// Returns a copy of this plan without the wheels that were already locked at the `--since`
   /// revision.
-  ReleaseVerificationPlan withoutUnchangedWheels(Optional<LockFileChangeDetector> baselineDiff) {
+  ReleaseVerificationPlan withoutUnchangedWheels(Optional<LockFileChangeDetector> lockFileChanges) {
     List<WheelToVerify> changedWheels = new ArrayList<>();
     List<VerificationScope.SkippedItem> allSkippedItems = new ArrayList<>(skippedItems);
     for (WheelToVerify wheel : wheels) {
-      if (baselineDiff.isPresent()
+      if (lockFileChanges.isPresent()
           && wheel instanceof WheelToVerify.Published published
-          && baselineDiff.get().isUnchanged(dependency, published)) {
+          && lockFileChanges.get().isUnchanged(dependency, published)) {
         allSkippedItems.add(
             new VerificationScope.SkippedItem(
                 VerificationScope.SkipReason.UNCHANGED_WHEEL, published.filename()));

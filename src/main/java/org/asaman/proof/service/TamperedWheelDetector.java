@@ -12,11 +12,11 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.ArchiveDifference;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.stress.WheelReproducibilityResult;
@@ -48,7 +48,7 @@ final class TamperedWheelDetector {
             .withCause("two rebuilds from source match each other, but not this wheel")
             .withHints(hints);
     return WheelToSdistComparisonResult.ofFailure(
-            WheelMatchLevel.DIFFERS, message, MismatchOrFailureCause.CHANGED)
+            WheelMatchLevel.DIFFERS, message, VerificationResultCause.CHANGED)
         .withFindings(createFindings(wheel, reproducibility));
   }
 
@@ -61,7 +61,7 @@ final class TamperedWheelDetector {
     List<VerificationFinding> additions =
         createFindings(wheel, reproducibility).stream()
             .filter(finding ->
-                finding.headlineDetail().isPresent() || finding.type() == FindingType.ADDED_FILE)
+                finding.messageDetail().isPresent() || finding.type() == FindingType.ADDED_FILE)
             .toList();
     return (additions.isEmpty() || !reproducibility.differsFromConsistentRebuilds())
         ? Optional.empty()
@@ -95,8 +95,8 @@ final class TamperedWheelDetector {
             !isInWheel,
             List.of())
         : new VerificationFinding(FindingType.CHANGED_FILE, path, true, true, differences)
-            .withHeadlineDetail(
+            .withMessageDetail(
                 VerificationFinding.findFirstAddedLine(differences)
-                    .map(FindingHeadlineDetail.AddedLine::new));
+                    .map(FindingMessageDetail.AddedLine::new));
   }
 }

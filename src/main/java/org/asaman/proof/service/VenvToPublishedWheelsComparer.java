@@ -32,7 +32,7 @@ import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationScope;
@@ -293,7 +293,9 @@ record VenvToPublishedWheelsComparer(
                 changes, environment.sitePackages(), environment.root()));
     String summary = VerificationMessageFormatter.summarizeWorstFinding(findings);
     findings.addAll(
-        previousOutcome instanceof QuickCheckResult ? List.of() : previousOutcome.findings());
+        previousOutcome instanceof QuickVerificationResult
+            ? List.of()
+            : previousOutcome.findings());
     return wheelResult
         .withWheelComparison(
             WheelToSdistComparisonResult.of(

@@ -21,15 +21,15 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.NormalizedWheelFileList;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.venv.ProjectLockedPackages;
+import org.asaman.proof.check.venv.LockedProjectDependencies;
 import org.asaman.proof.check.venv.VenvFileVerifier;
 import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
@@ -44,7 +44,7 @@ final class VenvToWheelhouseComparer {
   private final VenvToPublishedWheelsComparer venvComparer;
   private final VirtualEnvironment environment;
   private final AvailableWheelInventory wheelhouse;
-  private final Optional<ProjectLockedPackages> projectLock;
+  private final Optional<LockedProjectDependencies> projectLock;
 
   /// The wheel that each installed package is compared with.
   private final Map<Release, Path> wheelsByRelease = new TreeMap<>();
@@ -57,7 +57,7 @@ final class VenvToWheelhouseComparer {
     this.venvComparer = venvComparer;
     this.environment = venvComparer.environment();
     this.wheelhouse = wheelhouse;
-    this.projectLock = ProjectLockedPackages.findForEnvironment(environment);
+    this.projectLock = LockedProjectDependencies.findForEnvironment(environment);
   }
 
   VerificationRunResult run(VerificationPolicy policy) {
@@ -137,7 +137,7 @@ final class VenvToWheelhouseComparer {
   /// Returns true if asaman built the release from a locked version and the build added a local
   /// version label, as in `1.0+cpu`.
   private boolean isLockedBuildWithLocalVersion(
-      Release release, ProjectLockedPackages lockedPackages) {
+      Release release, LockedProjectDependencies lockedPackages) {
     Version publicVersion = release.version().withoutLocal();
     return lockedPackages.allowsRelease(new Release(release.name(), publicVersion))
         && wheelhouse.wheelsOf(release).stream()
@@ -174,7 +174,7 @@ final class VenvToWheelhouseComparer {
                             Hint.of("check your index, or add the package to your lock file"))));
   }
 
-  private void recordNotLockedFailure(Release release, ProjectLockedPackages lockedPackages) {
+  private void recordNotLockedFailure(Release release, LockedProjectDependencies lockedPackages) {
     String lockFileList =
         ProblemFormatter.abbreviateList(
             lockedPackages.lockFiles().stream().map(Path::toString).toList(), 3);
@@ -273,11 +273,11 @@ final class VenvToWheelhouseComparer {
   private WheelVerificationResult createMatchResult(AvailableWheelInventory.CheckedWheel wheel) {
     DistributionFileId artifact =
         DistributionFileId.of(WheelName.of(wheel.file()), wheel.hash().hex());
-    List<MismatchOrFailureCause> causes =
+    List<VerificationResultCause> causes =
         AvailableWheelInventory.hasRecord(wheel.file())
                 || wheelhouse.needsNoBuildRecord().test(wheel.file())
             ? List.of()
-            : List.of(MismatchOrFailureCause.NO_RECORD);
+            : List.of(VerificationResultCause.NO_RECORD);
     return WheelVerificationResult.of(
         artifact,
         WheelToSdistComparisonResult.of(

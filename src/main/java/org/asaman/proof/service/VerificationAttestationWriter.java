@@ -9,10 +9,10 @@ import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.evidence.SlsaProvenance;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -33,18 +33,19 @@ public record VerificationAttestationWriter(
   /// `--quick` results, and downloaded wheels that do not match the file on the index.
   public void writeTo(AttestationDirectory attestationDirectory) {
     results.stream()
-        .filter(wheelResult -> !(wheelResult.wheelComparison() instanceof QuickCheckResult))
+        .filter(wheelResult -> !(wheelResult.wheelComparison() instanceof QuickVerificationResult))
         .forEach(wheelResult -> writeAttestation(wheelResult, attestationDirectory));
   }
 
   private void writeAttestation(
       WheelVerificationResult wheelResult, AttestationDirectory attestationDirectory) {
-    Optional<TrustedBuilderResults> votes = wheelResult.builderResults();
+    Optional<TrustedBuilderResults> builderResults = wheelResult.builderResults();
     DistributionFileId artifact = wheelResult.artifact();
     WheelVerificationResult strictResult = VerificationStrictness.NOTES_FAIL.apply(wheelResult);
     LocalRebuildSummary rebuildSummary = wheelResult.localRebuild();
     Optional<WheelWithBuildRecord> locallyBuiltWheel = findLocallyBuiltWheel(wheelResult);
-    votes.ifPresent(builderVotes -> copyBuilderAttestations(builderVotes, attestationDirectory));
+    builderResults.ifPresent(
+        builderVotes -> copyBuilderAttestations(builderVotes, attestationDirectory));
     if (rebuildSummary.rebuiltWheel().isPresent()
         && wheelResult.publication().status() == WheelPublicationInfo.Status.PUBLISHED) {
       attestationDirectory.addRebuildProvenance(
@@ -64,24 +65,24 @@ public record VerificationAttestationWriter(
                           note.path() + " " + VerificationMessageFormatter.describeFinding(note),
                           500))
                   .toList(),
-              wheelResult.hasCause(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
+              wheelResult.hasCause(VerificationResultCause.OTHER_INSTRUCTIONS),
               FindingType.RULES_VERSION,
               strictResult.repositoryCheck()),
-          votes);
+          builderResults);
     } else if (locallyBuiltWheel.isPresent()) {
       rebuildSummary
-          .inputs()
+          .provenance()
           .flatMap(LocalWheelProvenance::rebuildRecord)
           .ifPresent(record ->
               attestationDirectory.addBuildProvenance(record, locallyBuiltWheel.get().wheel()));
     } else if (!wheelResult.isAltered()
-        && votes.filter(TrustedBuilderResults::wasReproducedByOthers).isPresent()) {
+        && builderResults.filter(TrustedBuilderResults::wasReproducedByOthers).isPresent()) {
       attestationDirectory.addVerificationSummary(
           artifact.wheelName().orElseThrow(),
           artifact.sha256(),
           Optional.empty(),
           Optional.empty(),
-          votes,
+          builderResults,
           strictResult.repositoryCheck());
     } else {
       artifact.wheelName().ifPresent(attestationDirectory::deleteVerificationSummary);
@@ -91,8 +92,8 @@ public record VerificationAttestationWriter(
   /// Copies the attestations of the agreeing trusted builders to the output directory, so that
   /// readers can check what the signed summary is based on.
   private void copyBuilderAttestations(
-      TrustedBuilderResults votes, AttestationDirectory attestationDirectory) {
-    votes.confirmingResults().stream()
+      TrustedBuilderResults builderResults, AttestationDirectory attestationDirectory) {
+    builderResults.confirmingResults().stream()
         .flatMap(vote -> vote.statement().stream())
         .forEach(file ->
             store

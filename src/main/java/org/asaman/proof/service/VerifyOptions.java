@@ -36,7 +36,7 @@ public record VerifyOptions(
 
   /// Returns true if options such as `--strict` or `--machine-code` require rebuilding even the
   /// native packages listed in `only-binary`.
-  boolean compilesOnlyBinaryPackages() {
+  boolean mustRebuildAllNativePackages() {
     return checksMachineCode
         || hasExplicitRequireOption
         || policy.strictness() != VerificationStrictness.DEFAULT;

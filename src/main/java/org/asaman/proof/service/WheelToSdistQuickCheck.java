@@ -25,7 +25,7 @@ import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.UnlistedDependencyFinder;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
@@ -159,7 +159,7 @@ final class WheelToSdistQuickCheck {
     WheelToVerify.Published cacheKey =
         new WheelToVerify.Published(
             wheel.name().fileName(), wheel.sha256(), Optional.of(wheel.sdist().digest().hash()));
-    QuickCheckResult outcome =
+    QuickVerificationResult outcome =
         cache
             .find(cacheKey)
             .orElseGet(() -> {
@@ -176,20 +176,20 @@ final class WheelToSdistQuickCheck {
                     cacheKey, WheelToSdistComparer.compare(wheel.name(), wheelFiles, project));
               }
             });
-    return failUnlessPublished(
+    return failUnlessHashMatchesIndex(
         createResult(DistributionFileId.of(wheel.name(), wheel.sha256()), outcome),
         wheel.publishedSha256());
   }
 
   private static WheelVerificationResult createResult(
-      DistributionFileId wheelId, QuickCheckResult outcome) {
+      DistributionFileId wheelId, QuickVerificationResult outcome) {
     return WheelVerificationResult.of(wheelId, outcome)
         .withPublicationStatus(WheelPublicationInfo.Status.PUBLISHED);
   }
 
   /// Returns `result` unchanged if the wheel's hash equals the hash on the index, and a failure
   /// otherwise.
-  private static WheelVerificationResult failUnlessPublished(
+  private static WheelVerificationResult failUnlessHashMatchesIndex(
       WheelVerificationResult result, Optional<String> publishedSha256) {
     // This check does not inspect machine code, so a local copy with tampered binaries would pass
     // without this hash comparison.
@@ -224,7 +224,7 @@ final class WheelToSdistQuickCheck {
             .withPublication(failure.publication());
     try {
       return target instanceof WheelToVerify.OnDisk wheel && !problem.isTransient()
-          ? failUnlessPublished(result, fetcher.findExpectedSha256(wheel))
+          ? failUnlessHashMatchesIndex(result, fetcher.findExpectedSha256(wheel))
           : result;
     } catch (AsamanException _) {
       return result; // The result already describes the index error.

@@ -23,9 +23,9 @@ import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
@@ -37,7 +37,7 @@ import org.asaman.proof.result.policy.PolicyDecisionStatus;
 record WheelVerificationPipeline(
     PublishedDistributionFetcher fetcher,
     WheelToSdistQuickCheck quickCheck,
-    RebuildCheckResultProvider rebuildProvider,
+    WheelRebuildResultProvider rebuildProvider,
     LocallyBuiltWheelVerifier buildRecordVerifier,
     Optional<GitRepositoryCheckRunner> repositoryCheckRunner,
     VerifyOptions options,
@@ -202,9 +202,9 @@ record WheelVerificationPipeline(
       // When there is no published wheel, compare the Git commit with the sdist named in the lock
       // file or build record.
       boolean isBuiltFromSdist =
-          result.hasCause(MismatchOrFailureCause.NO_WHEEL)
+          result.hasCause(VerificationResultCause.NO_WHEEL)
               || (plan.rebuildRequest().filter(WheelRebuildRequest::isFromIndex).isPresent()
-                  && !result.hasCause(MismatchOrFailureCause.OTHER_INPUTS));
+                  && !result.hasCause(VerificationResultCause.OTHER_INPUTS));
       results.add(
           isBuiltFromSdist && repositoryCheckRunner.isPresent()
               ? result.withCommitComparison(
@@ -240,7 +240,7 @@ record WheelVerificationPipeline(
         && fetcher.store().findBySha256(published.sha256()).isEmpty()) {
       return quickResult.orElseThrow();
     }
-    Optional<QuickCheckResult> quickCheckDetails =
+    Optional<QuickVerificationResult> quickCheckDetails =
         quickResult.flatMap(WheelVerificationResult::quickCheck);
     try {
       WheelVerificationResult result =
@@ -258,11 +258,11 @@ record WheelVerificationPipeline(
                             ? "; " + MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE
                             : ""));
           };
-      if (result.hasCause(MismatchOrFailureCause.BUILD_FAILS)
+      if (result.hasCause(VerificationResultCause.BUILD_FAILS)
           && repositoryCheckRunner.isPresent()) {
         result = retryBuildFromCommit(wheel, result);
       }
-      return result.hasCause(MismatchOrFailureCause.NO_SDIST)
+      return result.hasCause(VerificationResultCause.NO_SDIST)
           ? addLastVersionWithSdist(wheel, result)
           : result.withQuickCheck(quickCheckDetails);
     } catch (AsamanException e) {
@@ -284,8 +284,8 @@ record WheelVerificationPipeline(
       return failedResult;
     }
     WheelVerificationResult result =
-        rebuildProvider.rebuildVerifier().reproduce(wheel, commit.get());
-    return result.hasCause(MismatchOrFailureCause.FROM_COMMIT) ? result : failedResult;
+        rebuildProvider.rebuildVerifier().rebuildAndCompare(wheel, commit.get());
+    return result.hasCause(VerificationResultCause.FROM_COMMIT) ? result : failedResult;
   }
 
   /// Returns the wheel's final `verify --quick` result, taking earlier rebuilds into account. For

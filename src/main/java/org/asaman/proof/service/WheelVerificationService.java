@@ -40,11 +40,11 @@ import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.PublishedDistributionFetcher;
-import org.asaman.proof.input.SyncOutputCheckResults;
-import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.input.SyncCommandFileCheckResults;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.VerifyTargetsResolver;
 import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.input.WheelsFromSyncCommand;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
@@ -69,12 +69,12 @@ public record WheelVerificationService(
   /// decision for each.
   ///
   /// @param syncOutput the output of `asaman sync` to verify as well
-  public ResultWithTargets verify(VerifyTargets targets, SyncOutputCheckResults syncOutput)
+  public ResultWithTargets verify(VerifyTargets targets, SyncCommandFileCheckResults syncOutput)
       throws InterruptedException {
     validateOptions(targets, syncOutput);
     BuildRequest request = options.buildRequest();
     List<WheelVerificationResult> results = new ArrayList<>();
-    VerificationScope coverage = syncOutput.coverage();
+    VerificationScope coverage = syncOutput.skippedItems();
     Lazy<ExpectedBuildInputsFinder> expectedInputsFinder =
         new Lazy<>(() -> buildService.newExpectedInputsFinder(request, listener));
     List<WheelWithoutBuildRecord> wheelsWithoutRecord =
@@ -109,13 +109,13 @@ public record WheelVerificationService(
         coverage =
             runner
                 .computeCoverage(session.inputs(), results)
-                .withBaselineAndQuickMode(
+                .withLoosenedSettingsAndQuickMode(
                     targets.baselineDiff().map(LockFileChangeDetector::loosenedSettings),
                     options.isQuickCheck());
       }
     }
     wheelsWithoutRecord.forEach(
-        wheelWithoutRecord -> results.replaceAll(wheelWithoutRecord::labelResultForSummary));
+        wheelWithoutRecord -> results.replaceAll(wheelWithoutRecord::addLockStatus));
     results.addAll(0, targets.unverifiableResults());
     results.addAll(0, syncOutput.fileFailures());
     results.addAll(verifyLocallyBuiltWheels(targets, syncOutput, expectedInputsFinder));
@@ -123,7 +123,7 @@ public record WheelVerificationService(
         options.policy().evaluate(deduplicateResults(results), coverage), targets);
   }
 
-  private void validateOptions(VerifyTargets targets, SyncOutputCheckResults syncOutput) {
+  private void validateOptions(VerifyTargets targets, SyncCommandFileCheckResults syncOutput) {
     throwUsageIf(
         options.isQuickCheck()
             && (!targets.wheelsWithRecords().isEmpty()
@@ -147,7 +147,7 @@ public record WheelVerificationService(
 
   private List<WheelVerificationResult> verifyLocallyBuiltWheels(
       VerifyTargets targets,
-      SyncOutputCheckResults syncOutput,
+      SyncCommandFileCheckResults syncOutput,
       Supplier<ExpectedBuildInputsFinder> expectedInputsFinder)
       throws InterruptedException {
     List<WheelVerificationResult> results = new ArrayList<>();
@@ -158,7 +158,7 @@ public record WheelVerificationService(
               .verifyWheelsWithBuildRecord(
                   targets.wheelsWithRecords(), expectedInputsFinder.get()));
     }
-    for (SyncedWheelsToVerify wheels : syncOutput.wheels()) {
+    for (WheelsFromSyncCommand wheels : syncOutput.wheels()) {
       results.addAll(
           new WheelVerificationService(
                   buildService, options, WheelBuildService.deduplicateMessages(listener))
@@ -180,10 +180,10 @@ public record WheelVerificationService(
     return resolver.build();
   }
 
-  private List<WheelVerificationResult> verifySyncedWheels(SyncedWheelsToVerify wheels)
+  private List<WheelVerificationResult> verifySyncedWheels(WheelsFromSyncCommand wheels)
       throws InterruptedException {
-    OnlyBinaryRebuildPolicy onlyBinarySelector =
-        new OnlyBinaryRebuildPolicy(wheels.publishedWheels(), options);
+    DownloadedWheelRebuildPolicy onlyBinarySelector =
+        new DownloadedWheelRebuildPolicy(wheels.publishedWheels(), options);
     // Search for other Python interpreters only for `--repository` or to rebuild a published wheel.
     // Locally built wheels have already been rebuilt.
     VerificationPythonFinder.Scope pythonScope =
@@ -193,9 +193,9 @@ public record WheelVerificationService(
         buildService.openRebuildSession(wheels.request(), wheels.input(), pythonScope, listener)) {
       InstallableWheelFinder wheelFinder = createWheelFinder(session);
       List<ReleaseVerificationPlan> plans = new ArrayList<>();
-      IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.LocallyBuiltWheel>
+      IdentityHashMap<WheelRebuildRequest, WheelsFromSyncCommand.LocallyBuiltWheel>
           builtWheelsByRequest = new IdentityHashMap<>();
-      for (SyncedWheelsToVerify.LocallyBuiltWheel wheel : wheels.builtWheels()) {
+      for (WheelsFromSyncCommand.LocallyBuiltWheel wheel : wheels.builtWheels()) {
         plans.add(ReleaseVerificationPlan.forRebuildRequest(wheel.rebuildRequest()));
         builtWheelsByRequest.put(wheel.rebuildRequest(), wheel);
       }
@@ -203,7 +203,7 @@ public record WheelVerificationService(
           ParallelTasks.mapIo(
               wheels.publishedWheels(),
               wheel ->
-                  new OnlyBinaryVerificationPlanner(wheel)
+                  new DownloadedWheelVerificationPlanner(wheel)
                       .createPlan(wheelFinder, options.policy().requiresRepository())));
 
       List<WheelVerificationResult> knownResults =
@@ -220,14 +220,14 @@ public record WheelVerificationService(
                       listener)
                   .stream(),
               knownResults.stream())
-          .map(result -> onlyBinarySelector.markIfPublished(result, plans, fetcher))
+          .map(result -> onlyBinarySelector.markIfDownloaded(result, plans, fetcher))
           .toList();
     }
   }
 
   /// Compares the published wheels that `asaman sync` downloaded with their sdists, as `asaman
   /// verify --quick` does.
-  public List<WheelWithPolicyDecisions> quickCheckPublishedWheels(SyncedWheelsToVerify wheels)
+  public List<WheelWithPolicyDecisions> quickCheckPublishedWheels(WheelsFromSyncCommand wheels)
       throws InterruptedException {
     try (WheelBuildService.RebuildSession session =
         buildService.openRebuildSession(
@@ -236,7 +236,8 @@ public record WheelVerificationService(
       List<ReleaseVerificationPlan> plans =
           ParallelTasks.mapIo(
               wheels.publishedWheels(),
-              wheel -> new OnlyBinaryVerificationPlanner(wheel).createPlan(wheelFinder, false));
+              wheel ->
+                  new DownloadedWheelVerificationPlanner(wheel).createPlan(wheelFinder, false));
       return createPipeline(session).runQuickChecksOnly(plans).stream()
           .map(options.policy()::evaluate)
           .toList();
@@ -417,14 +418,14 @@ public record WheelVerificationService(
 
   private WheelVerificationPipeline createPipeline(
       WheelBuildService.RebuildSession session,
-      IdentityHashMap<WheelRebuildRequest, SyncedWheelsToVerify.LocallyBuiltWheel>
+      IdentityHashMap<WheelRebuildRequest, WheelsFromSyncCommand.LocallyBuiltWheel>
           builtWheelsByRequest) {
     PublishedDistributionFetcher fetcher =
         new PublishedDistributionFetcher(buildService.store(), session.index());
     return new WheelVerificationPipeline(
         fetcher,
         new WheelToSdistQuickCheck(fetcher, options.asamanVersion()),
-        RebuildCheckResultProvider.create(
+        WheelRebuildResultProvider.create(
             session, fetcher, options, createAttestationFetcher(session.index()), listener),
         new LocallyBuiltWheelVerifier(
             buildService,

@@ -10,7 +10,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -59,22 +59,23 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
         WheelVerificationResult.of(
             DistributionFileId.of(wheel.name(), wheel.digest().hash()),
             WheelToSdistComparisonResult.ofFailure(
-                WheelMatchLevel.UNKNOWN, reason, MismatchOrFailureCause.OTHER_INPUTS)));
+                WheelMatchLevel.UNKNOWN, reason, VerificationResultCause.OTHER_INPUTS)));
   }
 
   /// Labels this wheel's result as "published" or "not in the lock file", so that the summary lists
   /// the wheel.
-  WheelVerificationResult labelResultForSummary(WheelVerificationResult result) {
+  WheelVerificationResult addLockStatus(WheelVerificationResult result) {
     LocalWheelProvenance.LockStatus lockStatus =
         expectedInputs.line().isEmpty()
             ? LocalWheelProvenance.LockStatus.NOT_IN_LOCK
             : LocalWheelProvenance.LockStatus.PUBLISHED;
     return result.artifact().filename().equals(wheel.name().fileName())
-            && !result.hasCause(MismatchOrFailureCause.OTHER_INPUTS)
+            && !result.hasCause(VerificationResultCause.OTHER_INPUTS)
         ? result.withLocalRebuild(
             result
                 .localRebuild()
-                .withInputs(LocalWheelProvenance.forPublishedWheel(lockStatus, Optional.empty())))
+                .withProvenance(
+                    LocalWheelProvenance.forPublishedWheel(lockStatus, Optional.empty())))
         : result;
   }
 }

@@ -23,8 +23,8 @@ final class NondeterminismCauseFinder {
   /// A delay long enough to change ZIP timestamps, which have a resolution of two seconds.
   private static final Duration DELAY_BETWEEN_BASELINE_BUILDS = Duration.ofMillis(2100);
 
-  private final BuildConditionVariationRunner variationRunner;
-  private final WheelRebuildComparer comparer;
+  private final ReproducibilityTestRebuilder variationRunner;
+  private final RebuiltWheelPairComparer comparer;
   private final boolean freezeClock;
   final RebuildResult baseline;
   private final Map<String, ArchiveDifference> baselineDifferences;
@@ -37,8 +37,8 @@ final class NondeterminismCauseFinder {
   ///
   /// @param freezeClock true to run rebuilds at a fixed time
   NondeterminismCauseFinder(
-      BuildConditionVariationRunner variationRunner,
-      WheelRebuildComparer comparer,
+      ReproducibilityTestRebuilder variationRunner,
+      RebuiltWheelPairComparer comparer,
       RebuildResult originalBuild,
       boolean freezeClock)
       throws InterruptedException {

@@ -102,8 +102,8 @@ public record WheelReproducibilityVerifier(
     private final BuiltWheel builtWheel;
     private final Release release;
     private final RebuildResult.Wheel originalBuild;
-    private final WheelRebuildComparer comparer =
-        new WheelRebuildComparer(rebuilder.store(), false);
+    private final RebuiltWheelPairComparer comparer =
+        new RebuiltWheelPairComparer(rebuilder.store(), false);
 
     /// The rebuilds to list in the result. Excludes the extra rebuilds that search for the cause of
     /// a difference.
@@ -133,13 +133,13 @@ public record WheelReproducibilityVerifier(
       String fileName = String.valueOf(expectedWheel.wheel().getFileName());
       return expectedWheel.digest().equals(builtWheel.digest())
               && fileName.equals(builtWheel.fileName())
-          ? confirmExpectedWheel()
+          ? confirmMatchingBuild()
           : explainMismatch(expectedWheel, fileName);
     }
 
     /// Returns the reproducibility result for a build whose output is identical to the wheel being
     /// verified.
-    private WheelReproducibilityResult confirmExpectedWheel() throws InterruptedException {
+    private WheelReproducibilityResult confirmMatchingBuild() throws InterruptedException {
       // One fresh, matching build is enough. A cached build proves nothing, because it may be the
       // very build that produced the expected wheel.
       if (!builtWheel.isBackendResultCached()) {
@@ -282,8 +282,8 @@ public record WheelReproducibilityVerifier(
     /// differences. An empty list means that the wheel is reproducible.
     List<NondeterminismFinding> findCauses(Set<BuildConditionVariation> variations)
         throws InterruptedException {
-      BuildConditionVariationRunner variationRunner =
-          new BuildConditionVariationRunner(rebuilder, builtWheel, false);
+      ReproducibilityTestRebuilder variationRunner =
+          new ReproducibilityTestRebuilder(rebuilder, builtWheel, false);
       Optional<RebuildResult> firstDifferingRebuild = Optional.empty();
       int roundNumber = 0;
       for (ReproducibilityCheckRound round : ReproducibilityCheckRound.values()) {
@@ -352,9 +352,10 @@ public record WheelReproducibilityVerifier(
       }
       // To simulate an ordinary build, allow random temporary file names and compare the backend's
       // output before normalization.
-      BuildConditionVariationRunner variationRunner =
-          new BuildConditionVariationRunner(rebuilder, builtWheel, true);
-      WheelRebuildComparer rawWheelComparer = new WheelRebuildComparer(rebuilder.store(), true);
+      ReproducibilityTestRebuilder variationRunner =
+          new ReproducibilityTestRebuilder(rebuilder, builtWheel, true);
+      RebuiltWheelPairComparer rawWheelComparer =
+          new RebuiltWheelPairComparer(rebuilder.store(), true);
       boolean allRebuildsMatch = true;
       for (ReproducibilityCheckRound round : ReproducibilityCheckRound.values()) {
         allRebuildsMatch =
@@ -377,7 +378,7 @@ public record WheelReproducibilityVerifier(
         // names.
         causeFinder =
             new NondeterminismCauseFinder(
-                new BuildConditionVariationRunner(rebuilder, builtWheel, false),
+                new ReproducibilityTestRebuilder(rebuilder, builtWheel, false),
                 rawWheelComparer,
                 originalBuild,
                 canFreezeClock);

@@ -16,7 +16,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.input.WheelsFromSyncCommand;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -31,7 +31,7 @@ import org.asaman.sync.plan.SyncPlan;
 /// Compares each newly added `only-binary` wheel with its sdist, and warns if they differ.
 record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
   void run(SyncPlan plan) throws InterruptedException {
-    Map<Path, SyncedWheelsToVerify.OnlyBinaryWheel> added = new TreeMap<>();
+    Map<Path, WheelsFromSyncCommand.OnlyBinaryWheel> added = new TreeMap<>();
     for (PlannedWheel planned : plan.wheels()) {
       if (planned.published().isPresent() && !planned.line().listsOnlyWheels()) {
         planned
@@ -58,7 +58,7 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
                   engine.program(), build, build.packages().selection(), false, policy),
               _ -> {})
           .quickCheckPublishedWheels(
-              new SyncedWheelsToVerify(
+              new WheelsFromSyncCommand(
                   build,
                   plan.project().targets().getFirst().input(),
                   List.of(),

@@ -111,7 +111,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
                 planned.entry().get().sdist().sha256().orElseThrow(),
                 Optional.of(planned.expectedInputs(wheel.name())));
         WheelProvenanceCheck.checkQuorum(
-                wheel.fileName(), builders.get().collectVotes(question), listener)
+                wheel.fileName(), builders.get().collectBuilderResults(question), listener)
             .ifPresent(problems::add);
       }
     }

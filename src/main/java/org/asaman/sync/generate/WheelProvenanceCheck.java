@@ -116,7 +116,8 @@ public final class WheelProvenanceCheck {
             builders.flatMap(trusted ->
                 checkQuorum(
                     name,
-                    trusted.collectVotes(TrustedAttestationFetcher.WheelQuery.of(record, expected)),
+                    trusted.collectBuilderResults(
+                        TrustedAttestationFetcher.WheelQuery.of(record, expected)),
                     listener)));
   }
 
@@ -132,7 +133,7 @@ public final class WheelProvenanceCheck {
           new Problem.BadWheel(wheel, "", votes.toString(), Optional.of(explanation)));
     }
     votes
-        .groupDissentersByReason()
+        .groupDisagreeingBuildersByReason()
         .forEach((reason, voters) ->
             listener.warn(wheel + ": outvoted: " + voters + " (" + reason + ")"));
     return Optional.empty();

@@ -30,7 +30,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.proof.check.venv.ProjectLockedPackages;
+import org.asaman.proof.check.venv.LockedProjectDependencies;
 import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
@@ -52,7 +52,7 @@ final class ExtraneousPackages {
   private final Map<String, String> markers;
 
   /// Every package that the project locks, in any group, extra or other requirements file.
-  private final Supplier<ProjectLockedPackages> locked;
+  private final Supplier<LockedProjectDependencies> locked;
 
   /// The packages that uv, Poetry or a similar tool may have installed, which asaman leaves alone.
   private final Supplier<Set<ProjectName>> allowed;
@@ -69,13 +69,13 @@ final class ExtraneousPackages {
     Supplier<List<RequirementLine>> otherFiles =
         new Lazy<>(() ->
             request.installer() == PackageManager.PIP
-                ? ProjectLockedPackages.findInDirectory(request.root())
-                    .map(ProjectLockedPackages::requirements)
+                ? LockedProjectDependencies.findInDirectory(request.root())
+                    .map(LockedProjectDependencies::requirements)
                     .orElse(List.of())
                 : List.<RequirementLine>of());
     this.locked =
         new Lazy<>(() ->
-            new ProjectLockedPackages(
+            new LockedProjectDependencies(
                 List.of(request.input()),
                 Stream.concat(input.allEntries().stream(), otherFiles.get().stream()).toList(),
                 Optional.empty()));

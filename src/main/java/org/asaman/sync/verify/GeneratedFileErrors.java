@@ -12,7 +12,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -62,7 +62,7 @@ final class GeneratedFileErrors {
                 Message.of("the wheel is outdated")
                     .withCause("git ignores it, and it is left over from an earlier sync")
                     .withHints(Hint.command("to update your wheels, run", "asaman", "sync")),
-                MismatchOrFailureCause.NOT_IN_PLAN)));
+                VerificationResultCause.NOT_IN_PLAN)));
   }
 
   /// Records that a rebuilt wheel's hash differs from the one in the verified file.
@@ -79,7 +79,7 @@ final class GeneratedFileErrors {
                         Hint.of(
                             "delete the lines of " + rebuilt.name().name() + " in " + verifiedFile),
                         SyncedProjectHints.THEN_SYNC),
-                MismatchOrFailureCause.NOT_IN_PLAN)));
+                VerificationResultCause.NOT_IN_PLAN)));
   }
 
   List<WheelVerificationResult> results() {

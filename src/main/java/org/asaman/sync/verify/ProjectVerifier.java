@@ -15,11 +15,11 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.proof.input.BaselineRevision;
-import org.asaman.proof.input.SyncOutputCheckResults;
-import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.input.EarlierLockFileRevision;
+import org.asaman.proof.input.SyncCommandFileCheckResults;
 import org.asaman.proof.input.VerifyTargets;
-import org.asaman.proof.result.SettingsLoosenedSinceBaseline;
+import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.result.LoosenedSettingsReport;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.service.LocalRebuildPolicy;
 import org.asaman.proof.service.VerifyOptions;
@@ -45,17 +45,17 @@ public final class ProjectVerifier {
 
   private final WheelBuildService engine;
   private final VerifyOptions options;
-  private final Optional<BaselineRevision> since;
+  private final Optional<EarlierLockFileRevision> since;
   private final ProgressListener listener;
   private final GeneratedFileErrors errors = new GeneratedFileErrors();
-  private final List<SyncedWheelsToVerify> wheels = new ArrayList<>();
+  private final List<WheelsFromSyncCommand> wheels = new ArrayList<>();
   private final Set<VerificationScope.SkippedItem> unchanged = new LinkedHashSet<>();
   private final List<SyncPlan> plans = new ArrayList<>();
 
   public ProjectVerifier(
       WheelBuildService engine,
       VerifyOptions options,
-      Optional<BaselineRevision> since,
+      Optional<EarlierLockFileRevision> since,
       ProgressListener listener) {
     this.engine = engine;
     this.options = options;
@@ -91,7 +91,7 @@ public final class ProjectVerifier {
   /// What was found in the wheel folders.
   ///
   /// @param targets also has the wheels that `asaman sync` did not build, for a separate check
-  public record Result(SyncOutputCheckResults synced, VerifyTargets targets) {}
+  public record Result(SyncCommandFileCheckResults synced, VerifyTargets targets) {}
 
   /// Verifies these wheel folders, and the generated files of their projects.
   public Result run(List<SyncOutputFolder> folders, VerifyTargets targets)
@@ -107,7 +107,8 @@ public final class ProjectVerifier {
       }
       targets = new GeneratedFileComparer(folder, errors, listener).compare(inputs, targets);
     }
-    return new Result(new SyncOutputCheckResults(wheels, errors.results(), coverage()), targets);
+    return new Result(
+        new SyncCommandFileCheckResults(wheels, errors.results(), coverage()), targets);
   }
 
   /// Returns the project, or records an error if `sync --locked` would refuse its generated files.
@@ -151,9 +152,8 @@ public final class ProjectVerifier {
         Optional.of(String.join(", ", pythons) + LinuxTargetPlatform.messageSuffix(platforms));
     boolean empty = plans.stream().allMatch(plan -> plan.wheels().isEmpty());
     return new VerificationScope(targets, List.copyOf(unchanged), List.of(), empty)
-        .withBaselineAndQuickMode(
-            since.map(
-                baseline -> new SettingsLoosenedSinceBaseline(baseline.reference(), List.of())),
+        .withLoosenedSettingsAndQuickMode(
+            since.map(baseline -> new LoosenedSettingsReport(baseline.reference(), List.of())),
             false);
   }
 }

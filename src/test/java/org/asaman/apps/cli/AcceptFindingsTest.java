@@ -139,7 +139,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void honorsAcceptedFindingsWhenExportingAuditArchive() throws IOException {
+  void exportsAuditReportWithExitCode0AfterAcceptingFindings() throws IOException {
     publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE));
     Path key =
         Files.writeString(tempDir.resolve("key.pem"), SigningKey.generate().toPem(new char[0]));
@@ -161,7 +161,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void reportsAcceptedFileAgainWhenSdistCopyChanges() throws IOException {
+  void reportsAcceptedWheelFileAgainWhenItsSourceChanges() throws IOException {
     publishRelease("1.0", Map.of("tool.py", SinglePackageIndexFixture.TAMPERED_MODULE));
     acceptFindings();
     publishAndPin(
@@ -173,7 +173,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void reportsAcceptedFileAgainWhenShadowedModuleChanges() throws IOException {
+  void revokesAcceptanceWhenModuleOfSameNameChanges() throws IOException {
     publishRelease("1.0", Map.of("tool/__init__.py", EXTRA_MODULE_SOURCE));
     acceptFindings();
     publishAndPin(
@@ -224,7 +224,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void keepsAcceptedFindingsOfSkippedWheels() throws IOException {
+  void keepsAcceptedFindingsForWheelsOfOtherPlatforms() throws IOException {
     publishAndPin(
         "1.0",
         fixture.sdist,
@@ -243,7 +243,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void savesAcceptedFindingRegardlessOfCachedResults() throws IOException {
+  void savesAcceptedFindingEvenIfEarlierRebuildPassed() throws IOException {
     SdistBuilder source =
         new SdistBuilder("tool", "1.0")
             .file("tool.py", SinglePackageIndexFixture.CLEAN_MODULE)
@@ -261,7 +261,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void skipsUnchangedPackagesAfterRequirementsFileIsMoved() throws Exception {
+  void treatsPackagesAsUnchangedWhenRequirementsFileIsMoved() throws Exception {
     publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE));
     Files.writeString(
         requirementsFile,
@@ -303,7 +303,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void reportsNewCapabilitiesOfUpdatedNativeLibrary() throws Exception {
+  void reportsNativeLibraryUpdateThatRunsShellCommands() throws Exception {
     publishRelease(
         "1.0", Map.of("_fast.so", compileSharedLibrary("int answer(void) { return 42; }")));
     commit();
@@ -452,7 +452,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void doesNotReportModifiedFileAsMissingFromSdist() throws IOException {
+  void distinguishesModifiedFileFromFileMissingInSdist() throws IOException {
     publishAndPin(
         "1.0",
         fixture.createSdist(

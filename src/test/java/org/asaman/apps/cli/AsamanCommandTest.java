@@ -398,7 +398,7 @@ final class AsamanCommandTest {
   }
 
   @Test
-  void recognizesAllLegacyBuildOptions() {
+  void recognizesBuildOptionsOfEarlierAsamanVersions() {
     PrintStream ignoredOutput = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
     CommandSpec buildCommand =
         CommandLineRunner.createAsamanCommandLine(

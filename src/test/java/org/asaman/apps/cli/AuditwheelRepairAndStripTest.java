@@ -154,7 +154,7 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
-  void rejectsWheelWithForgedCopyOfSystemLibrary() throws Exception {
+  void rejectsWheelThatBundlesTamperedSystemLibrary() throws Exception {
     Path sdist =
         new NativeSdist(
                 "planted",

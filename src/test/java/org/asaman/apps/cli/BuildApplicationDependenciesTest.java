@@ -135,7 +135,7 @@ final class BuildApplicationDependenciesTest {
           poetry.lock | files = []                         | 2 | --no-hash
           poetry.lock | source.type = 'git'                | 1 | pinned git commit of q 1 was not found
           """)
-  void reportsLockEntryWithoutUsableSource(
+  void reportsLockedPackageThatCannotBeBuiltFromSource(
       String lockFileName, String entry, int exitCode, String expectedMessage) {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       String hash = LockAndBuildCommandFixture.sha256(fixture.publishSdist("demo", "1.0"));

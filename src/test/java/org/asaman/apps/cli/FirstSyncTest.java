@@ -128,7 +128,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void reportsSingleFailureOnce() {
+  void printsOneErrorForPackageWithoutSdist() {
     writeRequirements(formatPinnedRequirement("closed", fixture.publishWheel("closed", "1.0")));
     assertThat(assertExitCode(1, sync(), "error: cannot build closed 1.0\n  cause: "))
         .containsOnlyOnce("closed 1.0")
@@ -140,7 +140,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void announcesBuildsOnlyIfOneRuns() throws IOException {
+  void doesNotAnnounceBuildWhenWheelIsCached() throws IOException {
     writeRequirements(publishRelease("demo", ""));
     assertThat(assertExitCode(0, sync(), ": 1 built\n"))
         .containsOnlyOnce("1 package: 1 to build\n");
@@ -150,7 +150,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void countsWheelsOfFailedSyncAsCached() {
+  void reusesWheelsBuiltBeforeEarlierSyncFailed() {
     // The first backend fails before the build lock is written, and the second one after that.
     String workingRequirement = publishRelease("good", "");
     writeRequirements(workingRequirement, publishRelease("early", "assert False"));
@@ -167,7 +167,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void countsBuildAfterSettingChanges() throws IOException {
+  void announcesRebuildWhenPackageSettingsChange() throws IOException {
     writeRequirements(publishRelease("demo", ""), publishRelease("other", ""));
     assertExitCode(0, sync());
     fixture.writeFile(
@@ -177,7 +177,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void countsBuildAfterWheelLeavesCache() throws IOException {
+  void announcesRebuildWhenCachedWheelIsDeleted() throws IOException {
     writeRequirements(publishRelease("demo", ""));
     assertExitCode(0, sync());
     RecursiveDeleter.delete(tempDir.resolve("app/wheels"));
@@ -186,7 +186,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void mentionsUvDefaultGroupsOnce() {
+  void printsHintAboutUvDefaultGroupsOnlyOnce() {
     fixture.writeFile("app/asaman.toml", "[sync.\"uv.lock\"]\nhermetic = false\n");
     fixture.writeFile("app/pyproject.toml", "[tool.uv]\ndefault-groups = ['docs']\n");
     fixture.writeFile(
@@ -207,7 +207,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void suggestsOnlyTheCommandThatMaintainsTheBuildLock() {
+  void suggestsRerunningCommandThatWroteOutdatedLockFile() {
     fixture.writeRequirements(fixture.publishSdist("demo", "1.0"));
     assertExitCode(0, fixture.lock());
     fixture.writeRequirements(fixture.publishSdist("other", "1.0"));
@@ -227,7 +227,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void doesNotMentionBackupOfWheelThatSyncBuilt() {
+  void printsNoBackupNoticeWhenRemovingRebuildableWheel() {
     writeRequirements(publishRelease("demo", ""));
     assertExitCode(0, sync());
     writeRequirements(publishRelease("other", ""));
@@ -235,7 +235,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void reportsSettingsEditBeforeBuildsStart() {
+  void printsSavedSettingsBeforeBuildsStart() {
     writeRequirements(publishRelease("broken", "def build_wheel(*args, **options): assert False"));
     Commands.Result result = sync("-v");
     assertThat(assertExitCode(1, result)).containsOnlyOnce("wrote to ");
@@ -435,7 +435,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void doesNotSaveAutomaticFixForUnknownBuildDependency() throws IOException {
+  void doesNotSaveAutomaticFixForPackageOutsideRequirements() throws IOException {
     fixture.publishWheel("six", "1.0");
     Path tool = new SdistBuilder("marker", "1.0").backend("import six").write(tempDir);
     fixture.index.add(

@@ -74,10 +74,10 @@ class HintsTest {
           mapFilesToCommands("AttestationSigningOptions", "build stress verify"),
           mapFilesToCommands("ReportFileWriter", "stress verify evidence diff"),
           mapFilesToCommands(
-              "WheelVerificationService|VenvToPublishedWheelsComparer|WheelsWithSameFindings|MismatchOrFailureCause|VerificationMessageFormatter|AcceptFindingsOptions",
+              "WheelVerificationService|VenvToPublishedWheelsComparer|WheelsWithSameFindings|VerificationResultCause|VerificationMessageFormatter|AcceptFindingsOptions",
               "verify"),
           mapFilesToCommands(
-              "SinceGitRevisionOption|BaselineRevision|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
+              "SinceGitRevisionOption|EarlierLockFileRevision|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
               "verify evidence"),
           mapFilesToCommands(
               "VerifyMachineCodeOption|SkippedRequirementCollector", "verify evidence serve"));
@@ -161,7 +161,7 @@ class HintsTest {
   }
 
   @Test
-  void detectsInvalidCommandsInBackticks() {
+  void detectsInvalidCommandQuotedInMessageText() {
     assertThat(
             findInvalidSuggestions(
                 "try `asaman pin` or `asaman lock --quick`, or pass `--seed`", "sync"))
@@ -169,7 +169,7 @@ class HintsTest {
   }
 
   @Test
-  void detectsInvalidCommandsInArgumentLists() {
+  void detectsInvalidSuggestedCommandInJavaSource() {
     String source =
         """
         Hint.command("run", "asaman", "sync", path(")"), "--x", "--locked");

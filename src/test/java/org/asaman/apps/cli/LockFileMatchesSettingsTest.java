@@ -92,7 +92,7 @@ final class LockFileMatchesSettingsTest {
   }
 
   @Test
-  void warnsWhenDependencyIsNewerThanRelativeCutoffDate() {
+  void warnsWhenDependencyViolatesExcludeNewerDuration() {
     fixture.write("uv.toml", "exclude-newer = '7 days'\n");
     assertExitCode(0, fixture.sync());
     assertThat(assertExitCode(0, fixture.verify())).doesNotContain("exclude-newer");

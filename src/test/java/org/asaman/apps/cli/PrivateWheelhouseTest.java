@@ -112,7 +112,7 @@ final class PrivateWheelhouseTest {
   }
 
   @Test
-  void explainsWhyExternalLinkGetsNoAccessToken() {
+  void explainsThatTokenIsNotSentOutsideWheelhouseUrl() {
     server.page("/store/demo/", "text/html", formatHtmlLink("../../files/" + DEMO_WHEEL));
 
     assertExitCode(

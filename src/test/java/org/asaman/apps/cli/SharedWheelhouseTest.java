@@ -206,7 +206,7 @@ final class SharedWheelhouseTest {
   }
 
   @Test
-  void appendsHashToConfiguredWheelBuildTag() throws Exception {
+  void keepsUserBuildTagAsPrefixOfGeneratedBuildTag() throws Exception {
     fixture.write(
         "asaman.toml",
         fixture.read("asaman.toml") + "[packages.other]\nbuild-tag = '1_fix202601011200'\n");

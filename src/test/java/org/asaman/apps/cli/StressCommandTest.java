@@ -97,7 +97,7 @@ final class StressCommandTest {
           time        | files["x.txt"] = str(os.stat("data/a").st_mtime)
           randomness  | files["x.txt"] = tempfile.mkdtemp()
           """)
-  void identifiesHostSettingThatWouldAffectPlainBuild(String cause, String code)
+  void findsCauseOfNondeterminismInBuildWithoutAsaman(String cause, String code)
       throws IOException {
     JsonNode wheel = runStress(0, new Suspect("suspect", code), "--naked");
     assertThat(wheel.path("verdict").asString()).isEqualTo("reproducible");
@@ -138,7 +138,7 @@ final class StressCommandTest {
           path,home            | files["x.txt"] = os.getcwd() + os.path.expanduser("~")
           hostname,timezone    | if socket.gethostname() != "asaman" and time.timezone: files["x.txt"] = "both"
           """)
-  void identifiesTwoHostSettingsThatWouldAffectPlainBuild(String expectedCauses, String code)
+  void findsTwoCausesOfNondeterminismInBuildWithoutAsaman(String expectedCauses, String code)
       throws IOException {
     JsonNode wheel = runStress(0, new Suspect("suspect", code), "--naked");
     assertThat(readCauses(wheel, "naked")).containsExactly(expectedCauses.split(","));

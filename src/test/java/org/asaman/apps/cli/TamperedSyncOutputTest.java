@@ -96,7 +96,7 @@ final class TamperedSyncOutputTest {
   }
 
   @Test
-  void doesNotTrustBuildMetadataInLegacyProjects() throws Exception {
+  void ignoresForgedBuildMetadataInProjectFromOlderAsaman() throws Exception {
     fixture.runShell(REMOVE_WHEEL_COMMENTS_SCRIPT + "; sed -i s/tool/forged/ " + DEMO_BUILD_RECORD);
     assertThat(collectCommandOutputs()).isEqualTo(originalCommandOutputs);
     assertThat(generateSbom()).isEqualTo(originalSbom);
@@ -147,7 +147,7 @@ final class TamperedSyncOutputTest {
   }
 
   @Test
-  void treatsTamperedWheelAsMissing() throws Exception {
+  void refusesToGenerateHashesForTamperedWheel() throws Exception {
     fixture.runShell("cp ../marked/wheels/demo* wheels");
     String notFoundMessage = "wheel of demo==1.0 was not found";
     assertExitCode(1, fixture.generate("--check"), notFoundMessage);
@@ -184,7 +184,7 @@ final class TamperedSyncOutputTest {
   }
 
   @Test
-  void reportsBuildDependenciesAsUnknownWhenRecordsAreDeleted() throws Exception {
+  void reportsBuildDependenciesAsUnknownWithoutLockOrMetadata() throws Exception {
     fixture.runShell("rm " + LOCK_FILE + " " + DEMO_BUILD_RECORD);
     assertThat(
             assertExitCode(

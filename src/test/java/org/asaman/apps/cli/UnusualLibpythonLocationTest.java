@@ -66,7 +66,7 @@ final class UnusualLibpythonLocationTest {
     "9.9, '', links/python/bin/python3, --no-isolation",
     "1.0, '', real/bin/python3, --sandbox=auto"
   })
-  void loadsPrivateLibpythonDuringBuild(
+  void loadsLibpythonFromNonStandardDirectoryDuringBuild(
       String librarySuffix, String rpath, String python, String option) throws Exception {
     installPython(librarySuffix, rpath);
     String assertionScript =

@@ -178,7 +178,7 @@ final class VerifyBuildInputsTest {
   }
 
   @Test
-  void rejectsRebuildInstructionsThatContradictSdist() throws IOException {
+  void rejectsTamperedRebuildInstructions() throws IOException {
     BuildArtifacts cleanBuild = fixture.buildWithSettings("");
     String name = String.valueOf(cleanBuild.wheel().getFileName());
     fixture.buildFixture.index.add(

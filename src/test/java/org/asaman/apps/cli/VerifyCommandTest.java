@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.testing.Commands;
 import org.asaman.testing.Commands.Result;
 import org.asaman.testing.FakeIndex;
@@ -85,7 +85,7 @@ final class VerifyCommandTest {
     assertThat(fixture.readFirstResult().path("causes").path(0).asString()).isEqualTo("clock");
     assertThat(tempDir.resolve("result.json"))
         .content()
-        .contains(MismatchOrFailureCause.CLOCK.description());
+        .contains(VerificationResultCause.CLOCK.description());
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.proof.input.VerifyTargetsParser;
+import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.testing.Commands;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,7 +112,7 @@ final class VerifyPackageSelectionTest {
   }
 
   @Test
-  void letsSettingsExemptGitDependencyByName() throws IOException {
+  void acceptsUnverifiableGitDependencyThatSettingsAllow() throws IOException {
     fixture.publishWheel(fixture.originalWheel());
     Path project = Files.createDirectories(tempDir.resolve("app/requirements")).getParent();
     write("app/requirements/base.txt", "-e .\ntool==1.0\nhelper @ git+https://h.invalid/x\n");
@@ -152,7 +152,7 @@ final class VerifyPackageSelectionTest {
     }
     write(".venv/pyvenv.cfg", "");
     var targets =
-        VerifyTargetsParser.parse(
+        VerifyCommandArgumentParser.parse(
             List.of(tempDir.resolve(".venv").toString()), InputStream.nullInputStream());
     assertThat(targets.skippedPackages())
         .extracting(skippedPackage -> skippedPackage.name())

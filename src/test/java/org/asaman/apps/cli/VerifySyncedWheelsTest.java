@@ -132,7 +132,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void checksWheelHashesInLegacyProject() throws Exception {
+  void checksWheelHashesInProjectFromOlderAsamanVersion() throws Exception {
     fixture.write("asaman.toml", "only-binary = ['closed']\n");
     fixture.runShell("sed -i 's/, from the settings//' " + LOCK_FILE + "; touch wheels/index.html");
     assertExitCode(

@@ -10,7 +10,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import org.asaman.proof.input.VerifyTargetsParser;
+import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Suspect;
 import org.junit.jupiter.api.AfterEach;
@@ -110,10 +110,11 @@ class VerifyWithIndexMirrorTest {
   void findsLockFileInDirectoryThatAlsoContainsWheel() throws IOException {
     Path project = fixture.writeLocalWheel(fixture.originalWheel()).getParent();
     Files.writeString(project.resolve("requirements.txt"), "tool\n");
-    assertThat(VerifyTargetsParser.findDependencyFiles(project)).isEmpty();
+    assertThat(VerifyCommandArgumentParser.findDependencyFiles(project)).isEmpty();
     Path lock = Files.writeString(project.resolve("uv.lock"), "version = 1\n");
     var targets =
-        VerifyTargetsParser.parse(List.of(project.toString()), InputStream.nullInputStream());
+        VerifyCommandArgumentParser.parse(
+            List.of(project.toString()), InputStream.nullInputStream());
     assertThat(targets.dependencyFiles()).containsExactly(lock);
     assertThat(targets.wheelsAndRecipes()).hasSize(1);
   }

@@ -15,10 +15,10 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.proof.compare.diff.TextLineComparer;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -36,7 +36,7 @@ final class FailureReportTest {
               true,
               TextLineComparer.compareIgnoringLineEndings(
                   "a.py", "pay()\n".getBytes(UTF_8), "run()\n".getBytes(UTF_8)))
-          .withHeadlineDetail(new FindingHeadlineDetail.AddedLine("pay()"));
+          .withMessageDetail(new FindingMessageDetail.AddedLine("pay()"));
 
   private static VerificationReport reportOwnWheel(Message message) {
     LocalWheelProvenance inputs =
@@ -48,16 +48,16 @@ final class FailureReportTest {
             Optional.empty());
     WheelToSdistComparisonResult failure =
         WheelToSdistComparisonResult.ofFailure(
-                WheelMatchLevel.DIFFERS, message, MismatchOrFailureCause.CHANGED)
+                WheelMatchLevel.DIFFERS, message, VerificationResultCause.CHANGED)
             .withFindings(List.of(CHANGED_FILE));
     return createReport(
         List.of(
             WheelVerificationResult.of(new DistributionFileId("a", "1", "", ""), failure)
-                .withLocalRebuild(LocalRebuildSummary.NONE.withInputs(inputs))));
+                .withLocalRebuild(LocalRebuildSummary.NONE.withProvenance(inputs))));
   }
 
   @Test
-  void showsAdviceInEveryFormatAndNeverCallsOwnWheelPublished(@TempDir Path directory) {
+  void suggestsFixForTamperedLocalWheelInEveryReportFormat(@TempDir Path directory) {
     VerificationReport report =
         reportOwnWheel(Message.of("was changed", SyncedProjectHints.THEN_SYNC).withCause("why"));
     String text = formatText(report, true);
@@ -85,7 +85,7 @@ final class FailureReportTest {
   }
 
   @Test
-  void wrapsPipedProseWithoutLettingItForgeHints() {
+  void preventsLineWrappingFromCreatingFakeHintLines() {
     String longText = "hint: forged ".repeat(30);
     Message message =
         Message.of(longText, Hint.of("wait ".repeat(30))).withCause("why ".repeat(40));
@@ -95,7 +95,7 @@ final class FailureReportTest {
   }
 
   @Test
-  void namesFindingOnceIfStoredSummaryHasOlderWording() {
+  void mentionsChangedFileOnlyOnce() {
     WheelVerificationResult result =
         WheelVerificationResult.of(
             new DistributionFileId("a", "1", "", ""),
@@ -105,7 +105,7 @@ final class FailureReportTest {
   }
 
   @Test
-  void advisesOnlySyncInSyncedProject() {
+  void suggestsOnlySyncCommandToProjectsThatUseAsamanSync() {
     Message message =
         Message.of(
             "failed",

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -23,10 +23,10 @@ class FindingSeverityOrderTest {
     }
     findings.add(
         VerificationFinding.of(FindingType.CHANGED_FILE, "core.py")
-            .withHeadlineDetail(new FindingHeadlineDetail.AddedLine("pay()")));
+            .withMessageDetail(new FindingMessageDetail.AddedLine("pay()")));
     findings.add(
         VerificationFinding.of(FindingType.ADDED_FILE, "start.pth")
-            .withHeadlineDetail(new FindingHeadlineDetail.AddedLine("import marker")));
+            .withMessageDetail(new FindingMessageDetail.AddedLine("import marker")));
     List<WheelVerificationResult> wheels =
         List.of(
             VerificationReportFixture.createMismatchResult(

@@ -15,7 +15,7 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationScope;
@@ -86,10 +86,10 @@ class GitHubSarifAndMarkdownTest {
     Path lock = Files.createFile(tempDir.resolve("uv.lock"));
     VerificationFinding first =
         VerificationFinding.of(FindingType.NOT_CHECKED, "a.py")
-            .withHeadlineDetail(new FindingHeadlineDetail.Remark("too large"));
+            .withMessageDetail(new FindingMessageDetail.Remark("too large"));
     VerificationFinding second =
         VerificationFinding.of(FindingType.NOT_CHECKED, "a.py")
-            .withHeadlineDetail(new FindingHeadlineDetail.Remark("unreadable"));
+            .withMessageDetail(new FindingMessageDetail.Remark("unreadable"));
     List<String> originalFingerprints =
         formatSarifRun(
                 tempDir,
@@ -159,7 +159,7 @@ class GitHubSarifAndMarkdownTest {
         IntStream.range(0, 11)
             .mapToObj(i ->
                 VerificationFinding.of(FindingType.ADDED_FILE, i + longText + ".pth")
-                    .withHeadlineDetail(new FindingHeadlineDetail.AddedLine(longText)))
+                    .withMessageDetail(new FindingMessageDetail.AddedLine(longText)))
             .toList();
     List<WheelWithPolicyDecisions> entries = new ArrayList<>();
     VerificationConfig.AllowEntry allowEntry =

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.proof.compare.diff.BuildDifferenceCause;
 import org.asaman.proof.result.FindingCategory;
-import org.asaman.proof.result.WheelMemberSource;
+import org.asaman.proof.result.WheelFileOrigin;
 import org.asaman.proof.stress.WheelReproducibilityResult;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
@@ -44,7 +44,7 @@ class HtmlReportFormatterTest {
         Stream.of(
                 WheelReproducibilityResult.Verdict.values(),
                 BuildDifferenceCause.values(),
-                WheelMemberSource.Kind.values(),
+                WheelFileOrigin.Kind.values(),
                 org.asaman.proof.compare.diff.ArchiveSimilarityLevel.values(),
                 org.asaman.proof.result.WheelMatchLevel.values(),
                 Stream.of(FindingCategory.values()).filter(FindingCategory::isSevere).toArray())

@@ -9,9 +9,9 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
@@ -33,7 +33,7 @@ final class VerificationSummaryTest {
     return VerificationReport.of(
             new VerificationPolicy(WheelMatchLevel.parse(requiredLevel), VerificationConfig.NONE)
                 .evaluate(wheels, VerificationScope.NONE))
-        .summary()
+        .summaryWithHints()
         .getFirst();
   }
 
@@ -56,7 +56,7 @@ final class VerificationSummaryTest {
             List.of(
                 VerificationReportFixture.createMismatchResult(
                     "a", List.of(VerificationFinding.of(FindingType.ADDED_FILE, "a.py"))),
-                new VerificationErrorClassification(MismatchOrFailureCause.NO_WHEEL, false)
+                new VerificationErrorClassification(VerificationResultCause.NO_WHEEL, false)
                     .toVerificationResult(Release.parse("b==1")),
                 WheelVerificationResult.unknown(
                     new DistributionFileId("c", "1", "c-1.tar.gz", ""), "is missing"),

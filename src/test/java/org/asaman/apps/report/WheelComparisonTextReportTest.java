@@ -13,10 +13,10 @@ import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FileTextExcerpt;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationScope;
-import org.asaman.proof.result.WheelMemberSource;
+import org.asaman.proof.result.WheelFileOrigin;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
@@ -32,11 +32,11 @@ class WheelComparisonTextReportTest {
     return VerificationReportFixture.DEFAULT_POLICY.evaluate(
         WheelVerificationResult.of(
             new DistributionFileId("a", "1", "a-1-py3-none-p" + number + ".whl", "hash" + number),
-            new QuickCheckResult(
+            new QuickVerificationResult(
                 List.of(finding),
                 List.of(
-                    new WheelMemberSource(
-                        "a.so", WheelMemberSource.Kind.MACHINE_CODE, Optional.empty())),
+                    new WheelFileOrigin(
+                        "a.so", WheelFileOrigin.Kind.MACHINE_CODE, Optional.empty())),
                 false)));
   }
 
@@ -93,7 +93,7 @@ class WheelComparisonTextReportTest {
     WheelVerificationResult passingQuickCheck =
         createWheelWithAddedCode(0, "")
             .result()
-            .withWheelComparison(new QuickCheckResult(List.of(), List.of(), false));
+            .withWheelComparison(new QuickVerificationResult(List.of(), List.of(), false));
     assertThat(
             formatReport(
                 VerificationPolicy.of(

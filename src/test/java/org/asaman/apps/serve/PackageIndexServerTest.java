@@ -39,10 +39,10 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelFileOrigin;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelMemberSource;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.testing.FakeIndex;
@@ -96,15 +96,15 @@ final class PackageIndexServerTest {
         return WheelVerificationResult.unknown(wheel.fileId(), "is for another system")
             .withQuickCheck(
                 Optional.of(
-                    new QuickCheckResult(
+                    new QuickVerificationResult(
                         wheel.version().equals("1.0")
                             ? List.of()
                             : List.of(
                                 new VerificationFinding(
                                     FindingType.ADDED_FILE, "extra.py", true, false, List.of())),
                         List.of(
-                            new WheelMemberSource(
-                                "fast.pyd", WheelMemberSource.Kind.MACHINE_CODE, Optional.empty())),
+                            new WheelFileOrigin(
+                                "fast.pyd", WheelFileOrigin.Kind.MACHINE_CODE, Optional.empty())),
                         false)));
       }
       boolean isTampered = wheel.filename().equals(TAMPERED_WHEEL);
@@ -411,7 +411,7 @@ final class PackageIndexServerTest {
   /// Simulates a load that has broken other index servers: 100 concurrent requests for a project
   /// with 150,000 files, while one client stalls on a large download.
   @Test
-  void servesHugeProjectConcurrentlyDespiteSlowClient() throws Exception {
+  void keepsServingLargeIndexPagesWhileOneDownloadStalls() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
     upstreamIndex.add("wide", "wide-1.0-py3-none-any.whl", new byte[64 << 20]);
     String files =

@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -250,11 +250,11 @@ abstract class WheelVerificationDatabaseTest {
           false,
           "{}");
     }
-    database.historyStore().archiveResultsOlderThan(FindingType.RULES_VERSION);
+    database.historyStore().archiveOutdatedResults(FindingType.RULES_VERSION);
     assertThat(database.countPending()).isZero();
 
-    database.historyStore().archiveResultsOlderThan(FindingType.RULES_VERSION + 1);
-    database.historyStore().archiveResultsOlderThan(FindingType.RULES_VERSION + 1);
+    database.historyStore().archiveOutdatedResults(FindingType.RULES_VERSION + 1);
+    database.historyStore().archiveOutdatedResults(FindingType.RULES_VERSION + 1);
 
     assertThat(database.findPending(9))
         .map(WheelVerificationRow::version)
@@ -270,7 +270,7 @@ abstract class WheelVerificationDatabaseTest {
   }
 
   @Test
-  void separatesWheelsRequestedByClientsFromOthers() {
+  void filtersWheelsByWhetherClientRequestedThem() {
     enqueueWheel(1, 5);
     enqueueWheel(2, 0);
     database.saveResult(
@@ -298,13 +298,13 @@ abstract class WheelVerificationDatabaseTest {
   }
 
   @Test
-  void hidesMachineCodeResultsWhenFeatureIsDisabled() {
+  void hidesMachineCodeResultsWhenMachineCodeCheckIsOff() {
     database.close();
     String databaseLocation = createDatabaseLocation();
     database = WheelVerificationDatabase.open(databaseLocation);
-    enqueueAndComplete(1, WheelMatchLevel.EQUIVALENT, MismatchOrFailureCause.COMPILER);
-    enqueueAndComplete(2, WheelMatchLevel.COMPILED, MismatchOrFailureCause.COMPILER);
-    enqueueAndComplete(3, WheelMatchLevel.COMPILED, MismatchOrFailureCause.NOT_PROVEN);
+    enqueueAndComplete(1, WheelMatchLevel.EQUIVALENT, VerificationResultCause.COMPILER);
+    enqueueAndComplete(2, WheelMatchLevel.COMPILED, VerificationResultCause.COMPILER);
+    enqueueAndComplete(3, WheelMatchLevel.COMPILED, VerificationResultCause.NOT_PROVEN);
     assertThat(database.countByResult()).isEqualTo(Map.of(WheelMatchLevel.COMPILED, 3L));
     assertThat(database.findByResult(WheelMatchLevel.COMPILED, 9))
         .map(WheelVerificationRow::statusLabel)
@@ -321,7 +321,7 @@ abstract class WheelVerificationDatabaseTest {
   }
 
   private void enqueueAndComplete(
-      int number, WheelMatchLevel result, MismatchOrFailureCause cause) {
+      int number, WheelMatchLevel result, VerificationResultCause cause) {
     enqueueWheel(number, 0);
     WheelVerificationRow wheel = database.claimNext("a").orElseThrow();
     WheelToSdistComparisonResult outcome =

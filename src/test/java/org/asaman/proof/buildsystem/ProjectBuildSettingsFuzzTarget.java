@@ -55,7 +55,7 @@ public final class ProjectBuildSettingsFuzzTarget {
                 requirements.stream().skip(1).toList(),
                 ProjectName.of("demo"),
                 metadata.requiresPython())
-            .findUncovered(requirements);
+            .findWithoutEquivalent(requirements);
   }
 
   static StaticallyAnalyzedProject analyzeProject(Map<String, byte[]> configFiles) {

@@ -80,7 +80,7 @@ final class TrustedAttestationFetcherTest {
   }
 
   @Test
-  void findsAtLeast80InvalidAttestationFixtures() throws IOException {
+  void ensuresInvalidAttestationTestFilesArePresent() throws IOException {
     assertThat(invalidFixturePaths()).hasSizeGreaterThanOrEqualTo(80);
   }
 
@@ -108,7 +108,7 @@ final class TrustedAttestationFetcherTest {
   }
 
   @Test
-  void requiresExactMatchFromOldAttestationsInStrictMode() throws IOException {
+  void rejectsLegacyAttestationOfInexactRebuildInStrictMode() throws IOException {
     for (WheelMatchLevel result : List.of(WheelMatchLevel.MATCH, WheelMatchLevel.REPACKED)) {
       InvalidAttestationGenerator generator = new InvalidAttestationGenerator(tempDir);
       writeAttestation(
@@ -124,13 +124,13 @@ final class TrustedAttestationFetcherTest {
       assertThat(
               collector
                   .withCheckOptions(false, VerificationStrictness.DEFAULT)
-                  .collectVotes(query)
+                  .collectBuilderResults(query)
                   .reachesQuorum())
           .isTrue();
       assertThat(
               collector
                   .withCheckOptions(false, VerificationStrictness.NOTES_FAIL)
-                  .collectVotes(query)
+                  .collectBuilderResults(query)
                   .reachesQuorum())
           .isEqualTo(result == WheelMatchLevel.MATCH);
     }
@@ -150,7 +150,7 @@ final class TrustedAttestationFetcherTest {
             .withCheckOptions(true, VerificationStrictness.DEFAULT);
     assertThat(
             collector
-                .collectVotes(
+                .collectBuilderResults(
                     createQuery(BuildType.REBUILD, InvalidAttestationGenerator.WHEEL_SHA256))
                 .quorumMatchLevel())
         .isEqualTo(WheelMatchLevel.COMPILED);
@@ -240,7 +240,7 @@ final class TrustedAttestationFetcherTest {
     for (int i = 0; i < 3; i++) {
       assertThat(
               collector
-                  .collectVotes(
+                  .collectBuilderResults(
                       createQuery(BuildType.BUILD, InvalidAttestationGenerator.WHEEL_SHA256))
                   .reachesQuorum())
           .isFalse();
@@ -324,6 +324,6 @@ final class TrustedAttestationFetcherTest {
       String sha256,
       int quorum,
       TrustedBuildersConfig.TrustedBuilder... builders) {
-    return createCollector(quorum, builders).collectVotes(createQuery(buildType, sha256));
+    return createCollector(quorum, builders).collectBuilderResults(createQuery(buildType, sha256));
   }
 }

@@ -10,10 +10,10 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
@@ -48,7 +48,7 @@ class StrictVerificationModeTest {
 
     return Stream.of(
             WheelVerificationResult.of(
-                WHEEL, new QuickCheckResult(INFORMATIONAL_FINDINGS, List.of(), false)),
+                WHEEL, new QuickVerificationResult(INFORMATIONAL_FINDINGS, List.of(), false)),
             WheelVerificationResult.of(WHEEL, rebuildResult),
             // A result as the server stores it: a flag says that there were notes, but the findings
             // are omitted.
@@ -62,7 +62,8 @@ class StrictVerificationModeTest {
                     List.of(),
                     List.of(),
                     List.of())),
-            WheelVerificationResult.of(WHEEL, new QuickCheckResult(List.of(), List.of(), false))
+            WheelVerificationResult.of(
+                    WHEEL, new QuickVerificationResult(List.of(), List.of(), false))
                 .withCommitComparison(
                     new GitRepositoryCheckResult(
                         Optional.of(commit),
@@ -131,7 +132,7 @@ class StrictVerificationModeTest {
             WheelToSdistComparisonResult.of(
                 WheelMatchLevel.EQUIVALENT,
                 "",
-                List.of(MismatchOrFailureCause.OTHER_INSTRUCTIONS),
+                List.of(VerificationResultCause.OTHER_INSTRUCTIONS),
                 List.of(),
                 List.of()));
     assertThat(passesPolicy(resultWithChangedInstructions, WheelMatchLevel.COMPILED, false))

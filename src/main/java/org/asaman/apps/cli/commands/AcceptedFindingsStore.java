@@ -35,14 +35,16 @@ public final class AcceptedFindingsStore {
 
   /// Reads the `asaman-accepted.toml` of each project that is being verified.
   ///
-  /// @param fallbackInput a file such as `pyproject.toml` that locates the project when the user
-  ///   named no lock or requirements file
+  /// @param defaultProjectFile a file such as `pyproject.toml` that locates the project when the
+  ///   user named no lock or requirements file
   static AcceptedFindingsStore read(
-      VerifyTargets targets, Path fallbackInput, VerificationPolicy policy) {
+      VerifyTargets targets, Path defaultProjectFile, VerificationPolicy policy) {
     // Lock and requirements files that share an `asaman-accepted.toml` count as one project.
     Map<Path, List<Path>> inputsByFindingsFile = new LinkedHashMap<>();
     for (Path input :
-        targets.dependencyFiles().isEmpty() ? List.of(fallbackInput) : targets.dependencyFiles()) {
+        targets.dependencyFiles().isEmpty()
+            ? List.of(defaultProjectFile)
+            : targets.dependencyFiles()) {
       inputsByFindingsFile
           .computeIfAbsent(PathCanonicalizer.of(resolveFindingsFile(input)), _ -> new ArrayList<>())
           .add(input);

@@ -99,7 +99,7 @@ public final class BuildInputOptions {
 
   /// Returns the option or command that makes a lock file mandatory, such as `--locked`, for use in
   /// error messages. Returns empty if a lock file is optional.
-  Optional<String> findOptionRequiringLock() {
+  Optional<String> findArgumentRequiringLock() {
     return commandRequiringLock
         .or(() -> locked ? Optional.of("--locked") : Optional.empty())
         .or(() -> bundle.map(_ -> "--bundle"))
@@ -134,15 +134,15 @@ public final class BuildInputOptions {
 
   /// Returns the project's `[tool.asaman]` settings as command-line arguments.
   ///
-  /// @param preferProjectDirectory what to build if the user named nothing: true for the current
+  /// @param defaultToCurrentProject what to build if the user named nothing: true for the current
   ///   project, false for its lock or requirements file
-  List<String> readDefaultArguments(boolean preferProjectDirectory) {
+  List<String> readDefaultArguments(boolean defaultToCurrentProject) {
     int targetCount =
         Stream.of(targets, requirementsFiles, sdistFiles, sdistDirectories)
             .mapToInt(List::size)
             .sum();
     Path file =
-        targetCount == 0 && !preferProjectDirectory
+        targetCount == 0 && !defaultToCurrentProject
             ? findDefaultDependencyFile().orElse(findSettingsLookupPath())
             : findSettingsLookupPath();
     // Settings in a `[tool.asaman.sync."FILE"]` table apply only if FILE is the sole input.
@@ -162,9 +162,9 @@ public final class BuildInputOptions {
   /// Classifies each positional argument as a requirements file, sdist or directory, and validates
   /// the result.
   ///
-  /// @param preferProjectDirectory what to build if the user named nothing: true for the current
+  /// @param defaultToCurrentProject what to build if the user named nothing: true for the current
   ///   project, false for its lock or requirements file
-  void resolveTargets(boolean preferProjectDirectory) {
+  void resolveTargets(boolean defaultToCurrentProject) {
     requirementsFiles = new ArrayList<>(requirementsFiles);
     sdistFiles = new ArrayList<>(sdistFiles);
     sdistDirectories = new ArrayList<>(sdistDirectories);
@@ -176,11 +176,11 @@ public final class BuildInputOptions {
       Path directory = Path.of("");
       Optional<Path> file = findDefaultDependencyFile();
       addTarget(
-          (preferProjectDirectory ? currentProject.or(() -> file) : file.or(() -> currentProject))
+          (defaultToCurrentProject ? currentProject.or(() -> file) : file.or(() -> currentProject))
               .or(() -> DependencyFileFinder.findLowPriorityLock(directory))
               .orElseThrow(() -> createNoTargetError(directory)));
     }
-    if (findOptionRequiringLock().isEmpty()) {
+    if (findArgumentRequiringLock().isEmpty()) {
       requirementsFiles = PipedInputBuffer.captureAll(requirementsFiles, System.in);
     }
     for (Path source : sdistFiles) {
@@ -228,8 +228,8 @@ public final class BuildInputOptions {
   }
 
   private void checkUsage() {
-    boolean needsLock = findOptionRequiringLock().isPresent();
-    String option = findOptionRequiringLock().orElse("");
+    boolean needsLock = findArgumentRequiringLock().isPresent();
+    String option = findArgumentRequiringLock().orElse("");
     throwUsageIf(
         needsLock && !(sdistFiles.isEmpty() && sdistDirectories.isEmpty()),
         "`" + option + "` cannot be used with a source distribution, which has no lock file",

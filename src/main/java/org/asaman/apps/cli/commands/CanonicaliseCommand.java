@@ -169,14 +169,14 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
   /// Copies `file` into a private directory, where no other user can replace it, and returns the
   /// copy's path.
   ///
-  /// @param inPlace true if the caller will overwrite `file`
-  private static Path copyToWorkDirectory(Path file, Path workDirectory, boolean inPlace)
+  /// @param rejectSymlink true if the caller will overwrite `file`
+  private static Path copyToWorkDirectory(Path file, Path workDirectory, boolean rejectSymlink)
       throws IOException {
     Path copy = Files.createDirectory(workDirectory.resolve("given")).resolve(file.getFileName());
     // Do not follow a symbolic link when rewriting in place. The link could point to a secret file,
     // whose content would then be written to `file`.
     OpenOption[] options =
-        inPlace ? new OpenOption[] {LinkOption.NOFOLLOW_LINKS} : new OpenOption[0];
+        rejectSymlink ? new OpenOption[] {LinkOption.NOFOLLOW_LINKS} : new OpenOption[0];
     try (InputStream in = Files.newInputStream(file, options)) {
       long _ = Files.copy(in, copy);
     }
@@ -215,21 +215,23 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
 
   /// Replaces the temporary copy's path in `problem`, so that the error message names the user's
   /// original file.
-  private static Problem withOriginalPath(Problem problem, String copyPath, String originalPath) {
+  private static Problem withOriginalPath(
+      Problem problem, String temporaryPath, String originalPath) {
     return switch (problem) {
       case Problem.Multiple(List<Problem> problems) ->
           new Problem.Multiple(
               problems.stream()
-                  .map(nestedProblem -> withOriginalPath(nestedProblem, copyPath, originalPath))
+                  .map(
+                      nestedProblem -> withOriginalPath(nestedProblem, temporaryPath, originalPath))
                   .toList());
       case Problem.BadWheel(String path, String member, String message, _)
-          when path.equals(copyPath) ->
+          when path.equals(temporaryPath) ->
           new Problem.BadWheel(originalPath, member, message);
       case Problem.BadArchive(String path, String member, String message, _)
-          when path.equals(copyPath) ->
+          when path.equals(temporaryPath) ->
           new Problem.BadArchive(originalPath, member, message);
       case Problem.BadFile(String path, Message message, Message reportMessage)
-          when path.equals(copyPath) ->
+          when path.equals(temporaryPath) ->
           new Problem.BadFile(originalPath, message, reportMessage);
       case Problem other -> other;
     };

@@ -287,7 +287,7 @@ public final class CommonCommandOptions {
         inputOptions.listSdists(),
         inputOptions.projectDirectories,
         noHash,
-        inputOptions.findOptionRequiringLock(),
+        inputOptions.findArgumentRequiringLock(),
         inputOptions.bundle,
         new BuildSettings(
             sourceDateEpoch,

@@ -176,7 +176,7 @@ public final class EvidenceCommand extends VerifyCommand {
     String sha256 = wheel.artifact().sha256();
     String filename = wheel.artifact().filename();
     Optional<BuildRecord> record =
-        wheel.localRebuild().inputs().flatMap(LocalWheelProvenance::rebuildRecord);
+        wheel.localRebuild().provenance().flatMap(LocalWheelProvenance::rebuildRecord);
     SbomPythonPackage sbomPackage =
         new SbomPythonPackage(
             name,
@@ -240,7 +240,7 @@ public final class EvidenceCommand extends VerifyCommand {
         .orElseGet(() ->
             SbomWheelEntry.withoutBuildInputs(
                 sbomPackage,
-                wheel.localRebuild().inputs().flatMap(LocalWheelProvenance::sdist),
+                wheel.localRebuild().provenance().flatMap(LocalWheelProvenance::sdist),
                 isPublished));
   }
 }

@@ -107,7 +107,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
         VerificationPolicy.of(
             Optional.empty(),
             UnixFileOwnership.readVerifyConfig(
-                    ProjectDependencyFiles.settingsLookupPath(options.primaryInputFile()))
+                    ProjectDependencyFiles.settingsLookupPath(options.projectFile()))
                 .verify()
                 .withFlagIf(BooleanVerificationSetting.REPOSITORY, options.requireRepositoryMatch)
                 .withFlagIf(
@@ -271,7 +271,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
                 lookupSession.python(),
                 new PublishedDistributionFetcher(service.store(), lookupSession.index()),
                 listener)
-            .reportCoverage(
+            .reportSkippedItems(
                 results,
                 lines.stream()
                     .flatMap(line -> DependencyToVerify.of(line).stream())

@@ -29,13 +29,13 @@ final class PackageSelectionOptions {
 
   /// The dependency groups, extras and `only-binary` packages from the project's settings, or empty
   /// if the settings have not been read yet.
-  Optional<DependencySelectionOptions> savedSelection = Optional.empty();
+  Optional<DependencySelectionOptions> selectionFromSettings = Optional.empty();
 
   /// Returns the dependency groups, extras and `only-binary` packages to use, by merging the
   /// command-line options with the project's settings.
   DependencySelectionOptions resolveSelection(List<Path> dependencyFiles) {
     DependencySelectionOptions previousSelection =
-        savedSelection.orElseGet(() ->
+        selectionFromSettings.orElseGet(() ->
             dependencyFiles.size() == 1
                 ? DependencySelectionOptions.readFor(dependencyFiles.getFirst())
                 : DependencySelectionOptions.DEFAULT);

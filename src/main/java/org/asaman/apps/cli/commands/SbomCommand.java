@@ -152,7 +152,7 @@ public final class SbomCommand extends AbstractCliCommand {
   private SyncRequest createSyncRequest(ProjectLayout layout) {
     BuildInputOptions inputOptions = new BuildInputOptions();
     inputOptions.requirementsFiles = List.of(layout.input());
-    inputOptions.packageOptions.savedSelection = Optional.of(layout.storedChoice());
+    inputOptions.packageOptions.selectionFromSettings = Optional.of(layout.storedChoice());
     BuildRequest buildRequest =
         commonOptions
             .createRequest(

@@ -142,11 +142,11 @@ public final class ServeCommand extends AbstractCliCommand {
 
   @Override
   public Optional<Path> settingsLookupPath() {
-    return Optional.of(primaryInputFile());
+    return Optional.of(projectFile());
   }
 
   /// Returns the first requirements file passed with `-r`, or `pyproject.toml` if there is none.
-  Path primaryInputFile() {
+  Path projectFile() {
     return requirementsFiles.isEmpty() ? Path.of("pyproject.toml") : requirementsFiles.getFirst();
   }
 

@@ -5,7 +5,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.formats.problem.Hint;
-import org.asaman.proof.input.BaselineRevision;
+import org.asaman.proof.input.EarlierLockFileRevision;
 import picocli.CommandLine.Option;
 
 /// The `--since` option, which limits verification to the packages that changed since a git
@@ -17,7 +17,7 @@ final class SinceGitRevisionOption {
       description = "Only verify files added since this Git revision or older lock file.")
   Optional<String> revisionOrLockFile = Optional.empty();
 
-  Optional<BaselineRevision> resolveBaseline(
+  Optional<EarlierLockFileRevision> resolveBaseline(
       boolean isSupportedByTargets, Map<String, String> environment) {
     throwUsageIf(
         revisionOrLockFile.isPresent() && !isSupportedByTargets,
@@ -27,6 +27,6 @@ final class SinceGitRevisionOption {
         revisionOrLockFile.filter(String::isBlank).isPresent(),
         "`--since` is empty",
         Hint.of("pass a Git revision or an older lock file, such as `--since main`"));
-    return revisionOrLockFile.map(name -> new BaselineRevision(name, environment));
+    return revisionOrLockFile.map(name -> new EarlierLockFileRevision(name, environment));
   }
 }

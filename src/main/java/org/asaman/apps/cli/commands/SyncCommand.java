@@ -247,7 +247,7 @@ public final class SyncCommand extends AbstractCliCommand {
     inputOptions.requirementsFiles = List.of(layout.input());
     inputOptions.toolchainOptions = toolchainOptions;
     inputOptions.packageOptions = packageOptions;
-    packageOptions.savedSelection = Optional.of(layout.storedChoice());
+    packageOptions.selectionFromSettings = Optional.of(layout.storedChoice());
     SyncRequest request =
         new SyncRequest(
             layout,

@@ -20,7 +20,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
-import org.asaman.apps.report.UnwaivableFailureHints;
+import org.asaman.apps.report.VerificationFixSuggester;
 import org.asaman.apps.report.VerificationReport;
 import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -42,10 +42,10 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.evidence.AttestationDirectory;
-import org.asaman.proof.input.BaselineRevision;
+import org.asaman.proof.input.EarlierLockFileRevision;
 import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.input.VerifyTargets;
-import org.asaman.proof.input.VerifyTargetsParser;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.ObsoleteAllowlistEntry;
 import org.asaman.proof.result.policy.VerificationPolicy;
@@ -277,7 +277,7 @@ public class VerifyCommand extends AbstractCliCommand {
         .map(Path::of)
         .flatMap(path ->
             Files.isDirectory(path)
-                ? VerifyTargetsParser.findDependencyFiles(path).stream()
+                ? VerifyCommandArgumentParser.findDependencyFiles(path).stream()
                 : Stream.of(path))
         .filter(path -> Files.isRegularFile(path) && !PipedInputBuffer.isPipe(path))
         .findFirst()
@@ -378,7 +378,7 @@ public class VerifyCommand extends AbstractCliCommand {
   private record VerificationPlan(
       VerifyTargets targets,
       Optional<AvailableWheelInventory> localWheels,
-      Optional<BaselineRevision> baseline,
+      Optional<EarlierLockFileRevision> baseline,
       Path projectFile,
       ProjectConfig config,
       Optional<SigningKey> key,
@@ -393,7 +393,7 @@ public class VerifyCommand extends AbstractCliCommand {
             .findFirst();
     Optional<AvailableWheelInventory> localWheels =
         wheelFilter.isPresent() ? Optional.empty() : Optional.of(scanLocalWheels(parsedTargets));
-    Optional<BaselineRevision> baseline =
+    Optional<EarlierLockFileRevision> baseline =
         baselineOption.resolveBaseline(
             !parsedTargets.dependencyFiles().isEmpty()
                 || listSyncOutputDirectories().findAny().isPresent(),
@@ -560,7 +560,7 @@ public class VerifyCommand extends AbstractCliCommand {
         AcceptedFindingsStore.read(resolvedTargets, plan.projectFile(), plan.options().policy())
             .createProjectPolicies(resolvedTargets)
             .evaluate(result.verification());
-    UnwaivableFailureHints.createWarnings(
+    VerificationFixSuggester.createWarnings(
             VerificationReport.of(verification, List.of(), plan.config().settingsFile()))
         .forEach(console::warning);
     return verification;
@@ -582,8 +582,8 @@ public class VerifyCommand extends AbstractCliCommand {
 
   private VerifyTargets parseTargets() {
     return targets.isEmpty()
-        ? VerifyTargetsParser.parseProject(Path.of(""))
-        : VerifyTargetsParser.parse(listTargetsExceptSyncOutputs(), System.in);
+        ? VerifyCommandArgumentParser.parseProject(Path.of(""))
+        : VerifyCommandArgumentParser.parse(listTargetsExceptSyncOutputs(), System.in);
   }
 
   private AvailableWheelInventory scanLocalWheels(VerifyTargets selectedTargets) {

@@ -153,22 +153,22 @@ public final class AcceptFindingsPrompt {
         .print(packageFindings.report());
   }
 
-  /// Asks the user for a reason to accept all violations of this package and of `similarPackages`.
+  /// Asks the user for a reason to accept all violations of this package and of `otherPackages`.
   /// Returns the entries to save, or none if the user gives no reason.
   ///
   /// @param unacceptedViolations this package's violations; cleared if the user accepts them
   private List<AcceptedFinding> promptAndAcceptAll(
       ProjectName name,
       List<PolicyViolation> unacceptedViolations,
-      List<PackageFindings> similarPackages) {
-    similarPackages.forEach(otherPackage -> printFindings(otherPackage, false));
+      List<PackageFindings> otherPackages) {
+    otherPackages.forEach(otherPackage -> printFindings(otherPackage, false));
     List<AcceptedFinding> acceptedFindings = new ArrayList<>();
     promptForReason()
         .ifPresent(reason -> {
           unacceptedViolations.forEach(
               violation -> acceptedFindings.add(violation.toAcceptedFinding(name, reason)));
           unacceptedViolations.clear();
-          similarPackages.forEach(
+          otherPackages.forEach(
               otherPackage -> acceptedFindings.addAll(otherPackage.acceptAll(reason)));
         });
     return acceptedFindings;

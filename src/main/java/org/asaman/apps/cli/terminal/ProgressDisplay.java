@@ -30,7 +30,7 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
             .<ProgressDisplay>map(
                 terminal -> new LiveProgressDisplay(terminal, console.allowsColours(), verbose))
             .orElseGet(() -> createPlainText(console, verbose));
-    return console.isSyncedProject() ? new SyncedProjectProgressDisplay(display) : display;
+    return console.isSyncedProject() ? new HintRewritingProgressDisplay(display) : display;
   }
 
   /// Returns a display that prints plain lines, suitable for a file or pipe.

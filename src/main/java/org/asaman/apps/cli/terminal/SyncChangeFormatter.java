@@ -44,9 +44,10 @@ public final class SyncChangeFormatter {
   /// Returns the lines that describe what `asaman sync` changed, grouped by file or virtual
   /// environment. Each release is listed only once.
   ///
-  /// @param syncSucceeded false to omit newly locked packages, which a later run lists when it
-  ///   installs them
-  public static List<String> formatChanges(List<SyncChange> changes, boolean syncSucceeded) {
+  /// @param listNewlyLockedPackages false to omit newly locked packages, which a later run lists
+  ///   when it installs them
+  public static List<String> formatChanges(
+      List<SyncChange> changes, boolean listNewlyLockedPackages) {
     Set<Release> alreadyListedReleases = new HashSet<>();
     Set<Release> releasesRemovedFromLock =
         changes.stream()
@@ -59,12 +60,12 @@ public final class SyncChangeFormatter {
         .filter(change ->
             !(change instanceof SyncChange.Removed(Path wheel)
                 && releasesRemovedFromLock.contains(WheelName.of(wheel).release())))
-        .flatMap(change -> formatChange(change, alreadyListedReleases, syncSucceeded))
+        .flatMap(change -> formatChange(change, alreadyListedReleases, listNewlyLockedPackages))
         .toList();
   }
 
   private static Stream<String> formatChange(
-      SyncChange change, Set<Release> alreadyListedReleases, boolean syncSucceeded) {
+      SyncChange change, Set<Release> alreadyListedReleases, boolean listNewlyLockedPackages) {
     return switch (change) {
       case SyncChange.Chosen settingsChange -> formatSettingsChange(settingsChange).stream();
       case SyncChange.Locked(Path file, BuildLockDiff lockDiff) ->
@@ -72,7 +73,7 @@ public final class SyncChangeFormatter {
               formatSection(
                   "wrote " + file,
                   lockDiff.removed(),
-                  syncSucceeded ? lockDiff.added() : Set.of(),
+                  listNewlyLockedPackages ? lockDiff.added() : Set.of(),
                   alreadyListedReleases),
               formatChangedPins(lockDiff));
       case SyncChange.Listed(Path file, Set<Release> changedReleases) ->

@@ -56,7 +56,8 @@ public final class RequirementSetComparer {
   }
 
   /// Returns the given requirements that have no equivalent among the project's own requirements.
-  public List<DeclaredRequirement> findUncovered(List<DeclaredRequirement> otherRequirements) {
+  public List<DeclaredRequirement> findWithoutEquivalent(
+      List<DeclaredRequirement> otherRequirements) {
     return otherRequirements.stream()
         .filter(requirement ->
             !covers(requirement)
@@ -72,7 +73,7 @@ public final class RequirementSetComparer {
     // never add such a requirement, so also report every package that the project does not name at
     // all.
     Set<DeclaredRequirement> uncoveredRequirements =
-        new HashSet<>(findUncovered(publishedRequirements));
+        new HashSet<>(findWithoutEquivalent(publishedRequirements));
     return publishedRequirements.stream()
         .filter(requirement ->
             uncoveredRequirements.contains(requirement)

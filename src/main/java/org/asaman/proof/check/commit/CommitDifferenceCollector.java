@@ -85,7 +85,7 @@ final class CommitDifferenceCollector {
         allFindings.stream().filter(finding -> finding.type() == FindingType.NOT_CHECKED).toList(),
         notes,
         UncommittedFileInWheelDetector.of(strayPaths, releaseFiles, commitFiles),
-        new KnownCommitDifferences(
+        new FilesKnownToDifferFromCommit(
             extractFingerprints(allFindings.stream()).collect(Collectors.toSet()),
             extractFingerprints(
                     Stream.concat(
@@ -98,7 +98,7 @@ final class CommitDifferenceCollector {
                                     VerificationFinding.of(FindingType.TEMPLATE, path),
                                     releaseFiles,
                                     commitFiles))))
-                .map(KnownCommitDifferences::toFileNameKey)
+                .map(FilesKnownToDifferFromCommit::toFileNameKey)
                 .collect(Collectors.toSet())));
   }
 

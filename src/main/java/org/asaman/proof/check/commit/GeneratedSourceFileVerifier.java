@@ -40,7 +40,7 @@ record GeneratedSourceFileVerifier(
     ReleaseFilesWithGitBlobIds releaseFiles,
     CommitFileTree commitFiles,
     PublishedWheelRebuilder rebuilder,
-    CommitDifferenceCollector remainingFindings) {
+    CommitDifferenceCollector collector) {
 
   void run(ProjectConfig config) throws InterruptedException {
     Path workDirectory = rebuilder.store().createTempFolder("commit");
@@ -60,8 +60,7 @@ record GeneratedSourceFileVerifier(
         recordBuildFailure(e);
       }
       try {
-        new CythonGeneratedFileVerifier(
-                release, releaseFiles, commitFiles, rebuilder, remainingFindings)
+        new CythonGeneratedFileVerifier(release, releaseFiles, commitFiles, rebuilder, collector)
             .verify(builtPaths, workDirectory);
       } catch (AsamanException e) {
         recordBuildFailure(e);
@@ -77,7 +76,7 @@ record GeneratedSourceFileVerifier(
     if (e.problem().isTransient()) {
       throw e;
     }
-    remainingFindings.reportBuildFailure(ProblemFormatter.lines(e.problem()).getFirst());
+    collector.reportBuildFailure(ProblemFormatter.lines(e.problem()).getFirst());
   }
 
   private ReleaseFilesWithGitBlobIds build(SourcePackage source, Path workDirectory)
@@ -104,7 +103,7 @@ record GeneratedSourceFileVerifier(
   }
 
   private Optional<String> findCythonRequirement() {
-    return remainingFindings.findings.sortedFindings().stream()
+    return collector.findings.sortedFindings().stream()
         .map(VerificationFinding::path)
         .filter(path -> CythonGeneratedFileDetector.hasCythonSource(path, commitFiles))
         .flatMap(path ->
@@ -131,7 +130,7 @@ record GeneratedSourceFileVerifier(
 
   private void clearReproducedFindings(ReleaseFilesWithGitBlobIds builtFiles) {
 
-    for (VerificationFinding finding : remainingFindings.findings.sortedFindings()) {
+    for (VerificationFinding finding : collector.findings.sortedFindings()) {
       String path = finding.path();
       FileContentFingerprint builtFingerprint =
           builtFiles.files().hasFile(path) ? builtFiles.files().fingerprint(path) : null;
@@ -148,16 +147,16 @@ record GeneratedSourceFileVerifier(
           ? !finding.existsInPublished()
           : releaseFiles.files().hasFile(path)
               && builtFingerprint.equals(releaseFiles.files().fingerprint(path))) {
-        remainingFindings.markExplained(path);
+        collector.markExplained(path);
       } else if (builtFingerprint != null
           && readComparableMetadata(builtFiles.files(), path)
               .filter(builtMetadata ->
                   readComparableMetadata(releaseFiles.files(), path)
                       .equals(Optional.of(builtMetadata)))
               .isPresent()) {
-        remainingFindings.markExplained(path);
+        collector.markExplained(path);
       } else if (finding.type() == FindingType.NOT_CHECKED) {
-        remainingFindings.findings.addUncheckedFile(
+        collector.findings.addUncheckedFile(
             path,
             builtFingerprint == null
                 ? "a build of the commit does not make it"

@@ -22,9 +22,9 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.WheelMemberSource;
+import org.asaman.proof.result.WheelFileOrigin;
 
 /// Checks that every file of a release comes from a given Git commit.
 public final class ReleaseToCommitComparer {
@@ -36,15 +36,15 @@ public final class ReleaseToCommitComparer {
   /// @param obstacles the reasons why the comparison is incomplete, such as a submodule that could
   ///   not be fetched
   /// @param uncheckedFindings the files that could not be checked, such as compiled binaries
-  /// @param strayFileDetector checks later that added or changed sdist files that seemed unused do
-  ///   not end up in a wheel
+  /// @param uncommittedFileDetector checks later that added or changed sdist files that seemed
+  ///   unused do not end up in a wheel
   public record ComparisonResult(
       List<GitRepositoryCheckResult.RepositoryProblem> obstacles,
       List<VerificationFinding> findings,
       List<VerificationFinding> uncheckedFindings,
       List<String> notes,
-      UncommittedFileInWheelDetector strayFileDetector,
-      KnownCommitDifferences knownDifferences) {}
+      UncommittedFileInWheelDetector uncommittedFileDetector,
+      FilesKnownToDifferFromCommit knownDifferences) {}
 
   /// Compares a release's files with its Git commit. If some files differ, builds the commit in a
   /// sandbox to check whether the build generates them.
@@ -173,7 +173,7 @@ public final class ReleaseToCommitComparer {
       WheelFileTree wheel,
       StaticallyAnalyzedProject project,
       FindingCollector findings) {
-    QuickCheckResult quickCheckResult = WheelToSdistComparer.compare(name, wheel, project);
+    QuickVerificationResult quickCheckResult = WheelToSdistComparer.compare(name, wheel, project);
     for (VerificationFinding finding : quickCheckResult.findings()) {
       FindingType findingType =
           switch (finding.type()) {
@@ -185,7 +185,7 @@ public final class ReleaseToCommitComparer {
       findings.add(finding.withType(findingType));
     }
     quickCheckResult.memberSources().stream()
-        .filter(memberSource -> memberSource.kind() == WheelMemberSource.Kind.MACHINE_CODE)
+        .filter(memberSource -> memberSource.kind() == WheelFileOrigin.Kind.MACHINE_CODE)
         .forEach(
             memberSource -> findings.addUncheckedFile(memberSource.path(), "it is machine code"));
   }

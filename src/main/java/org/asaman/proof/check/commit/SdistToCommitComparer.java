@@ -122,7 +122,7 @@ record SdistToCommitComparer(
       String path = ArchiveMemberPaths.normalize(directory);
       if (!commit.hasDirectory(directory)
           && !commit.isSubmodule(path)
-          && commitProject.buildScripts().mayReferTo(ArchiveMemberPaths.fileName(path))) {
+          && commitProject.buildScripts().mentionsInCodeOrDocs(ArchiveMemberPaths.fileName(path))) {
         collector.findings.add(
             ArchiveStructureFindingFactory.createEmptyDirectoryFinding(directory, true, _ -> true));
       }
@@ -179,15 +179,15 @@ record SdistToCommitComparer(
   /// Returns true if a file from the Git commit should also be in the sdist, because the wheel is
   /// likely to need it.
   private boolean isExpectedInSdist(
-      String installedPath, PredictedWheelContents.PredictedFile entry) {
+      String pathInWheel, PredictedWheelContents.PredictedFile commitFile) {
     // If a build script selects the data files, as with Meson, expect the data files of every
     // package.
-    return isSelectedForWheel(entry)
-        || (commitProject.predictedContents().isInstalledPathInPackage(installedPath)
-            && !FileExecutionRisk.isTestOrSample(installedPath)
-            && ((installedPath.endsWith(".py") && !isSetuptoolsDataFile(entry))
+    return isSelectedForWheel(commitFile)
+        || (commitProject.predictedContents().isInstalledPathInPackage(pathInWheel)
+            && !FileExecutionRisk.isTestOrSample(pathInWheel)
+            && ((pathInWheel.endsWith(".py") && !isSetuptoolsDataFile(commitFile))
                 || (commitProject.usesAnyBackend("meson-python", "scikit-build-core", "unknown")
-                    && !installedPath.contains("/."))));
+                    && !pathInWheel.contains("/."))));
   }
 
   /// Returns true if setuptools treats the Python file as optional data, because the file is inside
@@ -229,7 +229,7 @@ record SdistToCommitComparer(
                     sdistMetadata.requirements().certainItems(),
                     commitProject.release().name(),
                     commitMetadata.requiresPython())
-                .findUncovered(commitMetadata.requirements().certainItems())
+                .findWithoutEquivalent(commitMetadata.requirements().certainItems())
                 .isEmpty();
     Stream.concat(
             commitProject.settingsPaths().stream(),

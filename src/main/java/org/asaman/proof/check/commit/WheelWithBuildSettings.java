@@ -16,15 +16,14 @@ import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 
 /// A wheel, together with a builder configured to match how that wheel was built. The builder is
 /// used to build a comparable wheel from the Git commit.
-record WheelWithBuildSettings(
-    WheelName name, Digest wheelDigest, PreconfiguredPackageBuilder builder) {
+record WheelWithBuildSettings(WheelName name, Digest wheelDigest, WheelAndSdistBuilder builder) {
   /// Creates an instance for a published wheel, pinning the build backend to the version named in
   /// the wheel's metadata.
-  static WheelWithBuildSettings ofWheel(
+  static WheelWithBuildSettings ofPublishedWheel(
       String fileName,
       Digest wheelDigest,
       SourcePackage commit,
-      PreconfiguredPackageBuilder defaultBuilder) {
+      WheelAndSdistBuilder defaultBuilder) {
     return new WheelWithBuildSettings(
         WheelName.parse(fileName),
         wheelDigest,
@@ -35,8 +34,8 @@ record WheelWithBuildSettings(
   }
 
   /// Builds a wheel from the sdist, and returns the wheel together with the build settings used.
-  static WheelWithBuildSettings ofSdist(
-      SourcePackage sdist, PreconfiguredPackageBuilder defaultBuilder) throws InterruptedException {
+  static WheelWithBuildSettings ofSdist(SourcePackage sdist, WheelAndSdistBuilder defaultBuilder)
+      throws InterruptedException {
     PublishedWheelRebuilder.RebuiltWheel builtWheel =
         defaultBuilder.build(sdist, readFileListing(sdist, defaultBuilder.rebuilder()));
     return new WheelWithBuildSettings(
@@ -54,7 +53,7 @@ record WheelWithBuildSettings(
   static WheelWithBuildSettings ofRebuild(
       LocalRebuildSummary rebuildSummary,
       SourcePackage sdist,
-      PreconfiguredPackageBuilder defaultBuilder,
+      WheelAndSdistBuilder defaultBuilder,
       List<PublishedWheelRebuilder> rebuilders)
       throws InterruptedException {
     RebuildRecipe recipe = rebuildSummary.recipe().orElseThrow();
@@ -82,7 +81,7 @@ record WheelWithBuildSettings(
             : recipe
                 .build(rebuilder, sdist, readFileListing(sdist, rebuilder), exactBuildDependencies)
                 .digest(),
-        new PreconfiguredPackageBuilder(
+        new WheelAndSdistBuilder(
             recipe.pinBuildDependenciesByVersion(defaultBuilder.buildDependencies().cutoff()),
             rebuilder,
             rebuildSummary.recipe()));

@@ -12,7 +12,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
+import org.asaman.proof.check.rules.AllowExpectedNativeBinaryRule;
 import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.rules.FindingExcerptLoader;
@@ -24,12 +24,12 @@ import org.asaman.proof.compare.filetree.PathMappedFileTree;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.WheelMemberSource;
-import org.asaman.proof.result.WheelMemberSource.Kind;
+import org.asaman.proof.result.WheelFileOrigin;
+import org.asaman.proof.result.WheelFileOrigin.Kind;
 
 /// Checks that every file in a wheel is copied or generated from the project's source. Runs no
 /// build and no package code.
@@ -44,7 +44,7 @@ public final class WheelToSdistComparer {
   private final PathMappedFileTree expectedFiles;
   private final PublishedAndExpectedFileTrees fileTrees;
   private final FindingCollector findingCollector = new FindingCollector();
-  private final Map<String, WheelMemberSource> sourcesByMember = new TreeMap<>();
+  private final Map<String, WheelFileOrigin> sourcesByMember = new TreeMap<>();
   private final Supplier<Map<String, String>> sourcesByContent =
       new Lazy<>(this::indexSourcesByContent);
 
@@ -64,18 +64,18 @@ public final class WheelToSdistComparer {
   ///
   /// @param source the project as read from an sdist or a Git commit
   /// @throws AsamanException if the wheel cannot be read
-  public static QuickCheckResult compare(
+  public static QuickVerificationResult compare(
       WheelName name, WheelFileTree wheel, StaticallyAnalyzedProject source) {
     return new WheelToSdistComparer(name, wheel, source).run();
   }
 
-  private QuickCheckResult run() {
+  private QuickVerificationResult run() {
     expectedFiles.prefetch(publishedFiles.paths());
     publishedFiles.originalPaths().forEach(this::traceToSource);
     for (String member : wheel.paths()) {
       if (wheel.isSymlink(member) || !sourcesByMember.containsKey(member)) {
         sourcesByMember.put(
-            member, new WheelMemberSource(member, Kind.UNEXPLAINED, Optional.empty()));
+            member, new WheelFileOrigin(member, Kind.UNEXPLAINED, Optional.empty()));
         findingCollector.add(
             wheel.isSymlink(member) ? FindingType.LINK : FindingType.ADDED_FILE, member);
       }
@@ -94,7 +94,7 @@ public final class WheelToSdistComparer {
         });
     wheel.emptyDirectories().stream()
         .filter(directory ->
-            !AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(source.release(), directory))
+            !AllowExpectedNativeBinaryRule.isInBundledLibraryDirectory(source.release(), directory))
         .forEach(directory ->
             findingCollector.add(
                 ArchiveStructureFindingFactory.createEmptyDirectoryFinding(
@@ -119,7 +119,7 @@ public final class WheelToSdistComparer {
     });
     List<VerificationFinding> findings =
         FindingExcerptLoader.attachExcerptsFromArchive(findingCollector.sortedFindings(), wheel);
-    return new QuickCheckResult(
+    return new QuickVerificationResult(
             findings,
             List.copyOf(sourcesByMember.values()),
             source.predictedContents().isIncomplete() || source.buildScripts().mayWriteFiles())
@@ -137,21 +137,20 @@ public final class WheelToSdistComparer {
         && publishedFiles.fingerprint(path).equals(expectedFiles.fingerprint(path))) {
       sourcesByMember.put(
           member,
-          new WheelMemberSource(
-              member, Kind.COPIED, Optional.of(expectedFiles.originalPath(path))));
+          new WheelFileOrigin(member, Kind.COPIED, Optional.of(expectedFiles.originalPath(path))));
       return;
     }
     sourcesByMember.put(
         member,
         HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path)
             .map(explanation ->
-                new WheelMemberSource(
+                new WheelFileOrigin(
                     member,
                     toSourceKind(explanation.findingType()),
                     explanation.sourcePath(),
                     Optional.of(explanation.ruleName())))
             .orElseGet(() ->
-                new WheelMemberSource(
+                new WheelFileOrigin(
                     member, Kind.UNEXPLAINED, reportUnexplainedFile(path, member))));
     findingCollector.downgradeIfNeverLoaded(fileTrees, path, member);
   }
@@ -168,43 +167,47 @@ public final class WheelToSdistComparer {
 
   /// Records a finding for a wheel file that does not match the source. Returns the path of the
   /// corresponding source file, if there is one.
-  private Optional<String> reportUnexplainedFile(String path, String member) {
-    if (findingCollector.addMetadataMismatch(fileTrees, path, member)) {
+  private Optional<String> reportUnexplainedFile(String installedPath, String zipEntryName) {
+    if (findingCollector.addMetadataMismatch(fileTrees, installedPath, zipEntryName)) {
       return Optional.empty();
     }
-    if (expectedFiles.hasFile(path)) {
-      findingCollector.addChangedFile(FindingType.CHANGED_FILE, fileTrees, path, member);
-      return Optional.of(expectedFiles.originalPath(path));
+    if (expectedFiles.hasFile(installedPath)) {
+      findingCollector.addChangedFile(
+          FindingType.CHANGED_FILE, fileTrees, installedPath, zipEntryName);
+      return Optional.of(expectedFiles.originalPath(installedPath));
     }
-    if (path.matches("\\.dist-info/(METADATA|WHEEL|RECORD)")) {
+    if (installedPath.matches("\\.dist-info/(METADATA|WHEEL|RECORD)")) {
       findingCollector.add(
-          path.endsWith("/RECORD") ? FindingType.FOREIGN_RECORD : FindingType.MALFORMED_METADATA,
-          member);
-    } else if (AllowDeclaredNativeBinaryRule.isMachineCode(publishedFiles, path)
-        && findSourceWithSameContent(path).isEmpty()) {
-      findingCollector.add(FindingType.UNEXPECTED_MACHINE_CODE, member);
-    } else if (FileExecutionRisk.runsAtPythonStartup(member)) {
+          installedPath.endsWith("/RECORD")
+              ? FindingType.FOREIGN_RECORD
+              : FindingType.MALFORMED_METADATA,
+          zipEntryName);
+    } else if (AllowExpectedNativeBinaryRule.isMachineCode(publishedFiles, installedPath)
+        && findSourceWithSameContent(installedPath).isEmpty()) {
+      findingCollector.add(FindingType.UNEXPECTED_MACHINE_CODE, zipEntryName);
+    } else if (FileExecutionRisk.runsAtPythonStartup(zipEntryName)) {
       findingCollector.add(
-          VerificationFinding.of(FindingType.ADDED_FILE, member)
-              .withHeadlineDetail(
+          VerificationFinding.of(FindingType.ADDED_FILE, zipEntryName)
+              .withMessageDetail(
                   FindingCollector.describeFirstAddedLine(
-                      publishedFiles.readFirstBytes(path, 4096), new byte[0])));
+                      publishedFiles.readFirstBytes(installedPath, 4096), new byte[0])));
     } else {
       Optional<String> generatorInput =
-          Optional.of(path.replaceFirst("\\.mo$", ".po").replaceFirst("\\.gz$", ""))
-              .filter(inputPath -> !inputPath.equals(path))
+          Optional.of(installedPath.replaceFirst("\\.mo$", ".po").replaceFirst("\\.gz$", ""))
+              .filter(inputPath -> !inputPath.equals(installedPath))
               .flatMap(fileTrees::findSourcePath);
-      Optional<String> relatedSource = generatorInput.or(() -> findSourceWithSameContent(path));
+      Optional<String> relatedSource =
+          generatorInput.or(() -> findSourceWithSameContent(installedPath));
       FindingType findingType =
           generatorInput.isPresent()
               ? FindingType.GENERATED_FILE
               : relatedSource.isPresent() ? FindingType.MISPLACED_FILE : FindingType.ADDED_FILE;
       findingCollector.add(
-          VerificationFinding.of(findingType, member)
-              .withHeadlineDetail(
+          VerificationFinding.of(findingType, zipEntryName)
+              .withMessageDetail(
                   relatedSource
                       .map(FindingCollector::sanitizeDetail)
-                      .map(FindingHeadlineDetail.SourceFile::new)));
+                      .map(FindingMessageDetail.RelatedFilePath::new)));
       return generatorInput;
     }
     return Optional.empty();

@@ -35,13 +35,13 @@ final class HermeticBuildDetector {
   /// Returns the settings to try when rebuilding a wheel with the compilers pinned in `lock`, most
   /// likely first. Returns an empty list if those compilers are for another Python or platform.
   ///
-  /// @param canonicalEpochSeconds the timestamp shared by all files in the wheel; present only if
+  /// @param asamanZipEpochSeconds the timestamp shared by all files in the wheel; present only if
   ///   the wheel is in asaman's normalized ZIP format
   static List<HermeticRebuildSettings> findCandidateSettings(
       BuildLock lock,
       WheelName wheel,
       boolean hasMachineCode,
-      Optional<Long> canonicalEpochSeconds) {
+      Optional<Long> asamanZipEpochSeconds) {
     PackagePins projectPins = lock.projectEntry().pins();
     PinnedToolchain toolchain =
         lock.hermeticToolchain()
@@ -65,7 +65,7 @@ final class HermeticBuildDetector {
     // ZIP rounds timestamps down to even seconds, so restore asaman's default timestamp, which is
     // odd.
     long epoch =
-        canonicalEpochSeconds
+        asamanZipEpochSeconds
             .filter(zipEpochSeconds -> zipEpochSeconds + 1 != BuildSettings.DEFAULT_EPOCH)
             .orElse(BuildSettings.DEFAULT_EPOCH);
     return Stream.concat(

@@ -22,9 +22,9 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.recipe.RebuildCompilerSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
@@ -34,11 +34,11 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 record MatchingCompilerFinder(
     PublishedToRebuiltWheelComparer comparer,
     PublishedWheelRebuilder wheelRebuilder,
-    RecipeBuilder recipeBuilder,
+    WheelBuildCallback buildCallback,
     RustDependencyVersionPolicy crateCutoffs,
     ProgressListener listener) {
   /// A callback that builds a wheel with the given build dependencies and settings.
-  interface RecipeBuilder {
+  interface WheelBuildCallback {
     PublishedWheelRebuilder.RebuiltWheel build(RebuildRecipe recipe, Optional<Instant> crateCutoff)
         throws InterruptedException;
   }
@@ -51,33 +51,41 @@ record MatchingCompilerFinder(
   /// Tries compilers until one reproduces the published machine code. If none does, returns the
   /// closest result, marked as not proven.
   ///
-  /// @param recipe the settings of the rebuild made before this search
-  /// @param baseline the result of comparing that rebuild with the published wheel
-  CompilerAttempt search(RebuildRecipe recipe, RebuildComparisonResult baseline)
+  /// @param initialRecipe the settings of the rebuild made before this search
+  /// @param initialComparison the result of comparing that rebuild with the published wheel
+  CompilerAttempt search(RebuildRecipe initialRecipe, RebuildComparisonResult initialComparison)
       throws InterruptedException {
     PublisherCompilerGuesser compilerGuesser =
         PublisherCompilerGuesser.of(comparer.publishedWheel());
     if (!LinuxTargetPlatform.LINUX_X86_64.isCurrent() || compilerGuesser.modules().isEmpty()) {
       return markUnproven(
-          recipe, baseline, MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE, false);
+          initialRecipe,
+          initialComparison,
+          MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE,
+          false);
     }
     // // Use the container image's compiler, unless the build already failed with it and fell back
     // to a downloaded compiler.
-    boolean usesImageCompiler = recipe.root().isPresent() && recipe.compilation().isEmpty();
+    boolean usesImageCompiler =
+        initialRecipe.root().isPresent() && initialRecipe.compilation().isEmpty();
 
     List<CompilerAttempt> attempts = new ArrayList<>();
     Optional<Problem> failure = Optional.empty();
     try {
       if (usesImageCompiler) {
-        tryCandidates(compilerGuesser.guessSettingsForImage(), compilerGuesser, recipe, attempts);
+        tryCandidates(
+            compilerGuesser.guessSettingsForContainerImage(),
+            compilerGuesser,
+            initialRecipe,
+            attempts);
       } else {
         for (ToolchainSpec spec :
             compilerGuesser.guessToolchains(wheelRebuilder.toolchainProvider()::listVersions)) {
           if (attempts.stream().noneMatch(MatchingCompilerFinder::cannotBeImproved)) {
             tryCandidates(
-                prepareCandidateSettings(spec, compilerGuesser, recipe, baseline),
+                prepareCandidateSettings(spec, compilerGuesser, initialRecipe, initialComparison),
                 compilerGuesser,
-                recipe,
+                initialRecipe,
                 attempts);
           }
         }
@@ -88,8 +96,8 @@ record MatchingCompilerFinder(
     boolean isTransient = failure.filter(Problem::isTransient).isPresent();
     if (attempts.isEmpty()) {
       return markUnproven(
-          recipe,
-          baseline,
+          initialRecipe,
+          initialComparison,
           failure
               .map(problem ->
                   "failed to rebuild with the publisher's compiler: "
@@ -102,7 +110,8 @@ record MatchingCompilerFinder(
             ? attempts.getLast()
             : Collections.min(
                 attempts, Comparator.comparingInt(MatchingCompilerFinder::countMismatches));
-    CompilerAttempt attempt = selectFinalResult(recipe, baseline, closestAttempt, isTransient);
+    CompilerAttempt attempt =
+        selectFinalResult(initialRecipe, initialComparison, closestAttempt, isTransient);
     return new CompilerAttempt(
         attempt.recipe(),
         RustDependencyVersionPolicy.flagMismatchedCrates(
@@ -194,7 +203,7 @@ record MatchingCompilerFinder(
       RebuildRecipe recipe, RebuildCompilerSettings settings, Optional<Instant> crateCutoff)
       throws InterruptedException {
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
-        recipeBuilder.build(recipe.withCompilerSettings(settings), crateCutoff);
+        buildCallback.build(recipe.withCompilerSettings(settings), crateCutoff);
     return compare(
         recipe.withCompilerSettings(
             settings.withCrateVersionsOf(rebuiltWheel, crateCutoffs.cargoFiles())),
@@ -313,8 +322,8 @@ record MatchingCompilerFinder(
         baseline.withFindings(
             baseline.findings(),
             isTransient
-                ? List.of(MismatchOrFailureCause.NOT_PROVEN, MismatchOrFailureCause.NO_ANSWER)
-                : List.of(MismatchOrFailureCause.NOT_PROVEN)),
+                ? List.of(VerificationResultCause.NOT_PROVEN, VerificationResultCause.NO_ANSWER)
+                : List.of(VerificationResultCause.NOT_PROVEN)),
         reason);
   }
 
@@ -325,10 +334,10 @@ record MatchingCompilerFinder(
         .equals(Set.of(ElfEquivalenceResult.Cause.DATA));
   }
 
-  /// Returns true if the differences in `baseline` suggest that the published wheel bundles a
+  /// Returns true if the differences in `comparison` suggest that the published wheel bundles a
   /// third-party native library.
-  private static boolean mayBundleLibrary(RebuildComparisonResult baseline) {
-    return baseline.findings().stream()
+  private static boolean mayBundleLibrary(RebuildComparisonResult comparison) {
+    return comparison.findings().stream()
         .map(VerificationFinding::type)
         .anyMatch(Set.of(FindingType.MACHINE_CODE, FindingType.BUNDLED_LIBRARY)::contains);
   }

@@ -12,7 +12,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rules.FindingCollector;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
@@ -52,7 +52,7 @@ final class NonDefaultBuildSettingsCheck {
                   context.source(),
                   context.sdistListing(),
                   recipe.pinBuildDependenciesByVersion(Instant.now()),
-                  context.crateCutoffs().uploadTime(),
+                  context.rustDependencyPolicy().uploadTime(),
                   recipe.compilation());
       Set<String> optionalExtensions = new HashSet<>();
       if (publisherSettings.customizesExtensionModules()) {
@@ -86,7 +86,7 @@ final class NonDefaultBuildSettingsCheck {
           .map(finding ->
               finding
                   .withType(FindingType.OTHER_RECIPE)
-                  .withHeadlineDetail(Optional.empty())
+                  .withMessageDetail(Optional.empty())
                   .withFingerprint(
                       finding.fingerprint().filter(_ -> !finding.isUnprovenMachineCode()))
                   .asNote())
@@ -97,8 +97,8 @@ final class NonDefaultBuildSettingsCheck {
       }
       return List.of(
           VerificationFinding.of(FindingType.OTHER_RECIPE, rebuiltWheel.fileName())
-              .withHeadlineDetail(
-                  new FindingHeadlineDetail.Remark(
+              .withMessageDetail(
+                  new FindingMessageDetail.Remark(
                       FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(e.problem()))))
               .asNote());
     }

@@ -9,13 +9,13 @@ import java.util.function.Supplier;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
+import org.asaman.proof.check.rules.AllowExpectedNativeBinaryRule;
 import org.asaman.proof.check.rules.AllowRebuiltBinaryDifferenceRules;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.check.rules.NeverLoadedFileDetector;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
-import org.asaman.proof.compare.diff.MachineCodeReportFactory;
+import org.asaman.proof.compare.diff.MachineCodeDiffFormatter;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.PathMappedFileTree;
@@ -78,13 +78,13 @@ final class PublishedAndRebuiltWheels {
   }
 
   boolean isBundledLibraryDirectory(String directory) {
-    return AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(release, directory);
+    return AllowExpectedNativeBinaryRule.isInBundledLibraryDirectory(release, directory);
   }
 
   /// Returns the reason why a file's difference between the published and rebuilt wheels is
   /// harmless, or empty if no such reason is known.
-  Optional<HarmlessDifferenceRuleRegistry.RuleMatch> findHarmlessExplanation(String member) {
-    return Optional.ofNullable(installPathsByMember.get(member))
+  Optional<HarmlessDifferenceRuleRegistry.RuleMatch> findHarmlessExplanation(String pathInWheel) {
+    return Optional.ofNullable(installPathsByMember.get(pathInWheel))
         .flatMap(path -> HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path));
   }
 
@@ -121,7 +121,7 @@ final class PublishedAndRebuiltWheels {
 
   /// Returns descriptions of the suspicious symbols and strings that a binary has in the published
   /// wheel but not in the rebuilt wheel.
-  List<String> findUnexplainedCapabilities(String path) {
+  List<String> findSuspiciousSymbolsAndStrings(String path) {
     return AllowRebuiltBinaryDifferenceRules.findUnexplainedSymbolsAndStrings(
         fileTrees, installPathsByMember.getOrDefault(path, ""));
   }
@@ -161,7 +161,7 @@ final class PublishedAndRebuiltWheels {
             ? new VerificationFinding(FindingType.EQUIVALENT_CODE, path, true, true, List.of())
             : finding)
         .withMachineCodeReport(
-            MachineCodeReportFactory.createReport(comparison, publishedBytes, rebuiltBytes),
-            MachineCodeReportFactory.formatFunctionDiffs(path, comparison));
+            MachineCodeDiffFormatter.createReport(comparison, publishedBytes, rebuiltBytes),
+            MachineCodeDiffFormatter.formatFunctionDiffs(path, comparison));
   }
 }

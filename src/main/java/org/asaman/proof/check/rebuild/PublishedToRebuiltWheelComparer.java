@@ -17,8 +17,8 @@ import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.ByteForByteMatchStatus;
 import org.asaman.proof.result.FindingCategory;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 
 /// Compares rebuilt wheels with one published wheel.
 record PublishedToRebuiltWheelComparer(
@@ -131,7 +131,7 @@ record PublishedToRebuiltWheelComparer(
           case EXCEPT_FOR_TIMES -> RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK;
           case NO -> classifySimilarity(rankingFindings);
         };
-    List<MismatchOrFailureCause> causes =
+    List<VerificationResultCause> causes =
         new RebuildMismatchCauseFinder(
                 publishedWheel.properties(), rebuiltProperties, sdist, wheels)
             .findCauses(similarity, rankingFindings, publishedName, rebuiltWheel.fileName());

@@ -167,7 +167,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
 
   /// Returns the compiler settings to try when rebuilding with the compilers preinstalled in a
   /// container image.
-  List<RebuildCompilerSettings> guessSettingsForImage() {
+  List<RebuildCompilerSettings> guessSettingsForContainerImage() {
     List<List<RebuildCompilerSettings.CompilerAdjustment>> adjustmentChoices =
         findFirstValue(ElfCompilerInfo::rustVersion).isPresent()
             ? List.of(List.of(RebuildCompilerSettings.CompilerAdjustment.CARGO_TARGET), List.of())

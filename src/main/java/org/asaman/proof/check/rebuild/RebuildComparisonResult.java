@@ -10,27 +10,27 @@ import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.ByteForByteMatchStatus;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 
 /// The result of comparing one rebuilt wheel with the published wheel.
 ///
-/// @param hasSameName whether both wheels have the same file name
-/// @param differsWithAnyBuildDependencies whether the wheels would still differ with other versions
+/// @param hasSameFileName whether both wheels have the same file name
+/// @param differsRegardlessOfDependencies whether the wheels would still differ with other versions
 ///   of the build dependencies, as when a file was added
 record RebuildComparisonResult(
     RebuildSimilarityLevel similarity,
     ByteForByteMatchStatus byteMatchStatus,
     List<VerificationFinding> findings,
-    List<MismatchOrFailureCause> causes,
+    List<VerificationResultCause> causes,
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
-    boolean hasSameName,
+    boolean hasSameFileName,
     boolean rebuiltHasMachineCode,
-    boolean differsWithAnyBuildDependencies) {
+    boolean differsRegardlessOfDependencies) {
   static final Comparator<RebuildComparisonResult> CLOSEST_FIRST =
       Comparator.comparing(RebuildComparisonResult::similarity)
-          .thenComparing(comparison -> !comparison.hasSameName())
+          .thenComparing(comparison -> !comparison.hasSameFileName())
           .thenComparingInt(comparison -> comparison.findings().size())
           .thenComparingInt(RebuildComparisonResult::countDiffLines);
 
@@ -44,7 +44,7 @@ record RebuildComparisonResult(
     // covers.
     return findings.stream()
         .filter(finding -> !finding.type().isAboutArchiveStructure())
-        .map(VerificationFinding::treatNoteAsHarmless)
+        .map(VerificationFinding::normalizeForRanking)
         .toList();
   }
 
@@ -103,17 +103,18 @@ record RebuildComparisonResult(
             });
   }
 
-  /// Returns true if the rebuild differs only in `unexplainedPaths`, and different build settings
+  /// Returns true if the rebuild differs only in `pathsNotFromSdist`, and different build settings
   /// would not change that.
   ///
-  /// @param unexplainedPaths the wheel's files that are already known to have no match in the sdist
-  boolean confirmsUnexplainedFiles(Set<String> unexplainedPaths) {
-    return hasSameName
-        && differsWithAnyBuildDependencies
+  /// @param pathsNotFromSdist the wheel's files that are already known to have no match in the
+  ///   sdist
+  boolean isRetryPointless(Set<String> pathsNotFromSdist) {
+    return hasSameFileName
+        && differsRegardlessOfDependencies
         && findings.stream()
             .filter(finding -> finding.isMismatch())
             .map(VerificationFinding::path)
-            .allMatch(path -> unexplainedPaths.contains(path) && !dependsOnBuildEnvironment(path));
+            .allMatch(path -> pathsNotFromSdist.contains(path) && !dependsOnBuildEnvironment(path));
   }
 
   private static boolean dependsOnBuildEnvironment(String path) {
@@ -132,7 +133,7 @@ record RebuildComparisonResult(
                 finding.type() == FindingType.OTHER_COMPILER
                     ? finding
                         .withType(FindingType.UNEXPECTED_MACHINE_CODE)
-                        .withHeadlineDetail(Optional.empty())
+                        .withMessageDetail(Optional.empty())
                     : finding)
             .sorted(VerificationFinding.WORST_FIRST)
             .toList(),
@@ -140,16 +141,16 @@ record RebuildComparisonResult(
   }
 
   RebuildComparisonResult withFindings(
-      List<VerificationFinding> newFindings, List<MismatchOrFailureCause> additionalCauses) {
+      List<VerificationFinding> newFindings, List<VerificationResultCause> additionalCauses) {
     return new RebuildComparisonResult(
         similarity,
         byteMatchStatus,
         newFindings,
         Stream.concat(causes.stream(), additionalCauses.stream()).toList(),
         rebuiltWheel,
-        hasSameName,
+        hasSameFileName,
         rebuiltHasMachineCode,
-        differsWithAnyBuildDependencies);
+        differsRegardlessOfDependencies);
   }
 
   RebuildComparisonResult withNotes(List<VerificationFinding> notes) {

@@ -18,7 +18,7 @@ import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck.InstallMismatc
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck.MismatchKind;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -85,11 +85,11 @@ record RebuildFindingFactory(
   /// Creates findings for executable bits and empty directories that differ between the published
   /// and rebuilt wheels.
   private List<VerificationFinding> createModeAndDirectoryFindings(
-      List<VerificationFinding> contentFindings) {
+      List<VerificationFinding> alreadyReportedFindings) {
     // If a native library is already reported, skip the side effects of auditwheel: the library's
     // changed permissions and an empty `.libs` directory.
     Set<String> nativeLibraries =
-        contentFindings.stream()
+        alreadyReportedFindings.stream()
             .filter(VerificationFinding::isUnprovenMachineCode)
             .map(VerificationFinding::path)
             .filter(WheelArchiveProperties::hasLibraryName)
@@ -127,28 +127,28 @@ record RebuildFindingFactory(
             .map(HarmlessDifferenceRuleRegistry.RuleMatch::findingType)
             .orElseGet(() -> classifyUnexplainedDifference(path, differences));
     AddedLineFinder addedLineFinder = new AddedLineFinder(wheels, path);
-    Optional<FindingHeadlineDetail> headlineDetail =
+    Optional<FindingMessageDetail> headlineDetail =
         switch (findingType) {
           case ADDED_FILE ->
               FileExecutionRisk.runsAtPythonStartup(path)
-                  ? addedLineFinder.findFirstAddedLine().map(FindingHeadlineDetail.AddedLine::new)
+                  ? addedLineFinder.findFirstAddedLine().map(FindingMessageDetail.AddedLine::new)
                   : Optional.empty();
           case CHANGED_FILE ->
               addedLineFinder
                   .findFirstAddedLine()
                   .or(() -> VerificationFinding.findFirstAddedLine(differences))
-                  .map(FindingHeadlineDetail.AddedLine::new);
+                  .map(FindingMessageDetail.AddedLine::new);
           case MACHINE_CODE ->
-              wheels.findUnexplainedCapabilities(path).stream()
+              wheels.findSuspiciousSymbolsAndStrings(path).stream()
                   .findFirst()
-                  .map(FindingHeadlineDetail.NewCapability::new);
+                  .map(FindingMessageDetail.NewCapability::new);
           default ->
               explanation.map(harmlessReason ->
-                  new FindingHeadlineDetail.ExplainingRule(harmlessReason.ruleName()));
+                  new FindingMessageDetail.HarmlessDifferenceRuleName(harmlessReason.ruleName()));
         };
     VerificationFinding finding =
         new VerificationFinding(findingType, path, isInPublished, isInRebuilt, differences)
-            .withHeadlineDetail(headlineDetail);
+            .withMessageDetail(headlineDetail);
     return findingType == FindingType.OTHER_COMPILER
         ? finding
         : wheels.addFingerprint(

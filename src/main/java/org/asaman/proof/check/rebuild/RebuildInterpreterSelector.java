@@ -125,7 +125,7 @@ public final class RebuildInterpreterSelector {
 
   /// Returns the Python version that was current at `buildTime`, if all installed interpreters are
   /// newer than that version.
-  Optional<String> findMissingOlderVersion(Instant buildTime) {
+  Optional<String> suggestOlderPython(Instant buildTime) {
     return Optional.of(PythonReleaseDates.newestVersionAt(buildTime))
         .filter(minorVersion ->
             Version.parse(minorVersion).compareTo(rebuildersByVersion.firstKey()) < 0);

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 
 /// Determines the likely reasons why a rebuilt wheel differs from the published wheel.
 record RebuildMismatchCauseFinder(
@@ -23,7 +23,7 @@ record RebuildMismatchCauseFinder(
 
   /// Returns the likely causes of the differences between the published and rebuilt wheels, most
   /// significant first.
-  List<MismatchOrFailureCause> findCauses(
+  List<VerificationResultCause> findCauses(
       RebuildSimilarityLevel similarity,
       List<VerificationFinding> findings,
       String publishedName,
@@ -32,14 +32,14 @@ record RebuildMismatchCauseFinder(
       return List.of();
     }
     if (similarity == RebuildSimilarityLevel.IDENTICAL_WITH_CLOCK) {
-      return List.of(MismatchOrFailureCause.CLOCK);
+      return List.of(VerificationResultCause.CLOCK);
     }
-    Set<MismatchOrFailureCause> causes = EnumSet.noneOf(MismatchOrFailureCause.class);
+    Set<VerificationResultCause> causes = EnumSet.noneOf(VerificationResultCause.class);
     if (differsOnlyInLineEndings(findings)) {
-      causes.add(MismatchOrFailureCause.LINE_ENDINGS);
+      causes.add(VerificationResultCause.LINE_ENDINGS);
     } else {
       if (rebuiltProperties.hasMachineCode() != publishedProperties.hasMachineCode()) {
-        causes.add(MismatchOrFailureCause.EXTENSION_MODULES);
+        causes.add(VerificationResultCause.EXTENSION_MODULES);
       }
       findings.forEach(finding -> addContentCause(finding, causes));
     }
@@ -48,14 +48,14 @@ record RebuildMismatchCauseFinder(
         .flatMap(finding -> finding.differences().stream())
         .forEach(difference -> addArchiveCause(difference.place(), causes));
     if (hasAuditwheelPlatformTag(publishedName) && !hasAuditwheelPlatformTag(rebuiltName)) {
-      causes.removeAll(Set.of(MismatchOrFailureCause.ORDER, MismatchOrFailureCause.ARCHIVE));
-      causes.add(MismatchOrFailureCause.REPAIRED);
+      causes.removeAll(Set.of(VerificationResultCause.ORDER, VerificationResultCause.ARCHIVE));
+      causes.add(VerificationResultCause.REPAIRED);
     }
     if (!publishedName.equals(rebuiltName) && similarity == RebuildSimilarityLevel.SAME_CONTENT) {
-      causes.add(MismatchOrFailureCause.EDITED);
+      causes.add(VerificationResultCause.EDITED);
     }
     if (causes.isEmpty()) {
-      causes.add(MismatchOrFailureCause.UNEXPLAINED);
+      causes.add(VerificationResultCause.UNEXPLAINED);
     }
     return List.copyOf(causes);
   }
@@ -69,51 +69,51 @@ record RebuildMismatchCauseFinder(
     return !differingPaths.isEmpty() && differingPaths.stream().allMatch(wheels::hasSameLines);
   }
 
-  private void addContentCause(VerificationFinding finding, Set<MismatchOrFailureCause> causes) {
+  private void addContentCause(VerificationFinding finding, Set<VerificationResultCause> causes) {
     String member = finding.path();
     if (finding.type() == FindingType.UNUSED_FILE) {
-      causes.add(MismatchOrFailureCause.CHECKOUT);
+      causes.add(VerificationResultCause.CHECKOUT);
       return;
     }
     if (finding.type() == FindingType.LINE_ENDS || finding.type() == FindingType.TEMPLATE) {
       causes.add(
           finding.type() == FindingType.LINE_ENDS
-              ? MismatchOrFailureCause.LINE_ENDINGS
+              ? VerificationResultCause.LINE_ENDINGS
               : isVersionFile(member)
-                  ? MismatchOrFailureCause.VERSION_FILE
-                  : MismatchOrFailureCause.GENERATED);
+                  ? VerificationResultCause.VERSION_FILE
+                  : VerificationResultCause.GENERATED);
       return;
     }
     switch (finding.category()) {
-      case COMPRESSED -> causes.add(MismatchOrFailureCause.COMPRESSED);
+      case COMPRESSED -> causes.add(VerificationResultCause.COMPRESSED);
       case NOT_IN_SDIST, LESS, MORE_FILES -> causes.add(classifyAddedOrMissingFile(member));
       case OTHER_CODE ->
           causes.add(
               isVersionFile(member)
-                  ? MismatchOrFailureCause.VERSION_FILE
+                  ? VerificationResultCause.VERSION_FILE
                   : sdist.containsHash(rebuiltProperties.sha256(member))
-                      ? MismatchOrFailureCause.CHECKOUT
-                      : MismatchOrFailureCause.GENERATED);
-      case MACHINE_CODE, COMPILED, EQUIVALENT -> causes.add(MismatchOrFailureCause.COMPILER);
-      case GRAFTED -> causes.add(MismatchOrFailureCause.GRAFTED);
-      case ENTRY_POINTS, REQUIREMENTS, INERT -> causes.add(MismatchOrFailureCause.CHECKOUT);
+                      ? VerificationResultCause.CHECKOUT
+                      : VerificationResultCause.GENERATED);
+      case MACHINE_CODE, COMPILED, EQUIVALENT -> causes.add(VerificationResultCause.COMPILER);
+      case GRAFTED -> causes.add(VerificationResultCause.GRAFTED);
+      case ENTRY_POINTS, REQUIREMENTS, INERT -> causes.add(VerificationResultCause.CHECKOUT);
       case METADATA ->
           causes.add(
               member.contains("/sboms/")
-                  ? MismatchOrFailureCause.SBOM
+                  ? VerificationResultCause.SBOM
                   : member.endsWith("/WHEEL") && differsOnlyInTags(finding)
-                      ? MismatchOrFailureCause.REPAIRED
-                      : MismatchOrFailureCause.TOOLS);
+                      ? VerificationResultCause.REPAIRED
+                      : VerificationResultCause.TOOLS);
       case RECORD, ARCHIVE -> {}
     }
   }
 
-  private MismatchOrFailureCause classifyAddedOrMissingFile(String member) {
+  private VerificationResultCause classifyAddedOrMissingFile(String member) {
     return isVersionFile(member)
-        ? MismatchOrFailureCause.VERSION_FILE
+        ? VerificationResultCause.VERSION_FILE
         : WheelArchiveProperties.hasLibraryName(member)
-            ? MismatchOrFailureCause.EXTENSION_MODULES
-            : MismatchOrFailureCause.CHECKOUT;
+            ? VerificationResultCause.EXTENSION_MODULES
+            : VerificationResultCause.CHECKOUT;
   }
 
   static boolean isVersionFile(String member) {
@@ -130,13 +130,13 @@ record RebuildMismatchCauseFinder(
     return wheelFileName.matches(".*-[^-]*(many|musl)linux[^-]*\\.whl");
   }
 
-  private static void addArchiveCause(String location, Set<MismatchOrFailureCause> causes) {
+  private static void addArchiveCause(String location, Set<VerificationResultCause> causes) {
     switch (location) {
-      case "times" -> causes.add(MismatchOrFailureCause.CLOCK);
-      case "modes" -> causes.add(MismatchOrFailureCause.MODES);
-      case "order" -> causes.add(MismatchOrFailureCause.ORDER);
-      case "compression" -> causes.add(MismatchOrFailureCause.COMPRESSION);
-      case "folders", "flags", "encoding" -> causes.add(MismatchOrFailureCause.ARCHIVE);
+      case "times" -> causes.add(VerificationResultCause.CLOCK);
+      case "modes" -> causes.add(VerificationResultCause.MODES);
+      case "order" -> causes.add(VerificationResultCause.ORDER);
+      case "compression" -> causes.add(VerificationResultCause.COMPRESSION);
+      case "folders", "flags", "encoding" -> causes.add(VerificationResultCause.ARCHIVE);
       default -> {}
     }
   }

@@ -40,12 +40,12 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 /// Searches for the Python version, build dependencies and settings that best reproduce a published
 /// wheel.
 ///
-/// @param unexplainedPaths the wheel's files that are already known to have no match in the sdist
+/// @param pathsNotFromSdist the wheel's files that are already known to have no match in the sdist
 record RebuildRecipeFinder(
     WheelRebuildContext context,
-    RebuildResultCollector resultCollector,
+    RebuildDetailsCollector resultCollector,
     PerReleaseRebuildCache releaseCache,
-    Set<String> unexplainedPaths,
+    Set<String> pathsNotFromSdist,
     RebuildInterpreterSelector interpreters,
     int maxAttempts,
     boolean checksMachineCode,
@@ -123,7 +123,7 @@ record RebuildRecipeFinder(
               .projectEntry()
               .installer()
               .filterByKind(InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES);
-      return searchHermeticBuilds(
+      return searchWithPinnedCompilers(
           hermeticSettings, context.source().with(buildConstraints), date.instant());
     }
 
@@ -239,7 +239,7 @@ record RebuildRecipeFinder(
 
   /// Rebuilds the wheel with each of the candidate settings, and returns the rebuild closest to the
   /// published wheel. Stops early on an exact match.
-  private WheelRebuildAttempt searchHermeticBuilds(
+  private WheelRebuildAttempt searchWithPinnedCompilers(
       List<HermeticRebuildSettings> candidates, SourcePackage source, Instant dependencyCutoff)
       throws InterruptedException {
     List<WheelRebuildAttempt> attempts = new ArrayList<>();
@@ -387,7 +387,7 @@ record RebuildRecipeFinder(
                       recipe, comparison, guesser.findOmittedRequirements(guess)));
           bestAttemptNumber = resultCollector.attemptCount;
           pendingGuesses.clear();
-          if (!comparison.confirmsUnexplainedFiles(unexplainedPaths)) {
+          if (!comparison.isRetryPointless(pathsNotFromSdist)) {
             pendingGuesses.addAll(guesser.guessAfterComparison(guess, comparison));
           }
           if (isMetadataStyleGuess && !guesser.hasRightBuildDependencies(comparison)) {
@@ -402,7 +402,7 @@ record RebuildRecipeFinder(
           failure = Optional.of(e);
           resultCollector.suggestedOlderPython =
               interpreters
-                  .findMissingOlderVersion(guesser.buildDate().instant())
+                  .suggestOlderPython(guesser.buildDate().instant())
                   .filter(_ -> guesser.wheelName().isForAnyPlatform());
           pendingGuesses.addAll(guesser.guessAfterFailure(guess, e.problem()));
         }

@@ -22,8 +22,8 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings.FrontEnd;
 
@@ -33,7 +33,7 @@ import org.asaman.proof.result.recipe.PublisherBuildSettings.FrontEnd;
 /// @param extensionFlags the environment variables that make the project build optional extension
 ///   modules
 /// @param mypycSources the `.py` files that the publisher compiled with mypyc
-/// @param canonicalEpochSeconds the timestamp shared by all files in the wheel; present only if the
+/// @param asamanZipEpochSeconds the timestamp shared by all files in the wheel; present only if the
 ///   wheel is in asaman's normalized ZIP format
 record RebuildRecipeGuesser(
     WheelName wheelName,
@@ -46,7 +46,7 @@ record RebuildRecipeGuesser(
     List<String> extensionFlags,
     Supplier<List<String>> mypycSources,
     boolean hasAuditwheel,
-    Optional<Long> canonicalEpochSeconds,
+    Optional<Long> asamanZipEpochSeconds,
     Function<Instant, Optional<Version>> newestSetuptoolsAt) {
 
   /// The old versions of the `wheel` package to try when a rebuilt `METADATA` file differs. Some
@@ -122,7 +122,7 @@ record RebuildRecipeGuesser(
             List.of(),
             List.of(),
             findAuditwheelPlatform(wheelName).filter(_ -> hasAuditwheel),
-            canonicalEpochSeconds,
+            asamanZipEpochSeconds,
             Optional.empty()));
   }
 
@@ -236,12 +236,12 @@ record RebuildRecipeGuesser(
         .map(guess::withPython);
   }
 
-  /// Returns a copy of `guess` that uses the setuptools release from `days` days earlier.
-  private RecipeGuess withOlderSetuptools(RecipeGuess guess, int days) {
+  /// Returns a copy of `guess` that uses the setuptools release from `daysBack` days earlier.
+  private RecipeGuess withOlderSetuptools(RecipeGuess guess, int daysBack) {
     List<String> requirements = new ArrayList<>(guess.buildDependencies().pins());
     requirements.removeIf(requirement -> requirement.startsWith("setuptools"));
     newestSetuptoolsAt
-        .apply(guess.buildDependencies().cutoff().minus(Duration.ofDays(days)))
+        .apply(guess.buildDependencies().cutoff().minus(Duration.ofDays(daysBack)))
         .ifPresent(version -> requirements.add("setuptools==" + version));
     return guess.withBuildRequirements(requirements);
   }
@@ -275,7 +275,7 @@ record RebuildRecipeGuesser(
       }
       return nextGuesses;
     }
-    if (!comparison.hasSameName() && usesSetuptools()) {
+    if (!comparison.hasSameFileName() && usesSetuptools()) {
       guessTagOptions(comparison.rebuiltWheel().fileName())
           .ifPresent(options ->
               nextGuesses.add(guess.withSettings(publisherSettings.withBdistWheel(options))));
@@ -294,7 +294,7 @@ record RebuildRecipeGuesser(
     if (!comparison.rebuiltHasMachineCode() && extensionFlags.isEmpty() && wheel.hasMachineCode()) {
       withMypyc(guess).ifPresent(nextGuesses::addFirst);
     }
-    if (comparison.causes().contains(MismatchOrFailureCause.MODES)) {
+    if (comparison.causes().contains(VerificationResultCause.MODES)) {
       umaskGuesser
           .listAlternativeSettings(publisherSettings)
           .forEach(settings -> nextGuesses.add(guess.withSettings(settings)));

@@ -26,7 +26,7 @@ import org.asaman.proof.compare.filetree.PathMappedFileTree;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 
@@ -51,58 +51,57 @@ public record RebuildingWheelVerifier(
 
   /// Rebuilds a wheel from its sdist, and compares the rebuild with the original wheel.
   ///
-  /// @param unexplainedPaths the wheel's files that are already known to have no match in the sdist
-  public WheelVerificationResult reproduce(
-      WheelToVerify wheelToVerify,
-      PerReleaseRebuildCache releaseCache,
-      Set<String> unexplainedPaths)
+  /// @param pathsNotInSdist the wheel's files that are already known to have no match in the sdist
+  public WheelVerificationResult rebuildAndCompare(
+      WheelToVerify wheelToVerify, PerReleaseRebuildCache releaseCache, Set<String> pathsNotInSdist)
       throws InterruptedException {
-    return reproduce(wheelToVerify, releaseCache, unexplainedPaths, Optional.empty());
+    return rebuildAndCompare(wheelToVerify, releaseCache, pathsNotInSdist, Optional.empty());
   }
 
   /// Rebuilds a wheel from a Git commit, and compares the rebuild with the original wheel.
-  public WheelVerificationResult reproduce(WheelToVerify wheelToVerify, SourcePackage commit)
-      throws InterruptedException {
+  public WheelVerificationResult rebuildAndCompare(
+      WheelToVerify wheelToVerify, SourcePackage commit) throws InterruptedException {
     // The result omits the saved build settings (the recipe), because their format can only name an
     // sdist as the source.
     WheelVerificationResult result =
-        reproduce(wheelToVerify, new PerReleaseRebuildCache(), Set.of(), Optional.of(commit));
+        rebuildAndCompare(
+            wheelToVerify, new PerReleaseRebuildCache(), Set.of(), Optional.of(commit));
     return result.withLocalRebuild(result.localRebuild().withoutRecipe());
   }
 
-  private WheelVerificationResult reproduce(
+  private WheelVerificationResult rebuildAndCompare(
       WheelToVerify wheelToVerify,
       PerReleaseRebuildCache releaseCache,
-      Set<String> unexplainedPaths,
+      Set<String> pathsNotInSdist,
       Optional<SourcePackage> commit)
       throws InterruptedException {
-    RebuildResultCollector resultCollector = new RebuildResultCollector(wheelToVerify, fetcher);
+    RebuildDetailsCollector detailsCollector = new RebuildDetailsCollector(wheelToVerify, fetcher);
     try {
-      return rebuild(resultCollector, releaseCache, unexplainedPaths, commit);
+      return rebuild(detailsCollector, releaseCache, pathsNotInSdist, commit);
     } catch (AsamanException e) {
-      return resultCollector.createFailureResult(e.problem());
+      return detailsCollector.createFailureResult(e.problem());
     } catch (OutOfMemoryError _) {
-      return resultCollector.createFailureResult(
+      return detailsCollector.createFailureResult(
           Problem.tooLarge(wheelToVerify.release().displayName()));
     }
   }
 
   private WheelVerificationResult rebuild(
-      RebuildResultCollector resultCollector,
+      RebuildDetailsCollector detailsCollector,
       PerReleaseRebuildCache releaseCache,
-      Set<String> unexplainedPaths,
+      Set<String> pathsNotInSdist,
       Optional<SourcePackage> commit)
       throws InterruptedException {
-    WheelToVerify wheelToVerify = resultCollector.wheelToVerify;
+    WheelToVerify wheelToVerify = detailsCollector.wheelToVerify;
     PublishedDistributionFetcher.WheelAndSdist files = fetcher.findWheelAndSdist(wheelToVerify);
 
-    resultCollector.uploadTime = files.wheel().flatMap(DistributionFile::uploadTime);
+    detailsCollector.uploadTime = files.wheel().flatMap(DistributionFile::uploadTime);
     if (maxAttempts == 0) {
-      return resultCollector.createNotComparedResult(
-          MismatchOrFailureCause.NOT_REBUILT,
+      return detailsCollector.createNotComparedResult(
+          VerificationResultCause.NOT_REBUILT,
           false,
           Message.of(
-              MismatchOrFailureCause.NOT_REBUILT.description(),
+              VerificationResultCause.NOT_REBUILT.description(),
               Hint.of("run `asaman verify` without `--no-rebuild`")),
           List.of());
     }
@@ -117,14 +116,14 @@ public record RebuildingWheelVerifier(
     try {
       Optional<InspectedPublishedWheel> publishedWheel =
           fetchPublishedWheel(wheelToVerify, files, tempDirectory);
-      resultCollector.inspectedWheel =
+      detailsCollector.inspectedWheel =
           wheelToVerify instanceof WheelToVerify.OnDisk(Path path, WheelName name, _)
               ? Optional.of(
                   InspectedPublishedWheel.inspect(
                       cache.putFile(path), name, tempDirectory.resolve("given"), cache))
               : publishedWheel;
       InspectedPublishedWheel referenceWheel =
-          publishedWheel.or(() -> resultCollector.inspectedWheel).orElseThrow();
+          publishedWheel.or(() -> detailsCollector.inspectedWheel).orElseThrow();
       Lazy<StaticallyAnalyzedProject> project =
           new Lazy<>(() -> {
             openSdists.add(openSdist(source));
@@ -146,15 +145,15 @@ public record RebuildingWheelVerifier(
                   interpreters
                       .preferredRebuilder()
                       .requestedCutoff()
-                      .or(() -> resultCollector.uploadTime)
-                      .or(resultCollector::lockedTime)),
+                      .or(() -> detailsCollector.uploadTime)
+                      .or(detailsCollector::lockedTime)),
               new PublishedToRebuiltWheelComparer(cache, referenceWheel, sdist, project));
       RebuildRecipeFinder recipeFinder =
           new RebuildRecipeFinder(
               context,
-              resultCollector,
+              detailsCollector,
               releaseCache,
-              unexplainedPaths,
+              pathsNotInSdist,
               interpreters,
               maxAttempts,
               checksMachineCode,
@@ -164,10 +163,11 @@ public record RebuildingWheelVerifier(
               ? recipeFinder.buildFromRecipe(byRecipe)
               : recipeFinder.findClosestRebuild();
       WheelVerificationResult verificationResult =
-          new RebuildResultFinalizer(
-                  context, resultCollector, interpreters, checksMachineCode, listener)
-              .verify(publishedWheel, resultCollector.inspectedWheel.orElseThrow(), closestRebuild);
-      return markInconclusiveIfPythonTooNew(resultCollector, closestRebuild, verificationResult);
+          new BestRebuildAttemptEvaluator(
+                  context, detailsCollector, interpreters, checksMachineCode, listener)
+              .verify(
+                  publishedWheel, detailsCollector.inspectedWheel.orElseThrow(), closestRebuild);
+      return markInconclusiveIfPythonTooNew(detailsCollector, closestRebuild, verificationResult);
     } finally {
       openSdists.forEach(SdistFileTree::close);
       cache.deleteTempFolder(tempDirectory);
@@ -212,21 +212,21 @@ public record RebuildingWheelVerifier(
   /// wheel's original build dependencies. The newer dependencies used instead may have caused the
   /// mismatch.
   private static WheelVerificationResult markInconclusiveIfPythonTooNew(
-      RebuildResultCollector resultCollector,
+      RebuildDetailsCollector detailsCollector,
       WheelRebuildAttempt closestRebuild,
       WheelVerificationResult verificationResult) {
     boolean mayDifferDueToDependencies =
-        resultCollector.matchesIndex
+        detailsCollector.matchesIndex
             && verificationResult.matchLevel() == WheelMatchLevel.DIFFERS
-            && !closestRebuild.comparison().differsWithAnyBuildDependencies();
-    return resultCollector.suggestedOlderPython.isPresent() && mayDifferDueToDependencies
-        ? resultCollector.createNotComparedResult(
-            MismatchOrFailureCause.OLD_PYTHON,
+            && !closestRebuild.comparison().differsRegardlessOfDependencies();
+    return detailsCollector.suggestedOlderPython.isPresent() && mayDifferDueToDependencies
+        ? detailsCollector.createNotComparedResult(
+            VerificationResultCause.OLD_PYTHON,
             false,
             Message.of("its build dependencies fail on a Python as new as yours")
                 .withHints(
-                    RebuildResultCollector.suggestOlderPython(
-                        resultCollector.suggestedOlderPython.get())),
+                    RebuildDetailsCollector.suggestOlderPython(
+                        detailsCollector.suggestedOlderPython.get())),
             List.of())
         : verificationResult;
   }

@@ -12,7 +12,7 @@ import org.asaman.proof.check.rules.AllowRebuiltBinaryDifferenceRules;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.diff.ElfCompilerInfo;
 import org.asaman.proof.compare.filetree.WheelFileTree;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -34,18 +34,20 @@ record RustDependencyVersionPolicy(CargoFilePaths cargoFiles, Optional<Instant> 
   /// Returns the crates whose version in the published binaries differs from the version that Cargo
   /// resolved for the rebuild.
   static List<String> findMismatchedCrates(
-      List<String> publishedCrates, List<String> rebuiltCrates, List<String> resolvedCrates) {
+      List<String> cratesInPublishedBinaries,
+      List<String> cratesInRebuiltBinaries,
+      List<String> cratesResolvedByCargo) {
     // A version found in the rebuilt binaries is no mismatch, even if Cargo did not resolve it:
     // Rust's standard library includes crates of its own.
     Set<String> resolvedNames =
-        resolvedCrates.stream()
+        cratesResolvedByCargo.stream()
             .map(RustDependencyVersionPolicy::parseCrateName)
             .collect(Collectors.toSet());
-    return publishedCrates.stream()
+    return cratesInPublishedBinaries.stream()
         .filter(crate ->
             resolvedNames.contains(parseCrateName(crate))
-                && !resolvedCrates.contains(crate)
-                && !rebuiltCrates.contains(crate))
+                && !cratesResolvedByCargo.contains(crate)
+                && !cratesInRebuiltBinaries.contains(crate))
         .toList();
   }
 
@@ -92,7 +94,7 @@ record RustDependencyVersionPolicy(CargoFilePaths cargoFiles, Optional<Instant> 
         : FindingCollector.attachFingerprint(
             finding
                 .withType(FindingType.CRATE_VERSION)
-                .withHeadlineDetail(new FindingHeadlineDetail.ChangedDeclaration(crateList)),
+                .withMessageDetail(new FindingMessageDetail.ChangedDeclaration(crateList)),
             files,
             finding.path(),
             Optional.empty());

@@ -14,7 +14,7 @@ record WheelRebuildContext(
     PublishedDistributionFetcher.WheelAndSdist publishedFiles,
     SourcePackage source,
     SdistFileListing sdistListing,
-    RustDependencyVersionPolicy crateCutoffs,
+    RustDependencyVersionPolicy rustDependencyPolicy,
     PublishedToRebuiltWheelComparer comparer) {
 
   PublishedWheelRebuilder.RebuiltWheel build(
@@ -29,14 +29,14 @@ record WheelRebuildContext(
             source,
             sdistListing,
             guess.buildDependencies(),
-            crateCutoffs.uploadTime(),
+            rustDependencyPolicy.uploadTime(),
             compilerSettings);
   }
 
   PublishedWheelRebuilder.RebuiltWheel build(
       PublishedWheelRebuilder rebuilder, WheelToVerify.ByRecipe request)
       throws InterruptedException {
-    new RebuildRecipeValidator(source, sdistListing, comparer.publishedWheel())
+    new RebuildSettingsFileValidator(source, sdistListing, comparer.publishedWheel())
         .validate(request, rebuilder);
     return request
         .recipe()

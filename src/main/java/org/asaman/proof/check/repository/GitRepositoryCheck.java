@@ -77,9 +77,10 @@ public final class GitRepositoryCheck {
 
   /// The result of checking a release against one repository that it claims to come from.
   ///
-  /// @param lacksProject true if an attestation names the repository, but the repository does not
-  ///   contain the project
-  private record ClaimCheckResult(GitRepositoryCheckResult result, boolean lacksProject) {}
+  /// @param attestedRepositoryLacksProject true if an attestation names the repository, but the
+  ///   repository does not contain the project
+  private record ClaimCheckResult(
+      GitRepositoryCheckResult result, boolean attestedRepositoryLacksProject) {}
 
   /// Creates a check that keeps its Git clones in `cache`.
   ///
@@ -211,7 +212,8 @@ public final class GitRepositoryCheck {
     if (claims.size() == 1 || firstResult.result().isVerified()) {
       return firstResult.result();
     }
-    if (!firstResult.lacksProject() || hasProblem(firstResult.result(), ProblemReason.TAG_MOVED)) {
+    if (!firstResult.attestedRepositoryLacksProject()
+        || hasProblem(firstResult.result(), ProblemReason.TAG_MOVED)) {
       return firstResult
           .result()
           .withAddedRemark("the metadata names another repository: " + claims.getLast().remote())
@@ -288,7 +290,7 @@ public final class GitRepositoryCheck {
                 chosenCommit.tag(),
                 chosenCommit.branch().map(GitRefs.Ref::name),
                 commitFinder.findProjectDirectory(chosenCommit));
-        notes.addAll(describeChosenCommit(claim, source, bestMatch.get(), taggedCommit));
+        notes.addAll(describeBestMatchingCommit(claim, source, bestMatch.get(), taggedCommit));
         problems.addAll(0, bestMatch.get().fileComparison().obstacles());
         notes.addAll(bestMatch.get().fileComparison().notes());
       }
@@ -346,10 +348,10 @@ public final class GitRepositoryCheck {
 
   /// Returns notes for the report on whether the chosen commit is the one that the release's
   /// attestation and tag point to.
-  private static List<String> describeChosenCommit(
+  private static List<String> describeBestMatchingCommit(
       ClaimedGitRepository claim,
       SourceRevision source,
-      ComparedCommit chosenCommit,
+      ComparedCommit bestMatch,
       Optional<CandidateCommit> taggedCommit) {
     List<String> notes = new ArrayList<>();
     boolean isAttestedCommit = claim.attestedCommit().equals(source.commit());
@@ -362,7 +364,7 @@ public final class GitRepositoryCheck {
                     : "the attestation names "
                         + id
                         + ", which is on no branch or does not match the release"));
-    if (chosenCommit.candidate().tag().isEmpty() && chosenCommit.matchesRelease()) {
+    if (bestMatch.candidate().tag().isEmpty() && bestMatch.matchesRelease()) {
       notes.add(
           taggedCommit
                   .flatMap(CandidateCommit::tag)

@@ -78,7 +78,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
                   ProblemReason.OTHER_REPOSITORY,
                   version + " names " + GitRemote.withoutCredentials(otherSourceUrl.get())));
         }
-        unconfirmedProblem = Optional.of(RepositoryProblem.ofNewRepository(version));
+        unconfirmedProblem = Optional.of(RepositoryProblem.ofUnconfirmedRepository(version));
         continue;
       }
       if (earlierRemotes.stream().map(GitRemote::canonicalUrl).anyMatch(equivalentUrls::contains)) {

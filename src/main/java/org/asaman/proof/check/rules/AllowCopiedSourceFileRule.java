@@ -64,7 +64,7 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
 
   /// Returns true if a source file is a plausible original for an installed file. Tests, examples
   /// and packaging files such as `PKG-INFO` are not.
-  static boolean isEligibleSourceFile(String sourcePath) {
+  static boolean isProductionSourceFile(String sourcePath) {
     // Packaging files are excluded because the publisher may have generated them.
     return !FileExecutionRisk.mayBeTestOrSample(sourcePath)
         && !PACKAGING_FILE_PATTERN.matcher(sourcePath).find();
@@ -75,7 +75,7 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
       PublishedAndExpectedFileTrees trees, String sourcePath) {
     // If the build configuration leaves out a file that is inside a package, assume that this is
     // deliberate.
-    return isEligibleSourceFile(sourcePath)
+    return isProductionSourceFile(sourcePath)
         && (trees.isPredictedToBeInstalled(sourcePath)
             || !trees.project().predictedContents().isSourcePathInPackage(sourcePath));
   }
@@ -99,17 +99,17 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
   /// Checks that the other modules of a package were copied into the wheel unchanged along with
   /// `sourcePath`. Returns true if they were, or if no package was copied.
   ///
-  /// @param path the location of the copy in the wheel
+  /// @param wheelPath the location of the copy in the wheel
   private static boolean isCompletePackageCopy(
-      PublishedAndExpectedFileTrees trees, String sourcePath, String path) {
+      PublishedAndExpectedFileTrees trees, String sourcePath, String wheelPath) {
     // A partial copy is unsafe: if a module is missing, a failed import may make the package fall
     // back to less secure code.
     String sourceDirectory = ArchiveMemberPaths.parentDirectory(sourcePath);
-    String wheelDirectory = ArchiveMemberPaths.parentDirectory(path);
+    String wheelDirectory = ArchiveMemberPaths.parentDirectory(wheelPath);
     FileTree sourceFiles = trees.project().files();
-    if (!path.endsWith(".py")
+    if (!wheelPath.endsWith(".py")
         || !sourceFiles.hasFile(sourceDirectory + "__init__.py")
-        || (trees.expected.hasDirectory(wheelDirectory) && !path.endsWith("/__init__.py"))) {
+        || (trees.expected.hasDirectory(wheelDirectory) && !wheelPath.endsWith("/__init__.py"))) {
       return true;
     }
     return trees.completePackageCopyCache.computeIfAbsent(

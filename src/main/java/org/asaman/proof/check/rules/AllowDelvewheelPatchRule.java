@@ -49,7 +49,7 @@ final class AllowDelvewheelPatchRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     ProjectName projectName = trees.release().name();
-    if (AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(trees.release(), path)) {
+    if (AllowExpectedNativeBinaryRule.isInBundledLibraryDirectory(trees.release(), path)) {
       return ArchiveMemberPaths.fileName(path).matches("\\.load-order-.*\\d")
           && trees.publishedContentMatches(
               path,
@@ -63,7 +63,7 @@ final class AllowDelvewheelPatchRule implements HarmlessDifferenceRule {
     }
     if (!trees.isAdded(path)) {
       return path.endsWith(".py")
-          && trees.bothContentsMatch(
+          && trees.testPublishedAndExpected(
               path,
               (moduleContent, sourceContent) ->
                   isSourceWithKnownPatch(moduleContent, sourceContent, projectName));

@@ -69,7 +69,7 @@ final class AllowFileFromTemplateRule implements HarmlessDifferenceRule {
             templatePaths.stream()
                 .limit(MAX_TEMPLATE_CANDIDATES)
                 .filter(templatePath ->
-                    AllowCopiedSourceFileRule.isEligibleSourceFile(templatePath)
+                    AllowCopiedSourceFileRule.isProductionSourceFile(templatePath)
                         && !(isPythonFile
                             && trees
                                 .project()

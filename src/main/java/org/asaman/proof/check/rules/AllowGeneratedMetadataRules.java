@@ -87,7 +87,7 @@ final class AllowGeneratedMetadataRules {
                     .lines()
                     .allMatch(WHEEL_FIELD_PATTERN.asMatchPredicate()))
         && (!mustCompareRootIsPurelib
-            || trees.bothContentsMatch(
+            || trees.testPublishedAndExpected(
                 path,
                 (publishedContent, expectedContent) ->
                     readRootIsPurelib

@@ -46,7 +46,7 @@ final class AllowGitAttributesConversionRule implements HarmlessDifferenceRule {
     boolean expandsIdKeyword = attributes.isSet(sourcePath, "ident");
     boolean usesExportSubst = attributes.isSet(sourcePath, "export-subst");
     return (usesCrlf || expandsIdKeyword || usesExportSubst || encoding.isPresent())
-        && trees.bothContentsMatch(
+        && trees.testPublishedAndExpected(
             path,
             (publishedContent, committedContent) -> {
               String publishedText = FileContentClassifier.decodeLatin1(publishedContent);
@@ -69,7 +69,7 @@ final class AllowGitAttributesConversionRule implements HarmlessDifferenceRule {
                   .anyMatch(candidateText ->
                       candidateText.equals(publishedText)
                           || (usesExportSubst
-                              && new GitExportSubstMatcher(commit.commit())
+                              && new GitArchivePlaceholderMatcher(commit.commit())
                                   .matchesExpansion(candidateText, publishedText)));
             });
   }

@@ -47,7 +47,7 @@ final class AllowLineEndingChangeRule implements HarmlessDifferenceRule {
     if (!trees.isInstalled(path)
         && !trees.project().predictedContents().isIncomplete()
         && !trees.project().predictedContents().nativeBinaries().mayHaveBinaries()
-        && !trees.project().buildScripts().mayReferTo(ArchiveMemberPaths.fileName(path))
+        && !trees.project().buildScripts().mentionsInCodeOrDocs(ArchiveMemberPaths.fileName(path))
         && trees.publishedContentMatches(
             path,
             content ->

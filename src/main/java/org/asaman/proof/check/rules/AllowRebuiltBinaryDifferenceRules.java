@@ -33,7 +33,7 @@ public final class AllowRebuiltBinaryDifferenceRules {
         && tags.stream().allMatch(tag -> tag.endsWith("-none-any"))
         && trees.published.paths().stream()
             .noneMatch(otherPath ->
-                AllowDeclaredNativeBinaryRule.isMachineCode(trees.published, otherPath));
+                AllowExpectedNativeBinaryRule.isMachineCode(trees.published, otherPath));
   }
 
   /// Returns true if the published binary has no suspicious symbols or strings beyond those in the

@@ -8,7 +8,7 @@ final class AllowRewrittenShebangRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     return path.startsWith(".data/scripts/")
-        && trees.bothContentsMatch(
+        && trees.testPublishedAndExpected(
             path,
             (publishedContent, expectedContent) -> {
               String publishedText = FileContentClassifier.decodeLatin1WithLf(publishedContent);

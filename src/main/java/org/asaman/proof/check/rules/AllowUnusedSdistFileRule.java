@@ -45,7 +45,7 @@ final class AllowUnusedSdistFileRule implements HarmlessDifferenceRule {
         || trees.isInstalled(path)
         || FileExecutionRisk.isPthOrStartFile(path)
         || BACKEND_LOADED_PATH_PATTERN.matcher(path).find()
-        || project.buildScripts().mayReferTo(topLevelName)) {
+        || project.buildScripts().mentionsInCodeOrDocs(topLevelName)) {
       return false;
     }
     boolean isPlainText = trees.publishedContentMatches(path, FileContentClassifier::isPlainText);

@@ -76,7 +76,7 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
     // An import justifies the new module only if it asks for build information, such as the
     // version. Any other import could be an optional hook for local settings.
     boolean isImportedOnlyForBuildInfo =
-        trees.expectedImports.get().hasKnownImportOf(path)
+        trees.expectedImports.get().isImportedByAnotherFile(path)
             && (!importedNames.contains("")
                 || publishedVariables.keySet().stream()
                     .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate()))
@@ -131,12 +131,12 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
             .noneMatch(statement -> statement.kind() == PythonAstNode.Kind.CALL)
         && trees.expectedImports.get().findNamesImportedFrom(path).stream()
             .filter(name -> !publishedVariables.containsKey(name))
-            .noneMatch(collectBoundNames(expectedModule.get())::contains);
+            .noneMatch(collectImportableNames(expectedModule.get())::contains);
   }
 
   /// Returns the names that a module assigns, imports or defines, plus `*` to match wildcard
   /// imports.
-  private static Set<String> collectBoundNames(PythonAstNode module) {
+  private static Set<String> collectImportableNames(PythonAstNode module) {
     Set<String> boundNames = new HashSet<>(Set.of("*"));
     for (PythonAstNode node : module.walk()) {
       switch (node.kind()) {

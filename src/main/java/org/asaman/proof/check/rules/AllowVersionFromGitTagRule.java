@@ -66,7 +66,7 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
         || !tagOverridesVersion(trees.project(), trees.project().metadata().version().orElse(""))) {
       return false;
     }
-    return trees.bothContentsMatch(
+    return trees.testPublishedAndExpected(
         path,
         (publishedContent, committedContent) -> {
           String publishedText = FileContentClassifier.decodeLatin1WithLf(publishedContent);
@@ -142,19 +142,19 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
   /// Returns true if `oldVersion` is the project's committed version or a placeholder, which a
   /// release workflow may overwrite.
   ///
-  /// @param hasUnambiguousName true if the variable or file can only hold a project version, as
-  ///   with `__version__`
+  /// @param isDunderVersionOrVersionFile true if the variable or file can only hold a project
+  ///   version, as with `__version__`
   private static boolean isReplaceableVersion(
       PublishedAndExpectedFileTrees trees,
       String path,
       String oldVersion,
-      boolean hasUnambiguousName) {
+      boolean isDunderVersionOrVersionFile) {
     Optional<String> declaredVersion = trees.project().metadata().version();
     return tagOverridesVersion(trees.project(), oldVersion)
         && (declaredVersion.equals(Optional.of(oldVersion))
             || (PROJECT_VERSION_FILE_PATTERN.matcher(path).matches()
                 && (PLACEHOLDER_VERSION_PATTERN.matcher(oldVersion).matches()
-                    || (hasUnambiguousName
+                    || (isDunderVersionOrVersionFile
                         && declaredVersion.isEmpty()
                         && oldVersion.contains(".")))));
   }

@@ -9,7 +9,7 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.ArchiveDifference;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -41,9 +41,10 @@ public final class ArchiveStructureFindingFactory {
   /// Creates a finding for an added or missing empty directory. The finding is informational unless
   /// the directory introduces a new top-level package, which Python could import.
   ///
-  /// @param isExpectedDirectory tests whether the source also produces a given top-level directory
+  /// @param isKnownTopLevelDirectory tests whether the source also produces a given top-level
+  ///   directory
   public static VerificationFinding createEmptyDirectoryFinding(
-      String directory, boolean isAdded, Predicate<String> isExpectedDirectory) {
+      String directory, boolean isAdded, Predicate<String> isKnownTopLevelDirectory) {
     VerificationFinding finding =
         new VerificationFinding(FindingType.EMPTY_FOLDER, directory, isAdded, !isAdded, List.of());
     String topLevelDirectory =
@@ -53,7 +54,7 @@ public final class ArchiveStructureFindingFactory {
                 ""));
     return isAdded
             && topLevelDirectory.matches("[^.]+/")
-            && !isExpectedDirectory.test(topLevelDirectory)
+            && !isKnownTopLevelDirectory.test(topLevelDirectory)
         ? finding
         : finding.asNote();
   }
@@ -74,8 +75,8 @@ public final class ArchiveStructureFindingFactory {
     // different finding, which the user has not accepted.
     VerificationFinding finding =
         VerificationFinding.of(FindingType.SHARED_DESTINATION, collision.laterMember())
-            .withHeadlineDetail(
-                new FindingHeadlineDetail.SourceFile(
+            .withMessageDetail(
+                new FindingMessageDetail.RelatedFilePath(
                     FindingCollector.sanitizeDetail(collision.earlierMember())));
     boolean hasSameContent = earlierFingerprint.equals(wheel.fingerprint(collision.laterMember()));
     return FindingCollector.attachFingerprint(

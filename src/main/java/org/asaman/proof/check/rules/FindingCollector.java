@@ -19,7 +19,7 @@ import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FindingFingerprint;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -39,14 +39,14 @@ public final class FindingCollector {
   public void addUncheckedFile(String path, String reason) {
     add(
         VerificationFinding.of(FindingType.NOT_CHECKED, path)
-            .withHeadlineDetail(new FindingHeadlineDetail.Remark(sanitizeDetail(reason))));
+            .withMessageDetail(new FindingMessageDetail.Remark(sanitizeDetail(reason))));
   }
 
   public void addUndeclaredInCommit(String path, String declaration) {
     add(
         VerificationFinding.of(FindingType.NOT_DECLARED_IN_COMMIT, path)
-            .withHeadlineDetail(
-                new FindingHeadlineDetail.ChangedDeclaration(sanitizeDetail(declaration))));
+            .withMessageDetail(
+                new FindingMessageDetail.ChangedDeclaration(sanitizeDetail(declaration))));
   }
 
   public void add(VerificationFinding finding) {
@@ -80,11 +80,13 @@ public final class FindingCollector {
   /// Makes a file's finding informational if nothing executes or loads the file, as with a type
   /// stub.
   public void downgradeIfNeverLoaded(
-      PublishedAndExpectedFileTrees trees, String path, String archivePath) {
+      PublishedAndExpectedFileTrees trees, String normalizedPath, String pathToReport) {
     findingsByPath.computeIfPresent(
-        archivePath,
+        pathToReport,
         (_, finding) ->
-            NeverLoadedFileDetector.isNeverLoaded(trees, path) ? finding.asNote() : finding);
+            NeverLoadedFileDetector.isNeverLoaded(trees, normalizedPath)
+                ? finding.asNote()
+                : finding);
   }
 
   /// Attaches content hashes to each finding that has none yet.
@@ -122,7 +124,7 @@ public final class FindingCollector {
                 : Digest.ofUtf8(
                         publishedHash
                             + finding.type()
-                            + finding.headlineDetail().map(FindingHeadlineDetail::text).orElse(""))
+                            + finding.messageDetail().map(FindingMessageDetail::text).orElse(""))
                     .hash(),
             sourceFingerprint.map(FileContentFingerprint::sha256).orElse("")));
   }
@@ -174,7 +176,7 @@ public final class FindingCollector {
                                 archivePath,
                                 trees.published.fingerprint(path),
                                 trees.expected.fingerprint(path)))))
-            .withHeadlineDetail(
+            .withMessageDetail(
                 expectedContent.flatMap(
                     bytes -> describeFirstAddedLine(publishedContent.orElseThrow(), bytes))));
   }
@@ -200,12 +202,12 @@ public final class FindingCollector {
   /// Adds a finding that lists the unexpected and missing requirements or entry points in a
   /// metadata file. Returns true if a finding was added.
   public boolean addMetadataMismatch(
-      PublishedAndExpectedFileTrees trees, String path, String archivePath) {
+      PublishedAndExpectedFileTrees trees, String normalizedPath, String pathToReport) {
     Optional<RequirementAndEntryPointComparer.MetadataMismatch> requirementMismatch =
-        RequirementAndEntryPointComparer.compareRequirements(trees, path);
+        RequirementAndEntryPointComparer.compareRequirements(trees, normalizedPath);
     Optional<RequirementAndEntryPointComparer.MetadataMismatch> metadataMismatch =
         requirementMismatch
-            .or(() -> RequirementAndEntryPointComparer.compareEntryPoints(trees, path))
+            .or(() -> RequirementAndEntryPointComparer.compareEntryPoints(trees, normalizedPath))
             .filter(mismatch -> !mismatch.isEmpty());
     metadataMismatch.ifPresent(mismatch -> {
       List<String> changedEntries =
@@ -232,30 +234,30 @@ public final class FindingCollector {
                           : requirementMismatch.isPresent()
                               ? FindingType.REQUIREMENTS
                               : FindingType.ENTRY_POINTS,
-                  archivePath,
-                  trees.published.hasFile(path),
-                  !trees.published.hasFile(path),
+                  pathToReport,
+                  trees.published.hasFile(normalizedPath),
+                  !trees.published.hasFile(normalizedPath),
                   List.of(
                       new ArchiveDifference(
-                          archivePath,
+                          pathToReport,
                           ArchiveDifference.Kind.METADATA,
                           requirementMismatch.isPresent() ? "requirements" : "entry points",
                           "",
                           "",
                           diffLines)))
-              .withHeadlineDetail(
+              .withMessageDetail(
                   needsBuildToConfirm
-                      ? new FindingHeadlineDetail.Remark("only a build can confirm " + detail)
-                      : new FindingHeadlineDetail.ChangedDeclaration(detail)));
+                      ? new FindingMessageDetail.Remark("only a build can confirm " + detail)
+                      : new FindingMessageDetail.ChangedDeclaration(detail)));
     });
     return metadataMismatch.isPresent();
   }
 
-  public static Optional<FindingHeadlineDetail> describeFirstAddedLine(
+  public static Optional<FindingMessageDetail> describeFirstAddedLine(
       byte[] publishedContent, byte[] expectedContent) {
     return findFirstAddedLine(publishedContent, expectedContent)
         .map(FindingCollector::sanitizeDetail)
-        .map(FindingHeadlineDetail.AddedLine::new);
+        .map(FindingMessageDetail.AddedLine::new);
   }
 
   public static Optional<String> findFirstAddedLine(

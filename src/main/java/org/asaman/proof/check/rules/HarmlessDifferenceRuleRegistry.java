@@ -114,17 +114,17 @@ public final class HarmlessDifferenceRuleRegistry {
               "namespace-init",
               FindingType.UNUSED_FILE,
               FileTreeComparisonKind.ALL,
-              AllowMissingUnusedFileRules::isMissingNamespaceInit),
+              AllowOmittingUnusedFilesRules::isMissingNamespaceInit),
           new NamedHarmlessDifferenceRule(
               "unused-file",
               FindingType.UNUSED_FILE,
               FileTreeComparisonKind.WHEEL_COMPARISONS,
-              AllowMissingUnusedFileRules::isMissingTestOrBuildHelper),
+              AllowOmittingUnusedFilesRules::isMissingTestOrBuildHelper),
           new NamedHarmlessDifferenceRule(
               "declared-machine-code",
               FindingType.BUILT_CODE,
               Set.of(FileTreeComparisonKind.CONTENTS),
-              new AllowDeclaredNativeBinaryRule()),
+              new AllowExpectedNativeBinaryRule()),
           new NamedHarmlessDifferenceRule(
               "copied-file",
               FindingType.COPY,
@@ -164,7 +164,7 @@ public final class HarmlessDifferenceRuleRegistry {
               "checkout-file",
               FindingType.TEMPLATE,
               Set.of(FileTreeComparisonKind.SOURCE),
-              new AllowGitCheckoutArtifactRule()),
+              new AllowFileCreatedByGitRule()),
           new NamedHarmlessDifferenceRule(
               "stray-file",
               FindingType.STRAY_FILE,

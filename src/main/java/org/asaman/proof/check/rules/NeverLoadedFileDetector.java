@@ -37,7 +37,7 @@ public final class NeverLoadedFileDetector {
       return path.matches("README\\.(md|rst)")
           && isNonExecutableText(trees, path)
           && !trees.isInstalled(path)
-          && !trees.project().buildScripts().mayReferTo(path)
+          && !trees.project().buildScripts().mentionsInCodeOrDocs(path)
           && trees.project().pyproject().tableAt("project").isString("readme");
     }
     String metadataFileName = AllowGeneratedMetadataRules.toMetadataFileName(trees, path);

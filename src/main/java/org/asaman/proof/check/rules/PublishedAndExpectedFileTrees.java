@@ -25,7 +25,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.PathMappedFileTree;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.result.FindingFingerprint;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -297,7 +297,7 @@ public final class PublishedAndExpectedFileTrees {
 
   /// Applies `predicate` to a file's published content and expected content, in that order. Returns
   /// false if either file is missing or too large to read.
-  boolean bothContentsMatch(String path, BiPredicate<byte[], byte[]> predicate) {
+  boolean testPublishedAndExpected(String path, BiPredicate<byte[], byte[]> predicate) {
     return expected.hasFile(path)
         && publishedContentMatches(
             path,
@@ -364,8 +364,9 @@ public final class PublishedAndExpectedFileTrees {
         .filter(sdistPath -> ("/" + sdistPath).endsWith("/" + path))
         .findFirst()
         .map(sdistPath ->
-            finding.withHeadlineDetail(
-                new FindingHeadlineDetail.SourceFile(FindingCollector.sanitizeDetail(sdistPath))))
+            finding.withMessageDetail(
+                new FindingMessageDetail.RelatedFilePath(
+                    FindingCollector.sanitizeDetail(sdistPath))))
         .orElse(finding);
   }
 }

@@ -88,7 +88,7 @@ final class PythonImportScanner {
 
   /// Returns true if another file is known to import the module at `path`. Files that could not be
   /// scanned do not count.
-  boolean hasKnownImportOf(String path) {
+  boolean isImportedByAnotherFile(String path) {
     String moduleName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
     return findImportsOfOtherFiles(moduleName, path).stream()
         .filter(dottedName -> !dottedName.equals(UNKNOWN_IMPORT))

@@ -243,7 +243,7 @@ final class RequirementAndEntryPointComparer {
             ? List.of()
             : formatRequirements(
                 new RequirementSetComparer(publishedRequirements, projectName, requiresPython)
-                    .findUncovered(declaredRequirements.certainItems())),
+                    .findWithoutEquivalent(declaredRequirements.certainItems())),
         (declaredRequirements.mayHaveUnknownItems()
                 || trees.project().metadata().hasDynamicExtras())
             && trees.project().files() instanceof CommitFileTree);
@@ -266,7 +266,7 @@ final class RequirementAndEntryPointComparer {
     if (publishedEntryPoints.isEmpty()) {
       return Optional.of(
           new MetadataMismatch(
-              trees.bothContentsMatch(path, FileContentClassifier::equalsIgnoringLineEndings)
+              trees.testPublishedAndExpected(path, FileContentClassifier::equalsIgnoringLineEndings)
                   ? List.of()
                   : List.of("installers may read this file differently"),
               List.of(),

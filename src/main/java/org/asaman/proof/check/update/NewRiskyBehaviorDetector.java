@@ -20,7 +20,7 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.FindingFingerprint;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -79,28 +79,28 @@ public record NewRiskyBehaviorDetector(PublishedDistributionFetcher fetcher) {
               "",
               prefix + ProblemFormatter.oneLine(e.problem()),
               new RiskyWheelCapabilities.Ability(
-                  prefix + FetchFailureFingerprintText.of(e.problem()), "")));
+                  prefix + DownloadErrorMessageNormalizer.normalize(e.problem()), "")));
     }
     Set<List<?>> seenKeys = new HashSet<>();
     return findings.stream()
-        .filter(finding -> seenKeys.add(List.of(finding.path(), finding.headlineDetail())))
+        .filter(finding -> seenKeys.add(List.of(finding.path(), finding.messageDetail())))
         .toList();
   }
 
   /// Creates a finding that displays `description` and is identified by a hash of `capability`.
   private static VerificationFinding createFinding(
       Release release,
-      String member,
+      String pathInWheel,
       String description,
       RiskyWheelCapabilities.Ability capability) {
-    return VerificationFinding.of(FindingType.NEW_IN_UPDATE, member)
-        .withHeadlineDetail(
-            new FindingHeadlineDetail.NewCapability(FindingCollector.sanitizeDetail(description)))
+    return VerificationFinding.of(FindingType.NEW_IN_UPDATE, pathInWheel)
+        .withMessageDetail(
+            new FindingMessageDetail.NewCapability(FindingCollector.sanitizeDetail(description)))
         .withFingerprint(
             new FindingFingerprint(
-                member.isEmpty()
+                pathInWheel.isEmpty()
                     ? "the release"
-                    : member.replaceFirst("^[^/]+(\\.dist-info/)", "$1"),
+                    : pathInWheel.replaceFirst("^[^/]+(\\.dist-info/)", "$1"),
                 Digest.ofUtf8(release + "\n" + capability).hash(),
                 ""));
   }

@@ -29,8 +29,8 @@ public record InstalledFirstPartyProject(
     // must confirm the directory and the name.
     FirstPartyProjectDetector projectDetector =
         new FirstPartyProjectDetector(Path.of(""), environment.root().normalize());
-    Supplier<Optional<ProjectLockedPackages>> lock =
-        new Lazy<>(() -> ProjectLockedPackages.findForEnvironment(environment));
+    Supplier<Optional<LockedProjectDependencies>> lock =
+        new Lazy<>(() -> LockedProjectDependencies.findForEnvironment(environment));
     return environment.packages().stream()
         .flatMap(distInfo -> fromDistInfo(distInfo, projectDetector, lock).stream())
         .filter(project -> !project.directory().startsWith(environment.realRoot()))
@@ -40,7 +40,7 @@ public record InstalledFirstPartyProject(
   private static Optional<InstalledFirstPartyProject> fromDistInfo(
       InstalledDistInfo distInfo,
       FirstPartyProjectDetector projectDetector,
-      Supplier<Optional<ProjectLockedPackages>> lock) {
+      Supplier<Optional<LockedProjectDependencies>> lock) {
     ProjectName name = distInfo.release().name();
     Optional<UrlOrPathRequirement> claimedSource = distInfo.readSourceDirectory();
     boolean isEditable = claimedSource.filter(UrlOrPathRequirement::editable).isPresent();
@@ -55,7 +55,7 @@ public record InstalledFirstPartyProject(
                     .isPresent()
                 || (projectDetector.isInsideProject(directory)
                     && lock.get()
-                        .map(lockedPackages -> lockedPackages.hasLocalProject(name))
+                        .map(lockedPackages -> lockedPackages.mayInstallFromDirectory(name))
                         .orElse(isEditable)))
         .filter(directory ->
             StaticallyAnalyzedProject.PROJECT_FILE_NAMES.stream()
@@ -136,7 +136,7 @@ public record InstalledFirstPartyProject(
 
   /// Returns true if the project's build configuration may produce the given entry point, such as
   /// `[console_scripts] tool = pkg.cli:main`.
-  boolean declaresEntryPoint(String entryPoint) {
+  boolean mayDefineEntryPoint(String entryPoint) {
     PartiallyKnownList<String> declaredEntryPoints = analyzedProject.metadata().entryPoints();
     // If a build script computes the entry points, accept any that refers to one of the project's
     // modules.
@@ -149,17 +149,17 @@ public record InstalledFirstPartyProject(
                 .anyMatch(analyzedProject.files()::hasFile));
   }
 
-  /// Returns the project files that a build might copy to `wheelPath` in the wheel.
-  Stream<String> findCandidateSources(String wheelPath) {
-    String pathSuffix = "/" + wheelPath.replaceFirst("^\\.data/\\w+/", "");
+  /// Returns the project files that a build might copy to `pathInWheel` in the wheel.
+  Stream<String> findCandidateSources(String pathInWheel) {
+    String pathSuffix = "/" + pathInWheel.replaceFirst("^\\.data/\\w+/", "");
     Optional<String> predictedSource =
         analyzedProject
             .predictedContents()
-            .findSourcePath(wheelPath)
+            .findSourcePath(pathInWheel)
             .filter(analyzedProject.files()::hasFile);
     return predictedSource.isEmpty()
             && analyzedProject.predictedContents().isIncomplete()
-            && !FileExecutionRisk.runsAtPythonStartup(wheelPath)
+            && !FileExecutionRisk.runsAtPythonStartup(pathInWheel)
         ? analyzedProject.files().paths().stream().filter(path -> ("/" + path).endsWith(pathSuffix))
         : predictedSource.stream();
   }

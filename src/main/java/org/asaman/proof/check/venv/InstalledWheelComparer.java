@@ -82,20 +82,22 @@ public final class InstalledWheelComparer {
 
   /// Records a finding for an installed file that differs from the wheel. Ignores a script whose
   /// only change is the shebang that the installer rewrote.
-  private void recordDifference(WheelFileTree wheel, String member, String path) {
+  private void recordDifference(WheelFileTree wheel, String pathInWheel, String installedPath) {
     DiskFileTree files = environment.files();
-    if (!files.hasFile(path)) {
-      findingsByPath.put(path, environment.createFinding(FindingType.INSTALLED_REMOVED, path));
-    } else if (files.isSymlink(path)) {
-      findingsByPath.put(path, environment.createFinding(FindingType.INSTALLED_LINK, path));
+    if (!files.hasFile(installedPath)) {
+      findingsByPath.put(
+          installedPath, environment.createFinding(FindingType.INSTALLED_REMOVED, installedPath));
+    } else if (files.isSymlink(installedPath)) {
+      findingsByPath.put(
+          installedPath, environment.createFinding(FindingType.INSTALLED_LINK, installedPath));
     } else {
-      byte[] wheelContent = wheel.readFirstBytes(member, FileTree.MAX_CONTENT_BYTES + 1);
-      byte[] installedContent = files.readFirstBytes(path, FileTree.MAX_CONTENT_BYTES);
-      if (path.startsWith(VirtualEnvironment.scriptsDirectory())
+      byte[] wheelContent = wheel.readFirstBytes(pathInWheel, FileTree.MAX_CONTENT_BYTES + 1);
+      byte[] installedContent = files.readFirstBytes(installedPath, FileTree.MAX_CONTENT_BYTES);
+      if (installedPath.startsWith(VirtualEnvironment.scriptsDirectory())
           && FileContentClassifier.decodeLatin1(wheelContent).startsWith("#!python")) {
         installedContent =
             new InstalledScriptShebangParser(environment)
-                .readWithOriginalShebang(path, wheelContent)
+                .readWithOriginalShebang(installedPath, wheelContent)
                 .orElse(installedContent);
         if (installedContent.length < FileTree.MAX_CONTENT_BYTES
             && Arrays.equals(installedContent, wheelContent)) {
@@ -103,10 +105,10 @@ public final class InstalledWheelComparer {
         }
       }
       findingsByPath.put(
-          path,
+          installedPath,
           environment.createFinding(
               FindingType.INSTALLED_CHANGED,
-              path,
+              installedPath,
               FindingCollector.findFirstAddedLine(installedContent, wheelContent)));
     }
   }

@@ -124,12 +124,12 @@ public final class VenvBaseInterpreter {
 
   /// Returns true if the file is a symlink to, or a copy of, the base interpreter's executable or
   /// shared library.
-  boolean providesFile(String path) {
+  boolean isFromBaseInterpreter(String path) {
     return interpreter
         .filter(python ->
             !isPythonExecutable(path)
                 || !environment.files().isSymlink(path)
-                || linksDirectlyToInterpreter(path, python))
+                || hasSafeSymlinkTarget(path, python))
         .flatMap(python -> findBaseInstallationFile(path, python))
         .filter(original -> isLinkOrCopyOf(path, original))
         .isPresent();
@@ -137,7 +137,7 @@ public final class VenvBaseInterpreter {
 
   /// Returns true if the symlink at `path` points straight to the base Python installation, or to a
   /// neighbouring executable such as `python3`.
-  private boolean linksDirectlyToInterpreter(String path, PythonInterpreter python) {
+  private boolean hasSafeSymlinkTarget(String path, PythonInterpreter python) {
     // Python searches for its standard library near the link's target. A link through another
     // directory could make it load a fake standard library from there.
     Path link = environment.files().toDiskPath(path);

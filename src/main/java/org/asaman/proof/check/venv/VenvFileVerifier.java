@@ -15,7 +15,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationScope;
@@ -76,7 +76,7 @@ public final class VenvFileVerifier {
     for (InstalledFirstPartyProject project : environment.firstPartyProjects()) {
       checkFirstPartyProject(
           project.distInfo(),
-          new FirstPartyInstalledFileCheck(environment, project, expected.wheelhouse()));
+          new InstalledUserProjectVerifier(environment, project, expected.wheelhouse()));
     }
     environment.packages().stream()
         .filter(distInfo -> !expected.wheels().containsKey(distInfo.release()))
@@ -92,11 +92,11 @@ public final class VenvFileVerifier {
     checkBytecode(python, expected.allowsOtherPackages() ? uncomparedPaths : Set.of());
   }
 
-  /// Returns the findings for a package. If `owner` is empty, returns the findings for files that
+  /// Returns the findings for a package. If `release` is empty, returns the findings for files that
   /// belong to no package.
-  public List<VerificationFinding> listFindings(Optional<Release> owner) {
+  public List<VerificationFinding> listFindings(Optional<Release> release) {
     return fileFindings.stream()
-        .filter(fileFinding -> fileFinding.owner().equals(owner))
+        .filter(fileFinding -> fileFinding.owner().equals(release))
         .map(FileFinding::finding)
         .distinct()
         .toList();
@@ -125,7 +125,7 @@ public final class VenvFileVerifier {
   }
 
   private void checkFirstPartyProject(
-      InstalledDistInfo distInfo, FirstPartyInstalledFileCheck projectCheck) {
+      InstalledDistInfo distInfo, InstalledUserProjectVerifier projectCheck) {
     checkEntryPointScripts(distInfo.release(), projectCheck.listEntryPointScripts());
     for (String path : listClaimedFiles(distInfo)) {
       recordOwnedFile(distInfo.release(), path, projectCheck.check(path));
@@ -214,7 +214,7 @@ public final class VenvFileVerifier {
         && !uncomparedPaths.contains(path)
         && bytecodeComparer.findSourceFile(path).isEmpty()
         && !boilerplateDetector.isStandardVenvFile(path)
-        && !baseInterpreter.providesFile(path)) {
+        && !baseInterpreter.isFromBaseInterpreter(path)) {
       findSkipReason(path)
           .ifPresentOrElse(
               reason -> markUnchecked(reason, path),
@@ -234,7 +234,8 @@ public final class VenvFileVerifier {
     // fails in that case.
     if (OperatingSystem.isWindows()) {
       markUnchecked(VerificationScope.SkipReason.WINDOWS_LAUNCHER, path);
-    } else if (baseInterpreter.interpreter().isPresent() && !baseInterpreter.providesFile(path)) {
+    } else if (baseInterpreter.interpreter().isPresent()
+        && !baseInterpreter.isFromBaseInterpreter(path)) {
       reportStrayFile(FindingType.INSTALLED_PYTHON, path);
     }
   }
@@ -272,10 +273,10 @@ public final class VenvFileVerifier {
               path,
               environment
                   .createFinding(FindingType.INSTALLED_BYTECODE, path)
-                  .withHeadlineDetail(
+                  .withMessageDetail(
                       source
                           .map(environment::relativizeToSitePackages)
-                          .map(FindingHeadlineDetail.SourceFile::new))));
+                          .map(FindingMessageDetail.RelatedFilePath::new))));
     }
   }
 

@@ -25,7 +25,7 @@ import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.DiskFileTree;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -222,9 +222,9 @@ public final class VirtualEnvironment {
   /// Creates a finding for a file, quoting the offending line if one is given.
   VerificationFinding createFinding(FindingType findingType, String path, Optional<String> line) {
     return createFinding(findingType, path)
-        .withHeadlineDetail(
+        .withMessageDetail(
             line.map(text ->
-                new FindingHeadlineDetail.AddedLine(
+                new FindingMessageDetail.AddedLine(
                     DisplayTextSanitizer.truncate(text.strip(), 1000))));
   }
 }

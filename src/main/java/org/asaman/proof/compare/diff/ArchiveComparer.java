@@ -33,7 +33,7 @@ public record ArchiveComparer(boolean comparesFunctions) {
 
   /// Returns the similarity level of two archives and the list of their differences.
   public ArchiveComparisonResult compare(Path left, Path right) {
-    boolean areWheels = validateAndDetectWheels(left, right);
+    boolean areWheels = areBothWheels(left, right);
     Digest leftDigest = hashFile(left);
     Digest rightDigest = hashFile(right);
     BoundedDifferenceCollector collector = new BoundedDifferenceCollector();
@@ -55,7 +55,7 @@ public record ArchiveComparer(boolean comparesFunctions) {
     try (DiffableArchive leftArchive = open(left);
         DiffableArchive rightArchive = open(right)) {
       ArchiveSimilarityLevel similarity =
-          new ArchiveMemberListComparer(
+          new ArchiveContentsComparer(
                   leftArchive,
                   rightArchive,
                   "",
@@ -63,7 +63,7 @@ public record ArchiveComparer(boolean comparesFunctions) {
                   new FileContentComparer(collector, comparesFunctions))
               .compare(areWheels);
       if (collector.size() == 0) {
-        collector.add(describeEncodingDifference(left, right));
+        collector.add(describeFirstDifferingByte(left, right));
       }
       return similarity;
     }
@@ -71,7 +71,7 @@ public record ArchiveComparer(boolean comparesFunctions) {
 
   /// Returns true for two wheels and false for two sdists, judging by the file names. Throws a
   /// usage error for any other pair.
-  private static boolean validateAndDetectWheels(Path left, Path right) {
+  private static boolean areBothWheels(Path left, Path right) {
     String leftName = String.valueOf(left.getFileName());
     String rightName = String.valueOf(right.getFileName());
     boolean areWheels = leftName.endsWith(".whl") && rightName.endsWith(".whl");
@@ -109,7 +109,7 @@ public record ArchiveComparer(boolean comparesFunctions) {
 
   /// Describes the first byte at which two archives differ. This is the fallback when comparing
   /// their files and headers finds no difference.
-  private static ArchiveDifference describeEncodingDifference(Path left, Path right) {
+  private static ArchiveDifference describeFirstDifferingByte(Path left, Path right) {
     try {
       String leftSize = Files.size(left) + " bytes";
       String rightSize = Files.size(right) + " bytes";

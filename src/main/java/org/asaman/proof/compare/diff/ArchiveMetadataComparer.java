@@ -38,7 +38,7 @@ record ArchiveMetadataComparer(
         "archive format", Stream.of(new ValuePair("archive", left.format, right.format)));
     List<String> commonPaths = findCommonPaths(left, right);
     reportProperty("order", pairByPosition(commonPaths, findCommonPaths(right, left)));
-    reportProperty("folders", pairDirectoryEntries());
+    reportProperty("folders", compareDirectoryEntries());
     boolean isLeftZip = left instanceof DiffableZipArchive;
     if (isLeftZip == right instanceof DiffableZipArchive) {
       reportProperty("times", pairAttribute(commonPaths, ArchiveMemberAttributes::modifiedTime));
@@ -47,7 +47,7 @@ record ArchiveMetadataComparer(
       reportProperty(
           isLeftZip ? "flags" : "format",
           pairAttribute(commonPaths, ArchiveMemberAttributes::flags));
-      reportProperty("compression", pairCompression(commonPaths));
+      reportProperty("compression", compareCompression(commonPaths));
     }
   }
 
@@ -63,7 +63,7 @@ record ArchiveMetadataComparer(
 
   /// Returns one pair per directory, saying whether each archive has an explicit entry for that
   /// directory.
-  private Stream<ValuePair> pairDirectoryEntries() {
+  private Stream<ValuePair> compareDirectoryEntries() {
     return Stream.of(left, right)
         .flatMap(archive -> archive.members.entrySet().stream())
         .filter(member -> member.getValue().isDirectory())
@@ -98,7 +98,7 @@ record ArchiveMetadataComparer(
   }
 
   /// Describes how each of the two archives compresses the files whose content is the same in both.
-  private Stream<ValuePair> pairCompression(List<String> commonPaths) {
+  private Stream<ValuePair> compareCompression(List<String> commonPaths) {
     List<String> equalContentPaths =
         commonPaths.stream()
             .filter(path -> left.member(path).digest().equals(right.member(path).digest()))

@@ -114,12 +114,12 @@ public record ElfCompilerInfo(
 
     /// Returns true if the ELF file contains this marker's byte pattern.
     ///
-    /// @param sections returns the content of an ELF section, given its name
-    private boolean isPresentIn(Function<String, String> sections) {
+    /// @param sectionContentByName returns the content of an ELF section, given its name
+    private boolean isPresentIn(Function<String, String> sectionContentByName) {
       // Newer Python versions export `Py_TYPE`, so importing that symbol is no sign of an
       // unoptimized build.
-      return sections.apply(sectionName).contains(bytePattern)
-          && !(this == NOT_INLINED && sections.apply(".dynstr").contains(bytePattern));
+      return sectionContentByName.apply(sectionName).contains(bytePattern)
+          && !(this == NOT_INLINED && sectionContentByName.apply(".dynstr").contains(bytePattern));
     }
   }
 

@@ -286,8 +286,8 @@ public final class ElfSymbolAndStringComparer {
                 ? EXTERNAL_RESOURCE
                     .matcher(stripRustPaths(word))
                     .results()
-                    .anyMatch(match -> !consistsOfKnownNgrams(match.group(), knownNgrams))
-                : !consistsOfKnownNgrams(word, knownNgrams))
+                    .anyMatch(match -> !isMostlyKnownText(match.group(), knownNgrams))
+                : !isMostlyKnownText(word, knownNgrams))
         .forEach(word -> additions.add("has the text " + word));
     return additions;
   }
@@ -320,7 +320,7 @@ public final class ElfSymbolAndStringComparer {
   /// Returns true if `word` could have been assembled from strings in the reference binary.
   ///
   /// @param knownNgrams all 4-character sequences that occur in the reference binary
-  private static boolean consistsOfKnownNgrams(String word, BitSet knownNgrams) {
+  private static boolean isMostlyKnownText(String word, BitSet knownNgrams) {
     // Some compilers concatenate strings in any order without separators. Sequences that span such
     // a join are unknown, so tolerate a few short runs of misses.
     int joinCount = 0;

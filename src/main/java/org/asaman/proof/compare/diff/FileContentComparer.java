@@ -28,10 +28,16 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
   /// Reports the differences between two files that are known to be unequal.
   ///
   /// @param displayPath the path shown in the report
-  /// @param path the file's path in the innermost archive
-  void reportDifferences(String displayPath, String path, byte[] left, byte[] right, int depth) {
-    if ((depth < MAX_NESTING_DEPTH && tryCompareAsArchives(displayPath, path, left, right, depth))
-        || tryStrategy(() -> compareKnownFormat(displayPath, path, left, right))
+  /// @param pathInArchive the file's path in the innermost archive
+  void reportDifferences(
+      String displayPath,
+      String pathInArchive,
+      byte[] left,
+      byte[] right,
+      int archiveNestingDepth) {
+    if ((archiveNestingDepth < MAX_NESTING_DEPTH
+            && tryCompareAsArchives(displayPath, pathInArchive, left, right, archiveNestingDepth))
+        || tryStrategy(() -> compareKnownFormat(displayPath, pathInArchive, left, right))
         || tryStrategy(() -> TextLineComparer.compare(displayPath, left, right))) {
       return;
     }
@@ -58,22 +64,23 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
   }
 
   private List<ArchiveDifference> compareKnownFormat(
-      String displayPath, String path, byte[] left, byte[] right) throws IOException {
-    if (path.matches("(.*/)?PKG-INFO|" + ArchiveFileNameMatcher.DIST_INFO_REGEX + "METADATA")) {
+      String displayPath, String pathInArchive, byte[] left, byte[] right) throws IOException {
+    if (pathInArchive.matches(
+        "(.*/)?PKG-INFO|" + ArchiveFileNameMatcher.DIST_INFO_REGEX + "METADATA")) {
       return MetadataHeaderComparer.compare(
           displayPath, ArchiveDifference.Kind.METADATA, left, right);
     }
-    if (path.matches(ArchiveFileNameMatcher.DIST_INFO_REGEX + "WHEEL")) {
+    if (pathInArchive.matches(ArchiveFileNameMatcher.DIST_INFO_REGEX + "WHEEL")) {
       return MetadataHeaderComparer.compare(displayPath, ArchiveDifference.Kind.WHEEL, left, right);
     }
-    if (ArchiveFileNameMatcher.endsWithIgnoreCase(path, ".json")) {
+    if (ArchiveFileNameMatcher.endsWithIgnoreCase(pathInArchive, ".json")) {
       return JsonFieldComparer.compare(displayPath, left, right);
     }
     List<ArchiveDifference> sectionDifferences =
         ElfSectionComparer.compare(displayPath, left, right);
     return comparesFunctions
         ? Stream.concat(
-                MachineCodeReportFactory.compareFunctions(displayPath, left, right).stream(),
+                MachineCodeDiffFormatter.compareFunctions(displayPath, left, right).stream(),
                 sectionDifferences.stream())
             .toList()
         : sectionDifferences;
@@ -82,24 +89,29 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
   /// Compares two files as nested archives. Returns false if they are not readable archives or if
   /// no difference was found.
   private boolean tryCompareAsArchives(
-      String displayPath, String path, byte[] left, byte[] right, int depth) {
+      String displayPath,
+      String pathInArchive,
+      byte[] left,
+      byte[] right,
+      int archiveNestingDepth) {
     Optional<String> suffix =
-        ArchiveFileNameMatcher.isZip(path)
+        ArchiveFileNameMatcher.isZip(pathInArchive)
             ? Optional.of(".zip")
-            : ArchiveFileNameMatcher.findTarSuffix(path);
-    if ((suffix.isEmpty() && !ArchiveFileNameMatcher.endsWithIgnoreCase(path, ".gz"))
+            : ArchiveFileNameMatcher.findTarSuffix(pathInArchive);
+    if ((suffix.isEmpty() && !ArchiveFileNameMatcher.endsWithIgnoreCase(pathInArchive, ".gz"))
         || !collector.tryReserveNestedArchive()) {
       return false;
     }
     if (suffix.isEmpty()) {
-      return tryCompareAsGzip(displayPath, path, left, right, depth);
+      return tryCompareAsGzip(displayPath, pathInArchive, left, right, archiveNestingDepth);
     }
     int initialDifferenceCount = collector.size();
     try (DiffableArchive leftArchive = openNestedArchive(left, suffix.get());
         DiffableArchive rightArchive = openNestedArchive(right, suffix.get())) {
       ArchiveSimilarityLevel _ =
-          new ArchiveMemberListComparer(leftArchive, rightArchive, displayPath, depth + 1, this)
-              .compare(path.endsWith(".whl"));
+          new ArchiveContentsComparer(
+                  leftArchive, rightArchive, displayPath, archiveNestingDepth + 1, this)
+              .compare(pathInArchive.endsWith(".whl"));
     } catch (AsamanException _) {
       return collector.size() > initialDifferenceCount;
     }
@@ -128,7 +140,11 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
   /// Compares the headers and decompressed contents of two gzip files. Returns true if a difference
   /// was reported.
   private boolean tryCompareAsGzip(
-      String displayPath, String path, byte[] left, byte[] right, int depth) {
+      String displayPath,
+      String pathInArchive,
+      byte[] left,
+      byte[] right,
+      int archiveNestingDepth) {
     try (StrictGzipInputStream leftInput =
             new StrictGzipInputStream(new ByteArrayInputStream(left));
         StrictGzipInputStream rightInput =
@@ -154,13 +170,14 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
         return !leftHeader.equals(rightHeader);
       }
       String innerFileName =
-          path.substring(path.lastIndexOf('/') + 1, path.length() - ".gz".length());
+          pathInArchive.substring(
+              pathInArchive.lastIndexOf('/') + 1, pathInArchive.length() - ".gz".length());
       reportDifferences(
           displayPath + "!/" + DisplayTextSanitizer.escape(innerFileName),
           innerFileName,
           leftContent,
           rightContent,
-          depth + 1);
+          archiveNestingDepth + 1);
       return true;
     } catch (IOException _) {
       return false;

@@ -139,7 +139,7 @@ final class CRuntimeStartupCodeDetector {
         "destructor");
     image.markAccounted(completedFlagAddress, 1);
     image.markAccounted(dsoHandleAddress, 8);
-    relocations.markUsed(dsoHandleAddress);
+    relocations.markChecked(dsoHandleAddress);
     rolesByAddress.put(dsoHandleAddress, StartupRole.HANDLE);
     recordRole(match, StartupRole.DESTRUCTOR);
   }
@@ -166,7 +166,7 @@ final class CRuntimeStartupCodeDetector {
                 || relocation.symbol().versionedName().equals(plt.resolveStub(match.get("stub")))),
         START_UP_CODE,
         allowedSymbols[0]);
-    relocations.markGotSlotUsed(gotSlot);
+    relocations.markGotSlotChecked(gotSlot);
   }
 
   private void recordRole(MachineCodeBytePattern.Match match, StartupRole role) {

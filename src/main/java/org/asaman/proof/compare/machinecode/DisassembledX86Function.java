@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
+import org.asaman.proof.compare.machinecode.function.X86EquivalenceNotProvenException;
 import org.asaman.proof.compare.machinecode.function.X86Function;
-import org.asaman.proof.compare.machinecode.function.X86FunctionNotProvenException;
 
 /// A disassembled function of an x86-64 ELF file. Includes the function's rarely run code, which
 /// GCC stores separately under a name such as `foo.cold`.
@@ -53,7 +53,7 @@ final class DisassembledX86Function implements X86Function {
                 && ElfPaddingValidator.nopLengthAt(
                         image, instruction.getIP(), instruction.getNextIP())
                     == 0)) {
-          throw new X86FunctionNotProvenException("an unknown instruction");
+          throw new X86EquivalenceNotProvenException("an unknown instruction");
         }
         instructions.put(instruction.getIP(), instruction);
         Optional.ofNullable(RebuiltX86FunctionLayout.extractReference(decoder, instruction))

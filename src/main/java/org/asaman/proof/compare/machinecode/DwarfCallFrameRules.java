@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
+import org.asaman.proof.compare.machinecode.function.X86EquivalenceNotProvenException;
 import org.asaman.proof.compare.machinecode.function.X86Function;
-import org.asaman.proof.compare.machinecode.function.X86FunctionNotProvenException;
 
 /// Parses a function's DWARF call frame information and exception table, which describe how to
 /// unwind the stack at each of its addresses.
@@ -42,16 +42,16 @@ final class DwarfCallFrameRules {
   private final NavigableMap<Long, SortedMap<Long, Long>> rulesByAddress = new TreeMap<>();
   private final NavigableMap<Long, CallSite> callSitesByStart = new TreeMap<>();
   private final UnwindEntry unwindEntry;
-  private final String exceptionTableName;
+  private final String functionName;
 
   /// Parses the stack unwinding rules and the exception handlers of one function.
   ///
-  /// @param exceptionTableName a label for the function's exception table, such as the function's
-  ///   name; two tables with the same label are treated as the same table
+  /// @param functionName a label for the function's exception table, such as the function's name;
+  ///   two tables with the same label are treated as the same table
   /// @throws X86FunctionNotProvenException if a rule is unsupported, such as a DWARF expression
-  DwarfCallFrameRules(ElfMemoryImage image, UnwindEntry unwindEntry, String exceptionTableName) {
+  DwarfCallFrameRules(ElfMemoryImage image, UnwindEntry unwindEntry, String functionName) {
     this.unwindEntry = unwindEntry;
-    this.exceptionTableName = exceptionTableName;
+    this.functionName = functionName;
     Matcher cieMatcher = STANDARD_CIE_PATTERN.matcher(unwindEntry.commonInfo().rules());
     if (!cieMatcher.matches()) {
       throw createUnsupportedRulesError();
@@ -162,8 +162,8 @@ final class DwarfCallFrameRules {
     throw createUnsupportedRulesError();
   }
 
-  private static X86FunctionNotProvenException createUnsupportedRulesError() {
-    return new X86FunctionNotProvenException("unknown unwind rules");
+  private static X86EquivalenceNotProvenException createUnsupportedRulesError() {
+    return new X86EquivalenceNotProvenException("unknown unwind rules");
   }
 
   /// Returns the stack unwinding information for the instruction at `address`.
@@ -195,7 +195,7 @@ final class DwarfCallFrameRules {
             + site.map(callSite ->
                     (callSite.handlerOffset == 0 ? " action " : " handler and action ")
                         + callSite.action
-                        + (callSite.action == 0 ? "" : " of " + exceptionTableName))
+                        + (callSite.action == 0 ? "" : " of " + functionName))
                 .orElse(" terminate"),
         requiredRegisterMask,
         site.filter(callSite -> callSite.handlerOffset != 0)

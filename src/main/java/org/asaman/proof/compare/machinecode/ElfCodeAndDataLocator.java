@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.asaman.proof.compare.machinecode.ElfDynamicSymbolReader.DynamicSymbol;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.ElfMemoryImage.Segment;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 
@@ -47,7 +47,7 @@ final class ElfCodeAndDataLocator {
         symbol -> publishedFunctionSizes.putIfAbsent(symbol.start(), symbol.size()));
     if (!tryLocateInOrder(functions)) {
       locateBySymbolNames(functions, publishedSymbols);
-      locateByUnwindEntries(functions);
+      locateByListPosition(functions);
     }
     locateDataBlocks(functions);
   }
@@ -125,7 +125,7 @@ final class ElfCodeAndDataLocator {
 
   /// Locates the rebuilt functions in the published file by position: the nth rebuilt function is
   /// assumed to be the nth function that the published unwind table or symbol table lists.
-  private void locateByUnwindEntries(List<RebuiltX86FunctionLayout> functions) {
+  private void locateByListPosition(List<RebuiltX86FunctionLayout> functions) {
     List<Long> publishedStarts =
         publishedFunctionSizes.keySet().stream()
             .filter(start ->

@@ -6,7 +6,7 @@ import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.DA
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
 
 /// Compares a data section of the rebuilt ELF file with the published file. Pointers and jump table
@@ -42,7 +42,7 @@ final class ElfDataSectionComparer {
                 == rebuiltImage.staysWritable(block.end() - 1),
         DATA,
         block.name());
-    var addressBytes = new BitSet();
+    var checkedBytes = new BitSet();
     for (Relocation relocation :
         addressMap
             .rebuiltLibrary
@@ -55,14 +55,14 @@ final class ElfDataSectionComparer {
               && addressMap.relocationMatches(relocation, relocation.address() + shift),
           block,
           relocation.address());
-      addressMap.publishedLibrary.relocations().markUsed(relocation.address() + shift);
+      addressMap.publishedLibrary.relocations().markChecked(relocation.address() + shift);
       int offset = (int) (relocation.address() - block.start());
-      addressBytes.set(offset, offset + 8);
+      checkedBytes.set(offset, offset + 8);
     }
-    checkRelativeOffsets(block, shift, addressBytes);
-    for (int i = addressBytes.nextClearBit(0);
+    checkRelativeOffsets(block, shift, checkedBytes);
+    for (int i = checkedBytes.nextClearBit(0);
         i < block.size();
-        i = addressBytes.nextClearBit(i + 1)) {
+        i = checkedBytes.nextClearBit(i + 1)) {
       requireDataMatch(
           rebuiltImage.readUnsigned(block.start() + i, 1)
               == publishedImage.readUnsigned(publishedStart + i, 1),
@@ -76,8 +76,8 @@ final class ElfDataSectionComparer {
   /// to the same code or data in the published and the rebuilt file.
   ///
   /// @param shift the section's published address minus its rebuilt address
-  /// @param addressBytes receives the positions of the checked bytes within the section
-  private void checkRelativeOffsets(Block block, long shift, BitSet addressBytes) {
+  /// @param checkedBytes receives the positions of the checked bytes within the section
+  private void checkRelativeOffsets(Block section, long shift, BitSet checkedBytes) {
     // Entries are relative to the table's start, which is inferred from the addresses that code
     // refers to. But an expression such as `nextArray - 1` can point into the middle of a table. So
     // unless a known `switch` confirms the start, each entry is also checked against the earlier
@@ -89,7 +89,7 @@ final class ElfDataSectionComparer {
         addressMap
             .rebuiltBlocks
             .linkTimeRelocations
-            .subMap(block.start(), block.end())
+            .subMap(section.start(), section.end())
             .entrySet()) {
       if (!entry.getValue().isRelative()) {
         continue;
@@ -107,7 +107,7 @@ final class ElfDataSectionComparer {
               : entryAddress == previousEntryAddress + 4 ? tableStart : -1;
       previousEntryAddress = entryAddress;
       requireDataMatch(
-          entryAddress + 4 <= block.end()
+          entryAddress + 4 <= section.end()
               && (addressMap.verifiedJumpTableEntries.contains(entryAddress)
                   || hasCorrespondingTarget(
                       entryAddress, tableStart < 0 ? entryAddress : tableStart, shift))
@@ -118,10 +118,10 @@ final class ElfDataSectionComparer {
                           1,
                           ElfMemoryImage.EXECUTE))
                   .allMatch(start -> hasCorrespondingTarget(entryAddress, start, shift)),
-          block,
+          section,
           entryAddress);
-      int offset = (int) (entryAddress - block.start());
-      addressBytes.set(offset, offset + 4);
+      int offset = (int) (entryAddress - section.start());
+      checkedBytes.set(offset, offset + 4);
     }
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.proof.compare.machinecode.ElfDynamicSymbolReader.DynamicSymbol;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
 
 /// Compares the dynamic sections, dynamic symbols and unwind tables of the published and the

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 final class ElfEquivalenceNotProvenException extends RuntimeException {
   final Cause reason;
   final String location;
-  final @Nullable PublishedOrRebuilt side;
+  final @Nullable PublishedOrRebuiltFile side;
 
   ElfEquivalenceNotProvenException(Cause reason, String location) {
     this(reason, location, null);
   }
 
   ElfEquivalenceNotProvenException(
-      Cause reason, String location, @Nullable PublishedOrRebuilt side) {
+      Cause reason, String location, @Nullable PublishedOrRebuiltFile side) {
     super(reason + ": " + location, null, false, false);
     this.reason = reason;
     this.location = location;
@@ -30,7 +30,7 @@ final class ElfEquivalenceNotProvenException extends RuntimeException {
 
   /// Runs `action` and returns its result. If the action throws an
   /// [ElfEquivalenceNotProvenException], rethrows it with `side` recorded as the file at fault.
-  static <T> T attributeFailureTo(PublishedOrRebuilt side, Supplier<T> action) {
+  static <T> T attributeFailureTo(PublishedOrRebuiltFile side, Supplier<T> action) {
     try {
       return action.get();
     } catch (ElfEquivalenceNotProvenException e) {

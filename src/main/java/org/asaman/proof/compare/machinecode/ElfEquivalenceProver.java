@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
 
@@ -55,12 +55,12 @@ public final class ElfEquivalenceProver {
       byte[] publishedBytes, byte[] rebuiltBytes, AuditwheelBundledLibraries bundledLibraries) {
     try {
       ElfSharedLibrary publishedLibrary =
-          ElfSharedLibrary.read(publishedBytes, PublishedOrRebuilt.PUBLISHED);
+          ElfSharedLibrary.read(publishedBytes, PublishedOrRebuiltFile.PUBLISHED);
       ElfSharedLibrary rebuiltLibrary =
-          ElfSharedLibrary.read(rebuiltBytes, PublishedOrRebuilt.REBUILT);
+          ElfSharedLibrary.read(rebuiltBytes, PublishedOrRebuiltFile.REBUILT);
       return new ElfEquivalenceProver(
               ElfEquivalenceNotProvenException.attributeFailureTo(
-                  PublishedOrRebuilt.REBUILT,
+                  PublishedOrRebuiltFile.REBUILT,
                   () -> new PublishedToRebuiltAddressMap(publishedLibrary, rebuiltLibrary)),
               publishedLibrary.dynamicSection().neededLibraries.stream()
                       .anyMatch(bundledLibraries.fileNames()::contains)
@@ -104,7 +104,7 @@ public final class ElfEquivalenceProver {
     runCheck(() -> ElfDynamicLinkingComparer.checkSymbols(addressMap));
     runCheck(() -> ElfDynamicLinkingComparer.checkUnwindTables(addressMap));
     runCheck(() -> ElfProgramHeaderComparer.checkSegments(addressMap));
-    runCheck(() -> addressMap.publishedLibrary.relocations().checkAllUsed());
+    runCheck(() -> addressMap.publishedLibrary.relocations().requireAllChecked());
     runCheck(
         () -> ElfPaddingValidator.checkUnaccountedBytes(publishedImage, findPatchelfRegionStart()));
     return failure == null

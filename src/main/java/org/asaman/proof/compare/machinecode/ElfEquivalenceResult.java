@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record ElfEquivalenceResult(
     @Nullable Cause cause,
     String location,
-    @Nullable PublishedOrRebuilt unreadableSide,
+    @Nullable PublishedOrRebuiltFile unreadableSide,
     int equalFunctionCount,
     int rewrittenFunctionCount,
     int totalFunctionCount,

@@ -15,12 +15,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
+import org.asaman.proof.compare.machinecode.function.X86EquivalenceNotProvenException;
 import org.asaman.proof.compare.machinecode.function.X86Function;
 import org.asaman.proof.compare.machinecode.function.X86FunctionEquivalenceProver;
-import org.asaman.proof.compare.machinecode.function.X86FunctionNotProvenException;
 import org.jspecify.annotations.Nullable;
 
 /// Tries to prove that a function behaves the same in the published and the rebuilt ELF file, even
@@ -102,7 +102,7 @@ final class ElfFunctionBehaviorComparer {
         if (!parts.isEmpty() && failureCount < MAX_FAILED_PROOFS) {
           prover.proveFunction(parts);
         }
-      } catch (X86FunctionNotProvenException | ElfEquivalenceNotProvenException _) {
+      } catch (X86EquivalenceNotProvenException | ElfEquivalenceNotProvenException _) {
         failureCount++;
       }
     }
@@ -160,7 +160,7 @@ final class ElfFunctionBehaviorComparer {
           || publishedEntry == null
           || !parts.equals(functionPartsByBlock.get(block))
           || !areUnwindEntriesComparable(block, rebuiltEntry, publishedEntry)) {
-        throw new X86FunctionNotProvenException("its extent is not known");
+        throw new X86EquivalenceNotProvenException("its extent is not known");
       }
       namesByRebuiltEntry.put(rebuiltEntry, block.name());
       namesByPublishedEntry.put(publishedEntry, block.name());
@@ -193,7 +193,7 @@ final class ElfFunctionBehaviorComparer {
                     entryBlock)),
         registerAnalyzer.inferConventions(entryBlock));
     if (Set.copyOf(targetsByPublishedAddress.values()).size() < targetsByPublishedAddress.size()) {
-      throw new X86FunctionNotProvenException("two addresses have one counterpart");
+      throw new X86EquivalenceNotProvenException("two addresses have one counterpart");
     }
     addressMap.recordRewrittenFunction(entryBlock, publishedSizes, jumpTables);
   }
@@ -214,11 +214,11 @@ final class ElfFunctionBehaviorComparer {
   /// Translates an address in the published file to the matching function or data in the rebuilt
   /// file. Returns null if no candidate matches.
   ///
-  /// @param references the candidates: each function or data item that the rebuilt function uses,
-  ///   with the operand that refers to it
+  /// @param rebuiltOperandsByTarget the candidates: each function or data item that the rebuilt
+  ///   function uses, with the operand that refers to it
   private X86Function.@Nullable ExternalTarget findRebuiltTarget(
-      Map<X86Function.ExternalTarget, Reference> references, long publishedAddress) {
-    return references.entrySet().stream()
+      Map<X86Function.ExternalTarget, Reference> rebuiltOperandsByTarget, long publishedAddress) {
+    return rebuiltOperandsByTarget.entrySet().stream()
         .filter(candidate ->
             addressMap.addressesCorrespond(
                 candidate.getValue().operandAddress(),
@@ -237,20 +237,21 @@ final class ElfFunctionBehaviorComparer {
             .anyMatch(block ->
                 !Collections.disjoint(
                     addressMap.jumpTablesOf(block).keySet(), jumpTables.keySet()))) {
-      throw new X86FunctionNotProvenException("another function uses its table");
+      throw new X86EquivalenceNotProvenException("another function uses its table");
     }
-    jumpTables.forEach((start, entries) -> requireKnownTableEnd(start + 4L * entries.size()));
+    jumpTables.forEach((start, entries) -> requireJumpTableEndsAt(start + 4L * entries.size()));
   }
 
-  /// Throws if a jump table might have more entries beyond the address `end`.
-  private void requireKnownTableEnd(long end) {
+  /// Throws if a jump table might have more entries beyond the address `assumedEndAddress`.
+  private void requireJumpTableEndsAt(long assumedEndAddress) {
     // A table is assumed to end at the next address that code refers to. If more entries follow
     // there, they must belong to another known `switch`.
-    if (addressMap.rebuiltBlocks.holdsRelativeOffset(end)
+    if (addressMap.rebuiltBlocks.holdsRelativeOffset(assumedEndAddress)
         && Objects.equals(
-            addressMap.rebuiltBlocks.blockAt(end - 1), addressMap.rebuiltBlocks.blockAt(end))
-        && !addressMap.switchTableAddresses.contains(end)) {
-      throw new X86FunctionNotProvenException("the end of its table is not known");
+            addressMap.rebuiltBlocks.blockAt(assumedEndAddress - 1),
+            addressMap.rebuiltBlocks.blockAt(assumedEndAddress))
+        && !addressMap.switchTableAddresses.contains(assumedEndAddress)) {
+      throw new X86EquivalenceNotProvenException("the end of its table is not known");
     }
   }
 
@@ -267,9 +268,9 @@ final class ElfFunctionBehaviorComparer {
 
   /// Returns `target`, or throws if it is null or points into the middle of a function.
   ///
-  /// @param entryBlock the function that refers to `target`; used in the error message
+  /// @param referringFunction the function that refers to `target`; used in the error message
   private X86Function.ExternalTarget requireValidTarget(
-      X86Function.@Nullable ExternalTarget target, Block entryBlock) {
+      X86Function.@Nullable ExternalTarget target, Block referringFunction) {
     // The target function may have different instructions too. In that case, only its start address
     // has a counterpart in the published file.
     Block targetFunction =
@@ -277,8 +278,8 @@ final class ElfFunctionBehaviorComparer {
     if (target == null
         || (targetFunction != null
             && (targetFunction.start() != target.address() || targetFunction.isCold()))) {
-      throw new X86FunctionNotProvenException(
-          "a reference of " + entryBlock.name() + " has no counterpart");
+      throw new X86EquivalenceNotProvenException(
+          "a reference of " + referringFunction.name() + " has no counterpart");
     }
     return target;
   }

@@ -4,7 +4,7 @@ import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenExcept
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.LINKING;
 
 import java.util.Objects;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 
 /// Checks that the functions have the same order, alignment and spacing in the published and the

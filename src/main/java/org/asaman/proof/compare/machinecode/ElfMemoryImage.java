@@ -51,10 +51,10 @@ final class ElfMemoryImage {
   final List<Segment> segments = new ArrayList<>();
   final List<Segment> loadSegments = new ArrayList<>();
   final BitSet accountedBytes = new BitSet();
-  private final PublishedOrRebuilt side;
+  private final PublishedOrRebuiltFile side;
   private long remainingStringBytes;
 
-  ElfMemoryImage(byte[] fileBytes, PublishedOrRebuilt side) {
+  ElfMemoryImage(byte[] fileBytes, PublishedOrRebuiltFile side) {
     this.side = side;
     this.fileBytes = fileBytes;
     remainingStringBytes = 4L * fileBytes.length;

@@ -50,7 +50,7 @@ final class ElfProcedureLinkageTable {
           LINKING,
           "PLT");
       headerAddress = entry.get("head");
-      relocations.markGotSlotUsed(gotSlot);
+      relocations.markGotSlotChecked(gotSlot);
       var stub = STUB_PATTERN.matchAt(image, entry.start() - 6);
       require(
           stub == null || (stub.get("slot") == gotSlot && resolveStub(stub.start()) != null),
@@ -108,7 +108,7 @@ final class ElfProcedureLinkageTable {
             return null;
           }
           image.markAccounted(address, stub.end() - address);
-          relocations.markGotSlotUsed(slotRelocation.address());
+          relocations.markGotSlotChecked(slotRelocation.address());
           return slotRelocation.symbol().versionedName();
         });
   }

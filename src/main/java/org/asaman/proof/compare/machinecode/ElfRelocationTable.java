@@ -38,8 +38,8 @@ final class ElfRelocationTable {
   final NavigableMap<Long, Relocation> entriesByAddress = new TreeMap<>();
   final List<Relocation> pltEntries;
   private final ElfMemoryImage image;
-  private final BitSet usedAddresses = new BitSet();
-  private final Set<Long> usedGotSlots = new HashSet<>();
+  private final BitSet checkedAddresses = new BitSet();
+  private final Set<Long> checkedGotSlots = new HashSet<>();
 
   ElfRelocationTable(
       ElfMemoryImage image, ElfDynamicSection dynamicSection, List<DynamicSymbol> symbols) {
@@ -111,23 +111,23 @@ final class ElfRelocationTable {
     return entry != null && entry.type == R_X86_64_RELATIVE ? entry.addend : -1;
   }
 
-  void markUsed(long address) {
-    usedAddresses.set((int) address);
+  void markChecked(long address) {
+    checkedAddresses.set((int) address);
   }
 
   /// Marks a slot of the global offset table (GOT) and its relocation as checked. Repeated calls
   /// are allowed, because many instructions can share a slot.
-  void markGotSlotUsed(long address) {
-    if (!usedGotSlots.contains(address)) {
+  void markGotSlotChecked(long address) {
+    if (!checkedGotSlots.contains(address)) {
       image.markAccounted(address, 8);
-      usedGotSlots.add(address);
-      markUsed(address);
+      checkedGotSlots.add(address);
+      markChecked(address);
     }
   }
 
-  void checkAllUsed() {
+  void requireAllChecked() {
     for (long address : entriesByAddress.keySet()) {
-      if (!usedAddresses.get((int) address)) {
+      if (!checkedAddresses.get((int) address)) {
         throw new ElfEquivalenceNotProvenException(
             LINKING, "relocation at 0x" + Long.toHexString(address));
       }

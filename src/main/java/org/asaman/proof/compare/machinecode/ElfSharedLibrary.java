@@ -14,7 +14,7 @@ record ElfSharedLibrary(
     ElfProcedureLinkageTable plt,
     CRuntimeStartupCodeDetector startupCode,
     List<UnwindEntry> unwindEntries) {
-  static ElfSharedLibrary read(byte[] fileBytes, PublishedOrRebuilt side) {
+  static ElfSharedLibrary read(byte[] fileBytes, PublishedOrRebuiltFile side) {
     return ElfEquivalenceNotProvenException.attributeFailureTo(
         side, () -> read(new ElfMemoryImage(fileBytes, side)));
   }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.function.X86RegisterBitmasks;
 import org.jspecify.annotations.Nullable;
 
@@ -70,15 +70,15 @@ final class FunctionPointerArithmeticDetector {
     FunctionPointerArithmeticDetector detector = new FunctionPointerArithmeticDetector(addressMap);
     return addressMap.functions.stream()
             .map(RebuiltX86FunctionLayout::block)
-            .anyMatch(detector::scanFunction)
-        || detector.tracePointers();
+            .anyMatch(detector::scanForPointerArithmetic)
+        || detector.tracePointersForArithmetic();
   }
 
   /// Scans a function's instructions and adds each function pointer that they load to the worklist.
   ///
   /// @return true if the scan itself finds an instruction that reads code as data or computes a
   ///   code address
-  private boolean scanFunction(Block function) {
+  private boolean scanForPointerArithmetic(Block function) {
     List<Instruction> instructions =
         RebuiltX86FunctionLayout.decodeInstructions(
             addressMap.rebuiltLibrary.image(), function.start(), function.size());
@@ -172,7 +172,7 @@ final class FunctionPointerArithmeticDetector {
   ///
   /// @return true if a pointer is used in arithmetic or to read code bytes; also true, to be safe,
   ///   if the search exceeds [#MAX_STEPS]
-  private boolean tracePointers() {
+  private boolean tracePointersForArithmetic() {
     Set<TrackedPointer> visitedPointers = new HashSet<>();
     while (!worklist.isEmpty()) {
       TrackedPointer pointer = worklist.pop();

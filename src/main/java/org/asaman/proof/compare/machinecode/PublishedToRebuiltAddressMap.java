@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class PublishedToRebuiltAddressMap {
   final ElfSharedLibrary publishedLibrary;
   final ElfSharedLibrary rebuiltLibrary;
-  final ElfFunctionAndDataBlocks rebuiltBlocks;
+  final ElfFunctionsAndDataSections rebuiltBlocks;
   final List<RebuiltX86FunctionLayout> functions;
   private final BitSet addressesInsideNopRuns = new BitSet();
 
@@ -55,7 +55,7 @@ final class PublishedToRebuiltAddressMap {
   PublishedToRebuiltAddressMap(ElfSharedLibrary publishedLibrary, ElfSharedLibrary rebuiltLibrary) {
     this.publishedLibrary = publishedLibrary;
     this.rebuiltLibrary = rebuiltLibrary;
-    rebuiltBlocks = new ElfFunctionAndDataBlocks(rebuiltLibrary);
+    rebuiltBlocks = new ElfFunctionsAndDataSections(rebuiltLibrary);
     functions =
         rebuiltBlocks.functions.values().stream()
             .map(block ->
@@ -167,25 +167,27 @@ final class PublishedToRebuiltAddressMap {
 
   /// Returns the address that an instruction's operand refers to in the published file.
   ///
-  /// @param reference the operand in the rebuilt file
+  /// @param rebuiltOperand the operand in the rebuilt file
   /// @param shift the published address minus the rebuilt address of the function that contains the
   ///   operand
-  long readPublishedTarget(Reference reference, long shift) {
-    return reference.target()
+  long readPublishedTarget(Reference rebuiltOperand, long shift) {
+    return rebuiltOperand.target()
         + shift
         + publishedLibrary
             .image()
-            .readSigned(reference.operandAddress() + shift, reference.widthBytes())
-        - rebuiltLibrary.image().readSigned(reference.operandAddress(), reference.widthBytes());
+            .readSigned(rebuiltOperand.operandAddress() + shift, rebuiltOperand.widthBytes())
+        - rebuiltLibrary
+            .image()
+            .readSigned(rebuiltOperand.operandAddress(), rebuiltOperand.widthBytes());
   }
 
   /// Returns the function or data section that `rebuiltAddress` points to. Returns null for other
   /// targets, such as the PLT, the GOT or C runtime startup code.
   ///
-  /// @param referenceAddress the location of the pointer or operand that refers to `rebuiltAddress`
-  @Nullable Block findTargetBlock(long referenceAddress, long rebuiltAddress) {
+  /// @param pointerLocation the location of the pointer or operand that refers to `rebuiltAddress`
+  @Nullable Block findTargetBlock(long pointerLocation, long rebuiltAddress) {
     Block symbolBlock =
-        rebuiltBlocks.findTargetDataBlock(rebuiltBlocks.linkTimeRelocations.get(referenceAddress));
+        rebuiltBlocks.findTargetDataBlock(rebuiltBlocks.linkTimeRelocations.get(pointerLocation));
     if (symbolBlock != null) {
       return symbolBlock;
     }
@@ -198,19 +200,18 @@ final class PublishedToRebuiltAddressMap {
 
   /// Returns true if `rebuiltAddress` and `publishedAddress` refer to the same code or data.
   ///
-  /// @param referenceAddress the location of the pointer or operand that refers to
-  ///   `rebuiltAddress`, or 0 if the address comes from ELF metadata
-  boolean addressesCorrespond(long referenceAddress, long rebuiltAddress, long publishedAddress) {
+  /// @param pointerLocation the location of the pointer or operand that refers to `rebuiltAddress`,
+  ///   or 0 if the address comes from ELF metadata
+  boolean addressesCorrespond(long pointerLocation, long rebuiltAddress, long publishedAddress) {
     Block blockEndingAtAddress = rebuiltBlocks.dataBlocksByEndSymbolAddress.get(rebuiltAddress);
     if (blockEndingAtAddress != null
-        && rebuiltBlocks.findTargetDataBlock(
-                rebuiltBlocks.linkTimeRelocations.get(referenceAddress))
+        && rebuiltBlocks.findTargetDataBlock(rebuiltBlocks.linkTimeRelocations.get(pointerLocation))
             == null
         && !Objects.equals(
             addressShifts.get(blockEndingAtAddress), publishedAddress - rebuiltAddress)) {
       return false;
     }
-    Block block = findTargetBlock(referenceAddress, rebuiltAddress);
+    Block block = findTargetBlock(pointerLocation, rebuiltAddress);
     if (block != null
         && rewrittenFunctionSizes.containsKey(block)
         && !rewrittenEntryPoints.contains(rebuiltAddress)) {
@@ -220,14 +221,14 @@ final class PublishedToRebuiltAddressMap {
       return Objects.equals(addressShifts.get(block), publishedAddress - rebuiltAddress)
           && (block.isCode()
               ? paddingMatches(block, rebuiltAddress, publishedAddress)
-              : !rebuiltBlocks.isStartupPadding(rebuiltAddress));
+              : !rebuiltBlocks.isPaddingAfterDsoHandle(rebuiltAddress));
     }
     if (rebuiltBlocks.isInPlt(rebuiltAddress)) {
       String symbol = rebuiltLibrary.plt().resolveStub(rebuiltAddress);
       return symbol != null && symbol.equals(publishedLibrary.plt().resolveStub(publishedAddress));
     }
     if (rebuiltBlocks.isInGot(rebuiltAddress)) {
-      return !rebuiltBlocks.isInGot(referenceAddress)
+      return !rebuiltBlocks.isInGot(pointerLocation)
           && gotSlotsMatch(rebuiltAddress, publishedAddress);
     }
     CRuntimeStartupCodeDetector.StartupRole role =
@@ -270,13 +271,13 @@ final class PublishedToRebuiltAddressMap {
             != publishedLibrary.image().staysWritable(publishedAddress)) {
       return false;
     }
-    publishedLibrary.relocations().markGotSlotUsed(publishedAddress);
+    publishedLibrary.relocations().markGotSlotChecked(publishedAddress);
     if (relocation.type() == ElfRelocationTable.R_X86_64_DTPMOD64) {
       // A thread-local variable takes two GOT slots: its module ID, and then its offset. Compare
       // the second slot too.
       Relocation offsetRelocation =
           rebuiltLibrary.relocations().entriesByAddress.get(rebuiltAddress + 8);
-      publishedLibrary.relocations().markGotSlotUsed(publishedAddress + 8);
+      publishedLibrary.relocations().markGotSlotChecked(publishedAddress + 8);
       return offsetRelocation != null
           ? relocationMatches(offsetRelocation, publishedAddress + 8)
           : !publishedLibrary.relocations().overlaps(publishedAddress + 8, 8)

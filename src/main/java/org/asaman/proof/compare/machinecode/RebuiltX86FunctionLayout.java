@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.jspecify.annotations.Nullable;
 
 /// A function of the rebuilt ELF file, with the positions of its address operands and NOP padding.
@@ -102,7 +102,7 @@ record RebuiltX86FunctionLayout(
   }
 
   static RebuiltX86FunctionLayout decode(
-      ElfMemoryImage image, ElfFunctionAndDataBlocks blocks, Block block) {
+      ElfMemoryImage image, ElfFunctionsAndDataSections blocks, Block block) {
     Decoder decoder = createDecoder(image, block.start(), block.size());
     var instruction = new Instruction();
     List<Reference> references = new ArrayList<>();

@@ -10,7 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import org.asaman.proof.compare.machinecode.ElfEquivalenceResult.DisassemblyRow;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 

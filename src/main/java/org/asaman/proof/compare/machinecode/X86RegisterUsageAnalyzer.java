@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.proof.compare.machinecode.ElfFunctionAndDataBlocks.Block;
+import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 import org.asaman.proof.compare.machinecode.function.X86CallingConventions;
 import org.asaman.proof.compare.machinecode.function.X86RegisterBitmasks;
@@ -85,7 +85,7 @@ final class X86RegisterUsageAnalyzer {
   /// Maps each function to the places in other functions that call it or jump to it. A positive
   /// value is the return address of a call. A negative value marks a jump, and its absolute value
   /// is an address in the jumping function.
-  private final Map<Block, List<Long>> incomingEdges = new HashMap<>();
+  private final Map<Block, List<Long>> incomingCallsAndJumps = new HashMap<>();
 
   X86RegisterUsageAnalyzer(PublishedToRebuiltAddressMap addressMap) {
     this.addressMap = addressMap;
@@ -107,7 +107,7 @@ final class X86RegisterUsageAnalyzer {
     for (RebuiltX86FunctionLayout layout : addressMap.functions) {
       Block nextFunction = findFallThroughTarget(layout.block());
       if (nextFunction != null) {
-        incomingEdges
+        incomingCallsAndJumps
             .computeIfAbsent(nextFunction, _ -> new ArrayList<>())
             .add(-layout.block().start());
       }
@@ -117,7 +117,7 @@ final class X86RegisterUsageAnalyzer {
           boolean isCall =
               reference.widthBytes() == 4
                   && image.readUnsigned(reference.operandAddress() - 1L, 1) == 0xe8;
-          incomingEdges
+          incomingCallsAndJumps
               .computeIfAbsent(target, _ -> new ArrayList<>())
               .add(isCall ? (long) reference.end() : -reference.operandAddress());
         }
@@ -210,7 +210,7 @@ final class X86RegisterUsageAnalyzer {
     List<Long> returnAddresses = new ArrayList<>();
     Set<Block> visitedFunctions = new HashSet<>(Set.of(function));
     for (Deque<Block> worklist = new ArrayDeque<>(visitedFunctions); !worklist.isEmpty(); ) {
-      for (long edge : incomingEdges.getOrDefault(worklist.pop(), List.of())) {
+      for (long edge : incomingCallsAndJumps.getOrDefault(worklist.pop(), List.of())) {
         Block jumpingFunction = findFunctionAt(-edge);
         if (edge > 0) {
           returnAddresses.add(edge);
@@ -287,9 +287,9 @@ final class X86RegisterUsageAnalyzer {
   /// Finds the registers that the code at `startAddresses` may read before writing, and those that
   /// it may leave unchanged.
   ///
-  /// @param asCallee true to analyze a called function from its entry to its return; false to
+  /// @param startsAtEntry true to analyze a called function from its entry to its return; false to
   ///   analyze the callers' code that runs after a call returns
-  private RegisterUsage analyzeUsage(List<Long> startAddresses, boolean asCallee) {
+  private RegisterUsage analyzeUsage(List<Long> startAddresses, boolean startsAtEntry) {
     long readMask = 0;
     long unchangedMask = 0;
     Map<Long, Long> visitedMasks = new HashMap<>();
@@ -298,7 +298,7 @@ final class X86RegisterUsageAnalyzer {
         worklist.push(
             new long[] {
               start,
-              asCallee
+              startsAtEntry
                   ? -1
                   : X86RegisterBitmasks.CALLER_SAVED & ~X86RegisterBitmasks.RETURN_REGISTERS
             }));
@@ -334,7 +334,7 @@ final class X86RegisterUsageAnalyzer {
               : flow == FlowControl.INDIRECT_CALL || flow == FlowControl.INDIRECT_BRANCH;
       boolean isCall = flow == FlowControl.CALL || flow == FlowControl.INDIRECT_CALL;
       readMask |=
-          mayLeaveFile && asCallee
+          mayLeaveFile && startsAtEntry
               ? stillUnwrittenMask
                   & (isDirect
                       ? X86RegisterBitmasks.ARGUMENT_REGISTERS
@@ -348,11 +348,11 @@ final class X86RegisterUsageAnalyzer {
       if (isDirect) {
         successors.add(instruction.getNearBranchTarget());
         Optional.ofNullable(findLocalDefinition(instruction.getNearBranchTarget()))
-            .filter(_ -> asCallee)
+            .filter(_ -> startsAtEntry)
             .ifPresent(successors::add);
       } else if (flow == FlowControl.INDIRECT_BRANCH) {
         addressMap.jumpTablesOf(block).values().forEach(successors::addAll);
-      } else if (flow == FlowControl.RETURN && !asCallee) {
+      } else if (flow == FlowControl.RETURN && !startsAtEntry) {
         successors.addAll(findReturnAddresses(block));
       }
       if (instruction.getNextIP() == block.end()) {

@@ -64,7 +64,7 @@ public record GitRepositoryCheckResultJson(
   public static String serializeWithoutDiffs(GitRepositoryCheckResult checkResult) {
     List<VerificationFinding> findingsWithoutDiffs =
         checkResult.findings().stream()
-            .map(finding -> finding.withOnlyDifferences(List.of()))
+            .map(finding -> finding.withDifferencesAndNoExcerpt(List.of()))
             .toList();
     return JsonMapper.shared()
         .writeValueAsString(of(checkResult.withFindings(findingsWithoutDiffs)));

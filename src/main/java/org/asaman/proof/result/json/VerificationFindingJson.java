@@ -9,7 +9,7 @@ import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.FileTextExcerpt;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.FindingFingerprint;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
 import org.asaman.proof.result.VerificationFinding;
@@ -75,19 +75,19 @@ public record VerificationFindingJson(
             .toList(),
         Optional.of(finding.type()),
         finding
-            .headlineDetail()
-            .filter(detail -> detail instanceof FindingHeadlineDetail.ExplainingRule)
-            .map(FindingHeadlineDetail::text),
+            .messageDetail()
+            .filter(detail -> detail instanceof FindingMessageDetail.HarmlessDifferenceRuleName)
+            .map(FindingMessageDetail::text),
         finding
-            .headlineDetail()
-            .filter(detail -> !(detail instanceof FindingHeadlineDetail.ExplainingRule))
-            .map(FindingHeadlineDetail::text),
+            .messageDetail()
+            .filter(detail -> !(detail instanceof FindingMessageDetail.HarmlessDifferenceRuleName))
+            .map(FindingMessageDetail::text),
         finding
-            .headlineDetail()
+            .messageDetail()
             .filter(detail ->
                 finding.type() == FindingType.ADDED_FILE
-                    && detail instanceof FindingHeadlineDetail.SourceFile)
-            .map(FindingHeadlineDetail::text),
+                    && detail instanceof FindingMessageDetail.RelatedFilePath)
+            .map(FindingMessageDetail::text),
         finding.existsInPublished(),
         finding.existsInReference(),
         finding.excerpt(),
@@ -97,21 +97,21 @@ public record VerificationFindingJson(
 
   VerificationFinding toFinding() {
     FindingType findingType = rule.orElse(FindingType.UNNAMED);
-    Optional<FindingHeadlineDetail> headlineDetail =
+    Optional<FindingMessageDetail> messageDetail =
         switch (findingType) {
           case MISPLACED_FILE, GENERATED_FILE, INSTALLED_BYTECODE, SHARED_DESTINATION ->
-              fact.map(FindingHeadlineDetail.SourceFile::new);
+              fact.map(FindingMessageDetail.RelatedFilePath::new);
           case REQUIREMENTS, ENTRY_POINTS, NOT_DECLARED_IN_COMMIT, CRATE_VERSION ->
-              fact.map(FindingHeadlineDetail.ChangedDeclaration::new);
-          case MACHINE_CODE, NEW_IN_UPDATE -> fact.map(FindingHeadlineDetail.NewCapability::new);
-          case OTHER_BUILDER -> fact.map(FindingHeadlineDetail.BuilderName::new);
-          case NOT_CHECKED -> fact.map(FindingHeadlineDetail.Remark::new);
-          case UNNAMED -> Optional.of(new FindingHeadlineDetail.Remark(what));
+              fact.map(FindingMessageDetail.ChangedDeclaration::new);
+          case MACHINE_CODE, NEW_IN_UPDATE -> fact.map(FindingMessageDetail.NewCapability::new);
+          case OTHER_BUILDER -> fact.map(FindingMessageDetail.BuilderName::new);
+          case NOT_CHECKED -> fact.map(FindingMessageDetail.Remark::new);
+          case UNNAMED -> Optional.of(new FindingMessageDetail.Remark(what));
           default ->
               namesake
-                  .<FindingHeadlineDetail>map(FindingHeadlineDetail.SourceFile::new)
-                  .or(() -> fact.map(FindingHeadlineDetail.AddedLine::new))
-                  .or(() -> explainedBy.map(FindingHeadlineDetail.ExplainingRule::new));
+                  .<FindingMessageDetail>map(FindingMessageDetail.RelatedFilePath::new)
+                  .or(() -> fact.map(FindingMessageDetail.AddedLine::new))
+                  .or(() -> explainedBy.map(FindingMessageDetail.HarmlessDifferenceRuleName::new));
         };
     List<ArchiveDifference> archiveDifferences =
         differences.stream()
@@ -128,7 +128,7 @@ public record VerificationFindingJson(
         findingType,
         concern,
         member,
-        headlineDetail,
+        messageDetail,
         hosted,
         made,
         archiveDifferences,

@@ -12,14 +12,14 @@ import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.SdistToCommitComparisonResult;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
+import org.asaman.proof.result.WheelFileOrigin;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelMemberSource;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelPublisherIdentity;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
@@ -48,7 +48,7 @@ public record WheelVerificationResultJson(
     Optional<Boolean> noted,
     Optional<Boolean> published,
     Optional<JsonNode> recipe,
-    List<MismatchOrFailureCause> causes,
+    List<VerificationResultCause> causes,
     List<String> detail,
     List<VerificationFindingJson> members,
     String backend,
@@ -74,7 +74,7 @@ public record WheelVerificationResultJson(
           .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .build();
 
-  /// The JSON representation of a [QuickCheckResult].
+  /// The JSON representation of a [QuickVerificationResult].
   ///
   /// @param plan `exact` if the build configuration fully determines the wheel's file list, or
   ///   `open` if a build script can change the list. Absent in older results
@@ -82,10 +82,10 @@ public record WheelVerificationResultJson(
       VerificationResultLabel result,
       String summary,
       List<VerificationFindingJson> members,
-      List<WheelMemberSource> origins,
+      List<WheelFileOrigin> origins,
       Optional<String> plan,
       Optional<List<VerificationFindingJson>> notes) {
-    static QuickCheckJson of(QuickCheckResult quickCheck) {
+    static QuickCheckJson of(QuickVerificationResult quickCheck) {
       return new QuickCheckJson(
           quickCheck.label(),
           quickCheck.summary(),
@@ -95,8 +95,8 @@ public record WheelVerificationResultJson(
           Optional.of(VerificationFindingJson.fromFindings(quickCheck.notes())));
     }
 
-    QuickCheckResult toResult() {
-      return new QuickCheckResult(
+    QuickVerificationResult toResult() {
+      return new QuickVerificationResult(
           VerificationFindingJson.toFindings(List.of(members, notes.orElse(List.of()))),
           origins,
           !plan.equals(Optional.of("exact")));
@@ -108,7 +108,7 @@ public record WheelVerificationResultJson(
     // The JSON format stores the findings of `--quick` under `contents`, so omit them from the
     // top-level `members`.
     WheelToSdistComparisonResult outcome =
-        wheelResult.wheelComparison() instanceof QuickCheckResult quickCheck
+        wheelResult.wheelComparison() instanceof QuickVerificationResult quickCheck
             ? quickCheck.withFindings(List.of())
             : wheelResult.wheelComparison();
     LocalRebuildSummary rebuildSummary = wheelResult.localRebuild();
@@ -171,7 +171,7 @@ public record WheelVerificationResultJson(
 
   private WheelVerificationResult toResult(Optional<Message> explanation) {
     List<VerificationFinding> findings = VerificationFindingJson.toFindings(List.of(members));
-    Optional<QuickCheckResult> quickCheck = contents.map(QuickCheckJson::toResult);
+    Optional<QuickVerificationResult> quickCheck = contents.map(QuickCheckJson::toResult);
     WheelToSdistComparisonResult outcome =
         result == WheelMatchLevel.UNKNOWN
             ? new CheckNotRunResult(summary, causes, detail, findings, explanation)
@@ -179,14 +179,14 @@ public record WheelVerificationResultJson(
                 result,
                 summary,
                 timesCopied,
-                noted.orElseGet(this::inferNotedFromSummary),
+                noted.orElseGet(this::summaryMentionsHarmlessDifferences),
                 causes,
                 detail,
                 findings,
                 explanation);
     boolean isQuickCheckOnly =
         outcome instanceof CheckNotRunResult
-            && causes.contains(MismatchOrFailureCause.SCREENED_ONLY);
+            && causes.contains(VerificationResultCause.SCREENED_ONLY);
     return new WheelVerificationResult(
         new DistributionFileId(name, version, filename, sha256),
         isQuickCheckOnly && quickCheck.isPresent() ? quickCheck.get() : outcome,
@@ -218,7 +218,7 @@ public record WheelVerificationResultJson(
   }
 
   /// Returns true if the summary text says that the wheel passed despite harmless differences.
-  private boolean inferNotedFromSummary() {
+  private boolean summaryMentionsHarmlessDifferences() {
     // Results stored by version 10 or earlier of the verification rules lack the `noted` field.
     return summary.startsWith("passes with notes; otherwise ")
         || summary.startsWith("inert files differ; ");

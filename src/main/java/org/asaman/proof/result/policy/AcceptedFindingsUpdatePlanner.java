@@ -12,9 +12,9 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFinding.Check;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -71,7 +71,7 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
             .collect(Collectors.toSet());
     Set<AcceptedFinding> usedFindings =
         run.results().stream()
-            .flatMap(this::findNeededAcceptedFindings)
+            .flatMap(this::findAcceptedFindingsStillPresent)
             .collect(Collectors.toSet());
     return policy.config().acceptedFindings().stream()
         .filter(acceptedFinding ->
@@ -85,7 +85,7 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
   }
 
   /// Returns the findings that the user accepted earlier and that still occur in this wheel.
-  private Stream<AcceptedFinding> findNeededAcceptedFindings(WheelVerificationResult result) {
+  private Stream<AcceptedFinding> findAcceptedFindingsStillPresent(WheelVerificationResult result) {
     // Use the strictest mode, with and without a rebuild, to keep every entry that some run may
     // need.
     WheelVerificationResult wheel = VerificationStrictness.STRICT.apply(result);
@@ -121,8 +121,8 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
               wheel.quickCheck().isPresent()
                   || (acceptedFinding.subject() instanceof AcceptedFinding.Cause
                       && Stream.of(
-                              MismatchOrFailureCause.NO_SDIST,
-                              MismatchOrFailureCause.DIRECT_REFERENCE)
+                              VerificationResultCause.NO_SDIST,
+                              VerificationResultCause.DIRECT_REFERENCE)
                           .anyMatch(wheel::hasCause));
           case REBUILD ->
               !run.coverage().isQuickCheck()

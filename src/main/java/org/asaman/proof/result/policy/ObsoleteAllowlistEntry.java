@@ -9,7 +9,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -65,7 +65,7 @@ public record ObsoleteAllowlistEntry(
       boolean allWheelsChecked =
           !coveredWheels.isEmpty() && (unusedEntry.sha256().isPresent() || !mayCoverSkippedItem);
       return allWheelsChecked
-              && coveredWheels.stream().allMatch(wheel -> hasDifferentResult(wheel, unusedEntry))
+              && coveredWheels.stream().allMatch(wheel -> noLongerNeedsEntry(wheel, unusedEntry))
           ? Optional.of(new ObsoleteAllowlistEntry(unusedEntry, ObsoleteReason.OTHER_RESULT))
           : Optional.empty();
     }
@@ -99,7 +99,7 @@ public record ObsoleteAllowlistEntry(
 
   /// Returns true if the wheel was checked and no longer has the failure that `allowEntry`
   /// tolerates.
-  private static boolean hasDifferentResult(
+  private static boolean noLongerNeedsEntry(
       WheelVerificationResult wheel, VerificationConfig.AllowEntry allowEntry) {
     // Informational notes fail under `--strict`, so the allow entry may still be needed.
     if (!wheel.notes().isEmpty()) {
@@ -111,7 +111,7 @@ public record ObsoleteAllowlistEntry(
     // need the entry.
     return switch (allowEntry.result()) {
       case REPOSITORY_DIFFERS, REPOSITORY_UNKNOWN, GENERATED ->
-          wheel.wheelComparison() instanceof QuickCheckResult
+          wheel.wheelComparison() instanceof QuickVerificationResult
               && wheel.commitComparison().label() == VerificationResultLabel.REPOSITORY_VERIFIED;
       case UNEXPLAINED -> wheel.quickCheck().isPresent() && !quickCheckFailed;
       case TRACED -> false;

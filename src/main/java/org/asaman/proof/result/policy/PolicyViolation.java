@@ -20,10 +20,10 @@ import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
@@ -65,15 +65,15 @@ public record PolicyViolation(
 
     // Even if every differing file is accepted, the wheel can fail for a general reason, such as a
     // missing sdist.
-    if (wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE)) {
+    if (wheel.hasCause(VerificationResultCause.DIRECT_REFERENCE)) {
       String url = String.join(" ", comparison.remarks());
-      violations.add(fromCause(Check.QUICK, MismatchOrFailureCause.DIRECT_REFERENCE, url, "", ""));
-    } else if (wheel.hasCause(MismatchOrFailureCause.NO_SDIST)) {
-      violations.add(fromCause(Check.QUICK, MismatchOrFailureCause.NO_SDIST, "", "", filename));
+      violations.add(fromCause(Check.QUICK, VerificationResultCause.DIRECT_REFERENCE, url, "", ""));
+    } else if (wheel.hasCause(VerificationResultCause.NO_SDIST)) {
+      violations.add(fromCause(Check.QUICK, VerificationResultCause.NO_SDIST, "", "", filename));
     } else if (!computeLevelIgnoringMismatches(comparison).isAtLeastAsGoodAs(requiredLevel)) {
       violations.add(
           switch (comparison) {
-            case QuickCheckResult _ ->
+            case QuickVerificationResult _ ->
                 fromCause(Check.QUICK, VerificationResultLabel.TRACED, "", sha256, filename);
             case CheckNotRunResult _ when !comparison.causes().isEmpty() ->
                 fromCause(Check.REBUILD, comparison.causes().getFirst(), "", sha256, filename);
@@ -89,7 +89,7 @@ public record PolicyViolation(
     if (strictness.rejectsMachineCodeProof(comparison)) {
       violations.add(
           fromCause(
-              Check.REBUILD, MismatchOrFailureCause.OTHER_INSTRUCTIONS, "", sha256, filename));
+              Check.REBUILD, VerificationResultCause.OTHER_INSTRUCTIONS, "", sha256, filename));
     }
     return violations;
   }
@@ -97,7 +97,7 @@ public record PolicyViolation(
   /// Returns the match level that the wheel would have if all mismatching files were accepted.
   private static WheelMatchLevel computeLevelIgnoringMismatches(
       WheelToSdistComparisonResult comparison) {
-    if (comparison instanceof QuickCheckResult quickCheck) {
+    if (comparison instanceof QuickVerificationResult quickCheck) {
       return VerificationPolicy.bestLevelWithoutRebuild(quickCheck.hasMachineCode());
     }
     return comparison.matchLevel() != WheelMatchLevel.DIFFERS
@@ -152,22 +152,22 @@ public record PolicyViolation(
 
   /// Creates the policy violation for one differing file in the wheel or sdist named `filename`.
   private static PolicyViolation fromFinding(
-      Check check, VerificationFinding finding, String filename, String archiveSha256) {
+      Check failedCheck, VerificationFinding finding, String filename, String archiveSha256) {
     // Findings stored by older asaman versions lack file hashes, so fall back to the hash of the
     // whole archive.
     AcceptedFinding.Subject subject =
         finding
             .fingerprint()
-            .map(fingerprint -> createAcceptanceSubject(finding.type(), fingerprint, filename))
+            .map(fingerprint -> createAcceptanceKey(finding.type(), fingerprint, filename))
             .orElse(
                 new AcceptedFinding.Cause(
                     finding.type().toString(), finding.path(), archiveSha256));
-    return new PolicyViolation(check, subject, filename, Optional.of(finding));
+    return new PolicyViolation(failedCheck, subject, filename, Optional.of(finding));
   }
 
   /// Returns the key that `--accept` saves to recognize this finding in later runs, normally the
   /// file's path and hashes.
-  private static AcceptedFinding.Subject createAcceptanceSubject(
+  private static AcceptedFinding.Subject createAcceptanceKey(
       FindingType findingType, FindingFingerprint fingerprint, String wheelFilename) {
     // A bundled library is keyed by name and hash, but only inside this package's library
     // directory. Elsewhere, the library could overwrite another package's copy.

@@ -12,11 +12,11 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.MismatchOrFailureCause;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -32,13 +32,13 @@ import org.asaman.proof.result.recipe.LocalWheelProvenance;
 public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConfig config) {
   /// The failure causes that `--accept` cannot waive, because they point to an error in the run, a
   /// deleted file or a tampered wheel.
-  private static final Set<MismatchOrFailureCause> UNACCEPTABLE_CAUSES =
+  private static final Set<VerificationResultCause> UNACCEPTABLE_CAUSES =
       Set.of(
-          MismatchOrFailureCause.NO_ANSWER,
-          MismatchOrFailureCause.UNREADABLE,
-          MismatchOrFailureCause.NOT_IN_INDEX,
-          MismatchOrFailureCause.OLD_PYTHON,
-          MismatchOrFailureCause.CHANGED);
+          VerificationResultCause.NO_ANSWER,
+          VerificationResultCause.UNREADABLE,
+          VerificationResultCause.NOT_IN_INDEX,
+          VerificationResultCause.OLD_PYTHON,
+          VerificationResultCause.CHANGED);
 
   /// Creates the policy from the settings.
   ///
@@ -104,7 +104,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
               // locally built wheels.
               .filter(allowEntry ->
                   allowEntry.sha256().isPresent()
-                      || wheel.localRebuild().inputs().isEmpty()
+                      || wheel.localRebuild().provenance().isEmpty()
                       || wheel.publication().status() == WheelPublicationInfo.Status.PUBLISHED)
               .stream()
               .toList();
@@ -156,11 +156,11 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
           PolicyDecisionStatus.FAILS;
       case RebuildCheckResult _ ->
           isQuorumSatisfied ? PolicyDecisionStatus.PASSES : PolicyDecisionStatus.UNCONFIRMED;
-      case QuickCheckResult quickCheck ->
+      case QuickVerificationResult quickCheck ->
           toMatchLevel(quickCheck).isAtLeastAsGoodAs(requiredLevel)
               ? PolicyDecisionStatus.PASSES
               : PolicyDecisionStatus.FAILS;
-      case CheckNotRunResult _ when wheel.hasCause(MismatchOrFailureCause.QUARANTINED) ->
+      case CheckNotRunResult _ when wheel.hasCause(VerificationResultCause.QUARANTINED) ->
           PolicyDecisionStatus.FAILS;
       // A wheel without an sdist can pass by matching the commit directly.
       case CheckNotRunResult _
@@ -170,7 +170,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
               && bestLevelWithoutRebuild(!isPureWheel).isAtLeastAsGoodAs(requiredLevel) ->
           PolicyDecisionStatus.PASSES;
       case CheckNotRunResult _
-          when wheel.hasCause(MismatchOrFailureCause.NO_WHEEL)
+          when wheel.hasCause(VerificationResultCause.NO_WHEEL)
               || wheel.hasLockStatus(LocalWheelProvenance.LockStatus.HASH_ONLY) ->
           PolicyDecisionStatus.NOT_COUNTED;
       case CheckNotRunResult _ ->
@@ -180,7 +180,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     };
   }
 
-  private static WheelMatchLevel toMatchLevel(QuickCheckResult quickCheck) {
+  private static WheelMatchLevel toMatchLevel(QuickVerificationResult quickCheck) {
     return quickCheck.isExplainedBySdist()
         ? bestLevelWithoutRebuild(quickCheck.hasMachineCode())
         : WheelMatchLevel.DIFFERS;
@@ -194,7 +194,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
   private Optional<VerificationConfig.AllowEntry> findAllowEntry(WheelVerificationResult wheel) {
     // An entry for `differs` also tolerates a failure of `verify --quick`.
     List<VerificationResultLabel> labels =
-        wheel.wheelComparison() instanceof QuickCheckResult quickCheck
+        wheel.wheelComparison() instanceof QuickVerificationResult quickCheck
             ? List.of(
                 quickCheck.label(),
                 toMatchLevel(quickCheck).label(),
@@ -204,7 +204,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     DistributionFileId file = wheel.artifact();
     Optional<VerificationConfig.AllowEntry> releaseEntry =
         file.release().flatMap(release -> findAllowEntry(release, labels, file.sha256()));
-    return releaseEntry.isEmpty() && wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE)
+    return releaseEntry.isEmpty() && wheel.hasCause(VerificationResultCause.DIRECT_REFERENCE)
         ? config.findUnversionedAllowEntry(ProjectName.of(file.name()))
         : releaseEntry;
   }
@@ -223,13 +223,13 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
         wheel.wheelComparison() instanceof CheckNotRunResult
             && wheel
                 .builderResults()
-                .filter(votes -> !votes.groupDissentersByReason().isEmpty())
+                .filter(votes -> !votes.groupDisagreeingBuildersByReason().isEmpty())
                 .isPresent();
-    return wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE)
+    return wheel.hasCause(VerificationResultCause.DIRECT_REFERENCE)
         || (wheel.artifact().release().isPresent()
-            && !wheel.hasCause(MismatchOrFailureCause.QUARANTINED)
-            && !wheel.hasCause(MismatchOrFailureCause.OTHER_INPUTS)
-            && !wheel.hasCause(MismatchOrFailureCause.NOT_IN_PLAN)
+            && !wheel.hasCause(VerificationResultCause.QUARANTINED)
+            && !wheel.hasCause(VerificationResultCause.OTHER_INPUTS)
+            && !wheel.hasCause(VerificationResultCause.NOT_IN_PLAN)
             && !wheel.isAltered()
             && !isDisputedByBuilders);
   }
@@ -238,7 +238,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     return mayBeAllowed(wheel)
         && UNACCEPTABLE_CAUSES.stream().noneMatch(wheel::hasCause)
         && (!wheel.artifact().sha256().isEmpty()
-            || wheel.hasCause(MismatchOrFailureCause.DIRECT_REFERENCE));
+            || wheel.hasCause(VerificationResultCause.DIRECT_REFERENCE));
   }
 
   /// Decides whether the comparison of the sdist with its commit passes, taking into account the

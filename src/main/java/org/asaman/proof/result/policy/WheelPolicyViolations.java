@@ -54,8 +54,8 @@ public record WheelPolicyViolations(
                   .stream()
                   .filter(entry ->
                       entry.subject().equals(violation.subject())
-                          || isAcceptedForRebuildOfRelease(wheel, entry))
-                  .filter(entry -> !hadSdistSinceAcceptance(wheel, entry)),
+                          || comesFromRebuildOfSameRelease(wheel, entry))
+                  .filter(entry -> !isExpiredNoSdistWaiver(wheel, entry)),
               globEntries.stream()
                   .filter(entry ->
                       entry.subject() instanceof AcceptedFinding.Paths(PathGlob pattern)
@@ -76,7 +76,7 @@ public record WheelPolicyViolations(
   }
 
   /// Returns true if the user accepted the finding after a rebuild of this wheel's release.
-  private static boolean isAcceptedForRebuildOfRelease(
+  private static boolean comesFromRebuildOfSameRelease(
       WheelVerificationResult wheel, AcceptedFinding acceptedFinding) {
     return acceptedFinding.check() == AcceptedFinding.Check.REBUILD
         && WheelName.tryParse(acceptedFinding.seenIn())
@@ -86,7 +86,7 @@ public record WheelPolicyViolations(
 
   /// Returns true if the user accepted a missing sdist, but the package has published an sdist
   /// since then. The old acceptance must not cover a release that drops the sdist again.
-  private static boolean hadSdistSinceAcceptance(
+  private static boolean isExpiredNoSdistWaiver(
       WheelVerificationResult wheel, AcceptedFinding acceptedFinding) {
     Optional<Version> acceptedVersion =
         WheelName.tryParse(acceptedFinding.seenIn()).map(WheelName::version);

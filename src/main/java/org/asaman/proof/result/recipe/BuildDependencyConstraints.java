@@ -29,13 +29,13 @@ public final class BuildDependencyConstraints {
 
   /// Returns the build dependencies to install in addition to those that the source declares.
   ///
-  /// @param allowedNames the packages in `buildDependencies` that may be installed without being
-  ///   declared
+  /// @param allowedExtraNames the packages in `originalDependencies` that may be installed without
+  ///   being declared
   static PublishedWheelRebuilder.ToolSelection selectExtraDependencies(
       SourcePackage source,
-      PublishedWheelRebuilder.ToolSelection buildDependencies,
-      Set<String> allowedNames) {
-    return buildDependencies
+      PublishedWheelRebuilder.ToolSelection originalDependencies,
+      Set<String> allowedExtraNames) {
+    return originalDependencies
             instanceof
             PublishedWheelRebuilder.ToolSelection.Resolved(
                 List<String> lockedRequirements,
@@ -45,9 +45,10 @@ public final class BuildDependencyConstraints {
                     source.config().extraBuildRequires().stream(),
                     lockedRequirements.stream()
                         .filter(requirement ->
-                            allowedNames.contains(Requirement.parse(requirement).name().value())))
+                            allowedExtraNames.contains(
+                                Requirement.parse(requirement).name().value())))
                 .toList(),
             cutoffTime)
-        : buildDependencies;
+        : originalDependencies;
   }
 }

@@ -16,7 +16,7 @@ public record LocalRebuildSummary(
     Optional<String> manylinuxImage,
     int attemptCount,
     Duration duration,
-    Optional<LocalWheelProvenance> inputs) {
+    Optional<LocalWheelProvenance> provenance) {
   public LocalRebuildSummary(
       String wheelGenerator,
       Optional<RebuildRecipe> recipe,
@@ -43,7 +43,7 @@ public record LocalRebuildSummary(
         wheelGenerator, Optional.empty(), Optional.empty(), manylinuxImage, attemptCount, duration);
   }
 
-  public LocalRebuildSummary withInputs(LocalWheelProvenance usedInputs) {
+  public LocalRebuildSummary withProvenance(LocalWheelProvenance newProvenance) {
     return new LocalRebuildSummary(
         wheelGenerator,
         recipe,
@@ -51,6 +51,6 @@ public record LocalRebuildSummary(
         manylinuxImage,
         attemptCount,
         duration,
-        Optional.of(usedInputs));
+        Optional.of(newProvenance));
   }
 }

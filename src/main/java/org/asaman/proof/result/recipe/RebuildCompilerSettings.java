@@ -151,17 +151,20 @@ public record RebuildCompilerSettings(
         newAdjustments);
   }
 
-  /// Returns a copy of the build configuration `baseVariant` with these compiler settings added.
+  /// Returns a copy of the build configuration `buildConfiguration` with these compiler settings
+  /// added.
   ///
   /// @param publisherBuildTime the time at which the published wheel was built; used to resolve
   ///   Rust crates if there is no `Cargo.lock`
   public BuildVariant applyTo(
-      BuildVariant baseVariant, CargoFilePaths cargoFiles, Optional<Instant> publisherBuildTime) {
+      BuildVariant buildConfiguration,
+      CargoFilePaths cargoFiles,
+      Optional<Instant> publisherBuildTime) {
     BuildVariant variant =
         cargoFiles.lacksLock()
-            ? baseVariant.withCrateConstraints(
+            ? buildConfiguration.withCrateConstraints(
                 new CrateVersionConstraints(crateVersions, publisherBuildTime))
-            : baseVariant;
+            : buildConfiguration;
     Map<String, String> compilerProperties = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
         .forEach((name, value) -> value.ifPresent(text -> compilerProperties.put(name, text)));

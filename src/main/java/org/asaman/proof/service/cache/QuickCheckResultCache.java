@@ -6,7 +6,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.json.VerificationFindingJson;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -21,24 +21,25 @@ public record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) 
       Optional<String> buildHook,
       int files,
       String origins) {
-    QuickCheckResult toResult() {
-      return new QuickCheckResult(
+    QuickVerificationResult toResult() {
+      return new QuickVerificationResult(
           VerificationFindingJson.toFindings(List.of(findings, notes)),
-          new CompressedListOfFileOrigins(origins, files),
+          new CompressedSourceFileList(origins, files),
           machineCode,
           openPlan,
           buildHook);
     }
   }
 
-  public Optional<QuickCheckResult> find(WheelToVerify.Published wheel) {
+  public Optional<QuickVerificationResult> find(WheelToVerify.Published wheel) {
     return store
         .findValue(createCacheKey(wheel))
         .map(bytes -> JsonMapper.shared().readValue(bytes, CacheEntry.class).toResult());
   }
 
   /// Caches the result, and returns an equivalent copy that is compressed to use less memory.
-  public QuickCheckResult put(WheelToVerify.Published wheel, QuickCheckResult result) {
+  public QuickVerificationResult put(
+      WheelToVerify.Published wheel, QuickVerificationResult result) {
     CacheEntry entry =
         new CacheEntry(
             VerificationFindingJson.fromFindings(result.findingsWithoutNotes()),
@@ -47,7 +48,7 @@ public record QuickCheckResultCache(DiskCacheStore store, String asamanVersion) 
             result.hasDynamicFileList(),
             result.buildHook(),
             result.memberSources().size(),
-            CompressedListOfFileOrigins.compress(result.memberSources()));
+            CompressedSourceFileList.compress(result.memberSources()));
     store.putValue(createCacheKey(wheel), JsonMapper.shared().writeValueAsBytes(entry));
     return entry.toResult();
   }

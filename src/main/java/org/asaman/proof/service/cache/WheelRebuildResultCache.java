@@ -9,7 +9,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
@@ -17,14 +17,14 @@ import org.asaman.proof.result.json.WheelVerificationResultJson;
 /// Caches the results of verifying published wheels by rebuilding them.
 ///
 /// @param buildSettingsKey a cache key for all settings that affect a rebuild
-/// @param baseSettingsKey a cache key for only the general settings, such as index URLs, which lets
-///   runs that build nothing look up results
+/// @param latestResultSettingsKey a cache key for only the general settings, such as index URLs,
+///   which lets runs that build nothing look up results
 /// @param toolchainFingerprint identifies the compilers, so that a failed rebuild is retried when
 ///   they change
 public record WheelRebuildResultCache(
     DiskCacheStore store,
     String buildSettingsKey,
-    String baseSettingsKey,
+    String latestResultSettingsKey,
     Supplier<String> toolchainFingerprint) {
   public Optional<WheelVerificationResult> find(WheelToVerify wheel) {
     return createWheelKey(wheel)
@@ -37,12 +37,12 @@ public record WheelRebuildResultCache(
 
   public void put(WheelToVerify wheel, WheelVerificationResult result) {
     // Do not cache network failures or corrupt downloads, which say nothing about the real wheel.
-    if (!result.hasCause(MismatchOrFailureCause.NO_ANSWER)
+    if (!result.hasCause(VerificationResultCause.NO_ANSWER)
         && !(wheel instanceof WheelToVerify.Published && result.isAltered())) {
       putLatest(wheel, result);
       boolean isPassing =
           result.matchLevel().compareTo(WheelMatchLevel.COMPILED) <= 0
-              && !result.hasCause(MismatchOrFailureCause.NOT_PROVEN);
+              && !result.hasCause(VerificationResultCause.NOT_PROVEN);
       createWheelKey(wheel)
           .ifPresent(wheelKey ->
               store.putValue(
@@ -71,7 +71,9 @@ public record WheelRebuildResultCache(
     return createWheelKey(wheel)
         .map(wheelKey ->
             Digest.ofLines(
-                "latest rebuild by rules " + FindingType.RULES_VERSION, baseSettingsKey, wheelKey));
+                "latest rebuild by rules " + FindingType.RULES_VERSION,
+                latestResultSettingsKey,
+                wheelKey));
   }
 
   private static Optional<String> createWheelKey(WheelToVerify wheel) {

@@ -72,7 +72,7 @@ final class RemoteExecutionOptionsTest {
   }
 
   @Test
-  void mergesCommandLineOptionsIntoConfiguredServer() throws Exception {
+  void combinesCommandLineOptionsWithSettingsFile() throws Exception {
     Server server =
         selectServer(
                 REMOTE_SETTINGS, Map.of(), "--remote-property", "pool=b=c", "--remote-jobs", "64")
@@ -168,7 +168,7 @@ final class RemoteExecutionOptionsTest {
   }
 
   @Test
-  void requiresRootImageWhenBuildUsesSystemPackages() throws Exception {
+  void requiresContainerImageWhenBuildUsesSystemPackages() throws Exception {
     RemoteExecutionOptions options = parseOptions("--remote=grpc://a:1");
     List<ProjectConfig> emptySettings = loadSettings("");
     assertThatThrownBy(() ->

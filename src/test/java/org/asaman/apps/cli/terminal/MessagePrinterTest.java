@@ -38,7 +38,7 @@ final class MessagePrinterTest {
   }
 
   @Test
-  void keepsCodeIntactWhenWrappingLines() {
+  void doesNotWrapInsideCommandsOrTomlSnippets() {
     String setting = "libraries = [\"one\", \"two\", \"three\"]";
     createPrinter(30)
         .warning(
@@ -64,7 +64,7 @@ final class MessagePrinterTest {
   }
 
   @Test
-  void formatsSuggestedSettingForProjectConfigFile() {
+  void printsSuggestedSettingAsTomlSnippet() {
     createPrinter(0)
         .hint(
             PackageSettingsFile.DEFAULT.packageHint(

@@ -45,7 +45,9 @@ class RequirementSetComparerTest {
             ProjectName.of("demo"),
             DeclaredRequirement.tryParseSpecifiers(">=3.8"));
     assertThat(
-            comparer.findUncovered(List.of(DeclaredRequirement.parse(actualRequirement))).isEmpty())
+            comparer
+                .findWithoutEquivalent(List.of(DeclaredRequirement.parse(actualRequirement)))
+                .isEmpty())
         .isEqualTo(expectCovered);
   }
 }

@@ -32,7 +32,7 @@ import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
@@ -103,8 +103,8 @@ class ReleaseToCommitComparerTest {
     assertFileReported("run.sh", "echo \\\r\nmarker\n");
     assertThat(
             assertFileReported("src/tool/__init__.py", "# one = 1\n" + INJECTED_CODE)
-                .headlineDetail()
-                .map(FindingHeadlineDetail::text))
+                .messageDetail()
+                .map(FindingMessageDetail::text))
         .contains(INJECTED_CODE.strip());
     assertThat(
             assertFileReported("src/tool/fixture.py", INJECTED_CODE)
@@ -404,7 +404,7 @@ class ReleaseToCommitComparerTest {
     Files.delete(output);
     assertFileAccepted("src/tool/fast.c", code);
     assertThat(compareWithFile("src/tool/fast.c", code + "int marker;\n").uncheckedFindings())
-        .extracting(finding -> finding.headlineDetail().map(FindingHeadlineDetail::text))
+        .extracting(finding -> finding.messageDetail().map(FindingMessageDetail::text))
         .containsExactly(Optional.of("Cython 3.1.4 gives other content"));
   }
 

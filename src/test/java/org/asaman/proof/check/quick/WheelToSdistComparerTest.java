@@ -23,11 +23,11 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.FindingHeadlineDetail;
+import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.WheelMemberSource;
+import org.asaman.proof.result.WheelFileOrigin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,21 +91,21 @@ class WheelToSdistComparerTest {
     assertThat(compare().memberSources())
         .hasSize(4)
         .contains(
-            new WheelMemberSource(
+            new WheelFileOrigin(
                 "tool/__init__.py",
-                WheelMemberSource.Kind.COPIED,
+                WheelFileOrigin.Kind.COPIED,
                 Optional.of("src/tool/__init__.py")));
     assertFinding(FindingType.ADDED_FILE, "tool/more.py", INJECTED_CODE);
     assertThat(
             assertFinding(
                     FindingType.CHANGED_FILE, "tool/__init__.py", "# one = 1\n" + INJECTED_CODE)
-                .headlineDetail()
-                .map(FindingHeadlineDetail::text))
+                .messageDetail()
+                .map(FindingMessageDetail::text))
         .contains(INJECTED_CODE.strip());
   }
 
   @Test
-  void flagsFileCopiedFromUnrelatedSdistPath() throws IOException {
+  void flagsWheelFileCopiedFromWrongSdistDirectory() throws IOException {
     List.of(
             "tests/tool/__init__.py",
             "tests/tool/more.py",
@@ -467,7 +467,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void detectsHtmlOrCCodeDisguisedAsPythonComment() throws IOException {
+  void detectsCodeInjectedIntoNonPythonVersionFile() throws IOException {
     sdistFiles.put(
         "pyproject.toml",
         CUSTOM_BACKEND_PYPROJECT
@@ -543,7 +543,7 @@ class WheelToSdistComparerTest {
     return findings.getFirst();
   }
 
-  private QuickCheckResult compare() throws IOException {
+  private QuickVerificationResult compare() throws IOException {
     WheelName name = WheelName.parse("tool-1.0-" + wheelTag + ".whl");
     try (DiskCacheStore store = DiskCacheStore.open(tempDir.resolve("store"));
         WheelFileTree files = new WheelFileTree(name.fileName(), writeZip("", wheelFiles));

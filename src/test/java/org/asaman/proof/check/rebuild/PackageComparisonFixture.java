@@ -110,7 +110,7 @@ public final class PackageComparisonFixture {
       return Stream.of(
               outcome.findings(),
               outcome.uncheckedFindings(),
-              outcome.strayFileDetector().findUncommittedFiles(wheelFiles))
+              outcome.uncommittedFileDetector().findUncommittedFiles(wheelFiles))
           .flatMap(List::stream)
           .toList();
     }

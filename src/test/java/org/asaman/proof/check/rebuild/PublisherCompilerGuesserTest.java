@@ -159,7 +159,7 @@ final class PublisherCompilerGuesserTest {
   }
 
   @Test
-  void mimicsCRuntimeStartupCodeOfPublishersGcc(@TempDir Path tempDir) throws Exception {
+  void detectsGccStartupCodePaddingInBinary(@TempDir Path tempDir) throws Exception {
     assertThat(
             compileAndCreateGuesser(tempDir, "int a;")
                 .guessSettingsForToolchain(PINNED_TOOLCHAIN, "3.11")

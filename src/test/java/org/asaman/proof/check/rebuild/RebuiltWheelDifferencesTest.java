@@ -149,7 +149,7 @@ class RebuiltWheelDifferencesTest {
   }
 
   @Test
-  void distinguishesPermissionExecutableAndSymlinkChanges() throws IOException {
+  void classifiesEachKindOfUnixFileModeChange() throws IOException {
     assertThat(classifyFileMode(0100664)).isEqualTo(FindingType.ARCHIVE);
     assertThat(classifyFileMode(0100755)).isEqualTo(FindingType.EXECUTABLE_BIT);
     assertThat(classifyFileMode(0120777)).isEqualTo(FindingType.FILE_TYPE);

@@ -483,7 +483,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void detectsRepositoryUrlChangeInWeekOldProject() throws Exception {
+  void detectsRepositoryUrlChangeEvenWhenAllReleasesAreRecent() throws Exception {
     commit(ORIGINAL_CODE);
     gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
     for (int day = 1; day <= 8; day++) {
@@ -497,7 +497,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void ignoresRepositoryUrlPlantedInOldReleaseByLateUpload() throws Exception {
+  void ignoresRepositoryUrlInWheelUploadedLongAfterItsRelease() throws Exception {
     commit(ORIGINAL_CODE);
     gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
     String forkMetadata = "Home-page: https://github.com/o/fork";

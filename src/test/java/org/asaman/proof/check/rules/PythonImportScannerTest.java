@@ -18,7 +18,7 @@ class PythonImportScannerTest {
     PythonImportScanner scanner = scanModule("#".repeat(FileTree.MAX_CONTENT_BYTES + 1));
     assertThat(scanner.mayImport("tests", "test", _ -> false)).isTrue();
     assertThat(scanner.findNamesImportedFrom("_version.py")).containsExactly("*");
-    assertThat(scanner.hasKnownImportOf("_version.py")).isFalse();
+    assertThat(scanner.isImportedByAnotherFile("_version.py")).isFalse();
   }
 
   @Test
@@ -28,7 +28,8 @@ class PythonImportScannerTest {
 
   @Test
   void findsWildcardImport() throws IOException {
-    assertThat(scanModule("from _version import *\n").hasKnownImportOf("_version.py")).isTrue();
+    assertThat(scanModule("from _version import *\n").isImportedByAnotherFile("_version.py"))
+        .isTrue();
   }
 
   @Test

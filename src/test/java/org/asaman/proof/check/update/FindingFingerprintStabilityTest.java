@@ -51,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Pins the fingerprints that hash a text. Users store them in `asaman-accepted.toml`, so never
-/// update an expected value: keep the hashed text, or adapt [FetchFailureFingerprintText].
+/// update an expected value: keep the hashed text, or adapt [DownloadErrorMessageNormalizer].
 class FindingFingerprintStabilityTest {
   private static final ProjectName FOO = ProjectName.of("foo");
   private static final Release PREVIOUS = new Release(FOO, Version.parse("1"));
@@ -83,19 +83,20 @@ class FindingFingerprintStabilityTest {
     "foo-2.dist-info/entry_points.txt, [console_scripts]|foo = foo:main, d8e410f5ebb981d7",
     "../outside.py, pass, bda983a55da26d07"
   })
-  void keepsFingerprintsOfNewCapabilities(String path, String content, String expected)
-      throws IOException {
+  void givesStableHashToWarningsAboutRiskyPackageUpdate(
+      String path, String content, String expected) throws IOException {
     assertPinned(compareWithEmptyWheel(path, content.replace('|', '\n')), expected);
   }
 
   @ParameterizedTest
   @CsvSource({"foo/native.so, 399befd4962dc18d", "foo.libs/libbar.so, eb4bec09638e5ea2"})
-  void keepsFingerprintsOfNewMachineCode(String path, String expected) throws IOException {
+  void givesStableHashToWarningsAboutAddedNativeLibrary(String path, String expected)
+      throws IOException {
     assertPinned(compareWithEmptyWheel(path, "\177ELF" + "\0".repeat(100)), expected);
   }
 
   @Test
-  void keepsFingerprintsOfReleaseChanges() throws IOException {
+  void givesStableHashToWarningsAboutNewPublisherOrMissingSdist() throws IOException {
     WheelToVerify.Published first = publish("1", "a.py", "");
     WheelToVerify.Published second = publish("2", "b.py", "");
     attest("1", "one/foo");
@@ -113,7 +114,7 @@ class FindingFingerprintStabilityTest {
     "a = ?, d61cd3f4c1193ab9",
     "build-system.build-backend = 1, a459dd80fdddc373"
   })
-  void keepsFingerprintsOfInvalidBuildSettings(String toml, String expected) throws IOException {
+  void givesStableHashToInvalidPyprojectErrors(String toml, String expected) throws IOException {
     try (WheelFileTree files = openWheel(publish("1", "pyproject.toml", toml))) {
       Problem problem = problemOf(() -> StaticallyAnalyzedProject.analyze(files, PREVIOUS));
       FindingCollector collector = new FindingCollector();
@@ -132,7 +133,8 @@ class FindingFingerprintStabilityTest {
     "EMPTY_FOLDER, 94acb59a037d6c45",
     "SHARED_DESTINATION, c5eeca7f937eb3c6"
   })
-  void keepsFingerprintsOfArchiveStructure(FindingType type, String expected) throws IOException {
+  void givesStableHashToSymlinkAndFileModeFindings(FindingType type, String expected)
+      throws IOException {
     try (WheelFileTree files = openWheel(publish("1", "a.py", ""))) {
       VerificationFinding finding = VerificationFinding.of(type, "a.py");
       assertPinned(List.of(FindingCollector.attachFingerprint(finding, files, files)), expected);
@@ -140,7 +142,7 @@ class FindingFingerprintStabilityTest {
   }
 
   @Test
-  void keepsFingerprintsOfMissingReleases() throws IOException {
+  void givesStableHashToReleaseNotFoundErrors() throws IOException {
     Runnable lookup =
         () -> new SdistFinder(fetcher().index()).findPinned(FOO, PREVIOUS.version(), List.of());
     String notFound = ": not found in " + server.index() + "; ";
@@ -156,7 +158,7 @@ class FindingFingerprintStabilityTest {
   }
 
   @Test
-  void keepsFingerprintsOfFailedDownloads() throws IOException {
+  void givesStableHashToDownloadErrors() throws IOException {
     WheelToVerify.Published wheel = publish("1", "a.py", "");
     String path = "/files/" + WHEEL;
     String url = server.url(path).toString();
@@ -180,7 +182,7 @@ class FindingFingerprintStabilityTest {
   }
 
   @Test
-  void keepsFingerprintsOfConnectionFailures() {
+  void givesStableHashToConnectionErrors() {
     IndexHttpClient client =
         new IndexHttpClient(
             configuration,
@@ -215,7 +217,7 @@ class FindingFingerprintStabilityTest {
     "application/vnd.pypi.simple.v1+json, x, not JSON",
     "application/vnd.pypi.simple.v1+json, {}, it lists no files"
   })
-  void keepsFingerprintsOfInvalidIndexPages(String contentType, String body, String reason) {
+  void givesStableHashToInvalidIndexPageErrors(String contentType, String body, String reason) {
     server.page("/simple/foo/", contentType, body);
     assertHashedText(
         () -> fetcher().index().listFiles(FOO),
@@ -226,7 +228,7 @@ class FindingFingerprintStabilityTest {
   }
 
   @Test
-  void keepsNoSdistCauseWhenIndexLacksSelectedSdist() throws IOException {
+  void reportsMissingSdistWhenIndexDoesNotListIt() throws IOException {
     WheelToVerify.Published wheel =
         new WheelToVerify.Published(
             WHEEL, publish("1", "a.py", "").sha256(), Optional.of("0".repeat(64)));
@@ -241,11 +243,11 @@ class FindingFingerprintStabilityTest {
     "METADATA, Requires-Dist: bar, 16, too large to read",
     "entry_points.txt, [console_scripts]|foo = foo:main, 16, too large to read"
   })
-  void reportsCapabilitiesInLargeMetadata(
+  void flagsUpdateThatHidesNewDependencyInHugeMetadataFile(
       String file, String content, int mebibytes, String expected) throws IOException {
     String paddedContent = content.replace('|', '\n') + "\n\n" + "#".repeat(mebibytes << 20);
     assertThat(compareWithEmptyWheel("foo-2.dist-info/" + file, paddedContent))
-        .map(finding -> finding.headlineDetail().orElseThrow().text())
+        .map(finding -> finding.messageDetail().orElseThrow().text())
         .anyMatch(text -> text.contains(expected));
   }
 

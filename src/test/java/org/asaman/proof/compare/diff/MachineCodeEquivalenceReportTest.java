@@ -22,7 +22,7 @@ final class MachineCodeEquivalenceReportTest {
         "int puts(const char *); int a(void) { return puts(\"a\"); } int b(int n) { return n + %d; }";
     byte[] left = CompiledFileFixture.compileLibrary(tempDir, code.formatted(5));
     List<ArchiveDifference> differences =
-        MachineCodeReportFactory.compareFunctions(
+        MachineCodeDiffFormatter.compareFunctions(
             "x.so", left, CompiledFileFixture.compileLibrary(tempDir, code.formatted(7)));
 
     assertThat(differences.getFirst().lines().getFirst()).startsWith("1 of 2 functions are equal");
@@ -38,20 +38,20 @@ final class MachineCodeEquivalenceReportTest {
         CompiledFileFixture.compileLibrary(tempDir, "int a(void) { return 1; }");
     byte[] truncatedLibrary = Arrays.copyOf(completeLibrary, 5000);
     assertThat(
-            MachineCodeReportFactory.createReport(
+            MachineCodeDiffFormatter.createReport(
                     ElfEquivalenceProver.compare(truncatedLibrary, completeLibrary),
                     truncatedLibrary,
                     completeLibrary)
                 .describe())
         .startsWith("the published file is malformed");
     MachineCodeEquivalenceReport report =
-        MachineCodeReportFactory.createReport(
+        MachineCodeDiffFormatter.createReport(
             ElfEquivalenceProver.compare(completeLibrary, truncatedLibrary),
             completeLibrary,
             truncatedLibrary);
     assertThat(report.describe()).startsWith("the rebuilt file is malformed");
     assertThat(
-            MachineCodeReportFactory.compareFunctions("x.so", completeLibrary, truncatedLibrary)
+            MachineCodeDiffFormatter.compareFunctions("x.so", completeLibrary, truncatedLibrary)
                 .getFirst()
                 .lines()
                 .getFirst())

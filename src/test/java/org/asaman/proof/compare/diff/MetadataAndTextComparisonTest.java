@@ -135,7 +135,7 @@ final class MetadataAndTextComparisonTest {
   }
 
   @Test
-  void doesNotReportChangedFileAgainForItsHashInRecord() {
+  void skipsWheelRecordRowsOfFilesAlreadyReportedAsChanged() {
     byte[] left = "a.py,sha256=1,1\nb.py,sha256=1,1\nd/RECORD,,\n".getBytes(UTF_8);
     byte[] right = "a.py,sha256=2,1\nb.py,sha256=1,1\nd/RECORD,,\n".getBytes(UTF_8);
     assertThat(WheelRecordFileComparer.compare("RECORD", left, right, Set.of("a.py", "d/RECORD")))

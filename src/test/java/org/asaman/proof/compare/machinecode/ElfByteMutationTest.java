@@ -24,7 +24,7 @@ final class ElfByteMutationTest {
   @TempDir Path tempDir;
 
   @Test
-  void detectsRandomChangeToAnySignificantByte() throws Exception {
+  void detectsRandomByteChangesThatCouldAffectBehavior() throws Exception {
     boolean hasCustomFiles = System.getProperty("published") != null;
     byte[] publishedElf =
         hasCustomFiles
@@ -35,7 +35,7 @@ final class ElfByteMutationTest {
             ? Files.readAllBytes(Path.of(System.getProperty("rebuilt")))
             : ElfLibraryPairFixture.compileAsRebuilt(tempDir, ElfLibraryPairFixture.C_SOURCE);
     assertThat(ElfEquivalenceProver.compare(publishedElf, rebuiltElf).cause()).isNull();
-    var image = new ElfMemoryImage(publishedElf, PublishedOrRebuilt.PUBLISHED);
+    var image = new ElfMemoryImage(publishedElf, PublishedOrRebuiltFile.PUBLISHED);
     var sections = ElfSectionsAndSymbols.read(image);
     var mappedOffsets = new BitSet();
     image.loadSegments.forEach(segment ->
@@ -83,7 +83,7 @@ final class ElfByteMutationTest {
   private static String disassemble(byte[] file) {
     var textSection = ElfLibraryPairFixture.findSection(file, ".text");
     return RebuiltX86FunctionLayout.decodeInstructions(
-            new ElfMemoryImage(file, PublishedOrRebuilt.PUBLISHED),
+            new ElfMemoryImage(file, PublishedOrRebuiltFile.PUBLISHED),
             textSection.start(),
             textSection.size())
         .toString();

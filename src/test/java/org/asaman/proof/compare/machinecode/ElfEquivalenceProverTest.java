@@ -211,7 +211,7 @@ final class ElfEquivalenceProverTest {
   }
 
   @Test
-  void reportsCauseForUnsupportedOrMalformedElfFile() {
+  void explainsWhyUnsupportedOrMalformedElfFileIsRejected() {
     byte[] aarch64Elf = publishedElf.clone();
     aarch64Elf[18] = (byte) 183;
     assertThat(ElfEquivalenceProver.compare(aarch64Elf, rebuiltElf).cause()).isEqualTo(NOT_X86_64);

@@ -280,7 +280,7 @@ final class ElfFunctionBehaviorComparerTest {
         "; .fill 32,1,0x90; ret; movslq (%rax,%rdi,4), %rdx; add %rax, %rdx; jmp *%rdx",
         "; .fill 32,1,0x90; add %rax, (%rdi); jmp *(%rsi)"
       })
-  void rejectsTamperedJumpTableEntryAdjacentToArray(String trailingInstructions) throws Exception {
+  void detectsTamperingWithLastJumpTableEntry(String trailingInstructions) throws Exception {
     // The code refers to `array - 4`, which is also the address of the table's last entry. If the
     // prover took that address for the start of another table, the tampered entry would look valid.
     String source =
@@ -310,7 +310,7 @@ final class ElfFunctionBehaviorComparerTest {
   /// throwing call. The two can differ, because stack unwinding removes the call's pushed
   /// arguments.
   @Test
-  void rejectsStaleStackPointerCopyInExceptionHandler() throws Exception {
+  void rejectsExceptionHandlerUsingStackPointerSavedBeforeThrow() throws Exception {
     String source =
         ASSEMBLY_HEADER
             + FUNCTION_TEMPLATE.formatted(
@@ -404,7 +404,7 @@ final class ElfFunctionBehaviorComparerTest {
   /// `.cfi_restore` directive does.
   @ParameterizedTest
   @CsvSource({"nop, true", "'', false"})
-  void rejectsChangedFunctionWithAmbiguousStackUnwindRules(
+  void rejectsChangedFunctionIfLibgccWouldMisreadItsUnwindInfo(
       String firstInstruction, boolean expectProven) throws Exception {
     // Without a first instruction, the assembler moves the `.cfi_offset` rule into the shared DWARF
     // Common Information Entry. libgcc does not restore such a rule on `.cfi_restore`.

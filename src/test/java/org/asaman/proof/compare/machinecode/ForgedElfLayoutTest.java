@@ -60,7 +60,7 @@ final class ForgedElfLayoutTest {
   }
 
   @Test
-  void doesNotMistakeUnnamedVariableForPadding() throws Exception {
+  void doesNotMistakeZeroValuedVariableForPadding() throws Exception {
     String source =
         """
         asm(".data; .Lvalue: .quad 0; .section .data.next,\\"aw\\"; .p2align 5; next: .quad 1; .text");
@@ -103,7 +103,7 @@ final class ForgedElfLayoutTest {
   void rejectsBuildIdPlacedInExecutableSegment() throws Exception {
     byte[] rebuiltElf =
         ElfLibraryPairFixture.compileAsRebuilt(tempDir, MINIMAL_SOURCE, "-Wl,--build-id");
-    var image = new ElfMemoryImage(rebuiltElf, PublishedOrRebuilt.REBUILT);
+    var image = new ElfMemoryImage(rebuiltElf, PublishedOrRebuiltFile.REBUILT);
     long start = ElfLibraryPairFixture.findSection(rebuiltElf, ".note.gnu.build-id").start();
     var note =
         image.segments.stream()

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class WheelVerificationResultJsonTest {
   @Test
-  void keepsTypedHintsInCacheAndTheirTextElsewhere() {
+  void roundTripsErrorHintsThroughCacheJson() {
     WheelVerificationResult result =
         WheelVerificationResult.unknown(
             DistributionFileId.ofName("tool"),

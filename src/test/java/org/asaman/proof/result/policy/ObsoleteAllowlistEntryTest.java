@@ -10,7 +10,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.QuickCheckResult;
+import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -24,7 +24,7 @@ class ObsoleteAllowlistEntryTest {
   private static final WheelVerificationResult QUICK_CHECKED_WHEEL =
       WheelVerificationResult.of(
           new DistributionFileId("a-b", "2", "a_b-2-py3-none-any.whl", "00"),
-          new QuickCheckResult(List.of(), List.of(), false));
+          new QuickVerificationResult(List.of(), List.of(), false));
 
   @ParameterizedTest
   @CsvSource({
@@ -87,7 +87,7 @@ class ObsoleteAllowlistEntryTest {
             .withWheelComparison(WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""))
             .withQuickCheck(
                 Optional.of(
-                    new QuickCheckResult(
+                    new QuickVerificationResult(
                         List.of(VerificationFinding.of(FindingType.ADDED_FILE, "made.py")),
                         List.of(),
                         false)));

@@ -14,9 +14,9 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.MismatchOrFailureCause;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
@@ -87,7 +87,8 @@ class VerificationPolicyTest {
   }
 
   @Test
-  void keepsAllowEntryOfWheelThatFailsForNewCapability(@TempDir Path directory) throws IOException {
+  void countsAllowlistEntryAsUsedWhenWheelFailsForAnotherReason(@TempDir Path directory)
+      throws IOException {
     VerificationConfig config =
         createPolicyWithAllowEntry(directory, "differs", WHEEL.sha256())
             .config()
@@ -107,7 +108,7 @@ class VerificationPolicyTest {
   }
 
   @Test
-  void doesNotAcceptOneRebuildWhenTwoBuildersAreRequired() {
+  void doesNotAcceptOneRebuildWhenPolicyRequiresTwo() {
     WheelVerificationResult locallyRebuiltWheel =
         createResult(WheelMatchLevel.MATCH)
             .withBuilderAndLocalResults(
@@ -123,14 +124,14 @@ class VerificationPolicyTest {
   @Test
   void rejectsWheelThatCouldNotBeChecked() {
     VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE);
-    assertThat(MismatchOrFailureCause.values())
+    assertThat(VerificationResultCause.values())
         .filteredOn(cause ->
             !policy
                 .evaluate(
                     WheelVerificationResult.of(
                         WHEEL, new CheckNotRunResult("", List.of(cause), List.of(), List.of())))
                 .fails())
-        .containsExactly(MismatchOrFailureCause.NO_WHEEL);
+        .containsExactly(VerificationResultCause.NO_WHEEL);
   }
 
   @Test

@@ -44,9 +44,9 @@ final class SymbolicExpressionInterner {
 
   record JoinedHalves(int low, int high) implements Term {}
 
-  /// The 32-bit expression `oldValue` with its lowest `widthBytes` bytes replaced by `low`, such as
-  /// `eax` after a write to `al`.
-  record PartialWrite(int oldValue, int low, int widthBytes) implements Term {}
+  /// The 32-bit expression `oldValueId` with its lowest `widthBytes` bytes replaced by
+  /// `writtenValueId`, such as `eax` after a write to `al`.
+  record PartialWrite(int oldValueId, int writtenValueId, int widthBytes) implements Term {}
 
   private final Map<Term, Integer> idsByTerm = new HashMap<>();
   private final List<Term> terms = new ArrayList<>();
@@ -58,7 +58,7 @@ final class SymbolicExpressionInterner {
     return idsByTerm.computeIfAbsent(
         term,
         _ -> {
-          X86FunctionNotProvenException.require(terms.size() < MAX_TERMS, "it is too large");
+          X86EquivalenceNotProvenException.require(terms.size() < MAX_TERMS, "it is too large");
           terms.add(term);
           return terms.size() - 1;
         });
@@ -95,7 +95,7 @@ final class SymbolicExpressionInterner {
     }
     Integer truncatedTerm = lowBytesCache.get(new LowBytes(term, widthBytes));
     if (truncatedTerm == null) {
-      X86FunctionNotProvenException.require(
+      X86EquivalenceNotProvenException.require(
           ++recursionDepth < MAX_RECURSION_DEPTH, "it is too large");
       truncatedTerm = truncateUncached(term, widthBytes);
       recursionDepth--;

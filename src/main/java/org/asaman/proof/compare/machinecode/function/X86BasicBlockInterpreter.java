@@ -55,7 +55,8 @@ final class X86BasicBlockInterpreter {
     for (long address = startAddress; address != 0; instructionCount++) {
       Instruction instruction = function.instructions().get(Math.abs(address));
       if (instruction == null || instructionCount > function.instructions().size()) {
-        throw new X86FunctionNotProvenException("it runs out of its instructions, or in a circle");
+        throw new X86EquivalenceNotProvenException(
+            "it runs out of its instructions, or in a circle");
       }
       reachedAddresses.add(instruction.getIP());
       address = address < 0 ? executeDirectTailCall(instruction) : executeInstruction(instruction);
@@ -70,7 +71,7 @@ final class X86BasicBlockInterpreter {
     }
     String unwindRules = function.unwindInfoAt(instruction.getIP(), false).rules();
     if (!unwindRules.equals(lastUnwindRules)) {
-      instructionInterpreter.events.add(terms.internOperation(unwindRules));
+      instructionInterpreter.sideEffects.add(terms.internOperation(unwindRules));
       lastUnwindRules = unwindRules;
     }
     switch (instruction.getCode()) {
@@ -86,7 +87,7 @@ final class X86BasicBlockInterpreter {
       case Code.RETNQ -> recordFunctionExit("return", terms.zero, conventions.returnRegisterMask());
       case Code.UD2, Code.INT3 -> {
         var _ =
-            instructionInterpreter.recordEvent(
+            instructionInterpreter.recordSideEffect(
                 "trap", List.of(terms.internConstant(instruction.getCode())));
         // Execution can continue after `int3` if a signal handler returns.
         if (instruction.getCode() == Code.INT3) {
@@ -94,7 +95,7 @@ final class X86BasicBlockInterpreter {
         }
       }
       case Code.ENDBR64 -> {
-        instructionInterpreter.events.add(terms.internOperation("endbr64"));
+        instructionInterpreter.sideEffects.add(terms.internOperation("endbr64"));
         return instruction.getNextIP();
       }
       default -> {
@@ -115,10 +116,10 @@ final class X86BasicBlockInterpreter {
   /// Symbolically executes a conditional jump: records its condition, and adds the taken and the
   /// not-taken path to [#successors].
   private void executeConditionalBranch(Instruction instruction) {
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         instruction.getOp0Kind() == OpKind.NEAR_BRANCH64, "a short branch");
     X86SymbolicRegisterState.Condition condition = state.evaluateCondition(instruction);
-    var _ = instructionInterpreter.recordEvent("branch", List.of(condition.term()));
+    var _ = instructionInterpreter.recordSideEffect("branch", List.of(condition.term()));
     // A jump into another function is encoded as the negated address of the jump instruction.
     List<Long> successorAddresses =
         List.of(
@@ -145,7 +146,7 @@ final class X86BasicBlockInterpreter {
   private void recordTailCall(int target, X86CallingConventions.CalleeEffects callee) {
     // Besides the arguments, record the return value registers that the callee may leave unchanged,
     // because their values reach the original caller.
-    instructionInterpreter.events.add(readVectorArgumentCount(callee));
+    instructionInterpreter.sideEffects.add(readVectorArgumentCount(callee));
     recordFunctionExit(
         "jump",
         target,
@@ -158,7 +159,7 @@ final class X86BasicBlockInterpreter {
     int target = instructionInterpreter.readOperand(instruction, 0, Long.BYTES);
     Optional<Long> tableAddress = findJumpTable(target);
     if (tableAddress.isPresent()) {
-      var _ = instructionInterpreter.recordEvent("switch", List.of(target));
+      var _ = instructionInterpreter.recordSideEffect("switch", List.of(target));
     } else {
       recordTailCall(target, X86CallingConventions.CalleeEffects.UNKNOWN);
     }
@@ -168,7 +169,7 @@ final class X86BasicBlockInterpreter {
         .jumpTables()
         .forEach((address, entries) -> {
           if (tableAddress.orElse(address).equals(address)) {
-            X86FunctionNotProvenException.require(
+            X86EquivalenceNotProvenException.require(
                 function.instructions().keySet().containsAll(entries), "a table leads out of it");
             entries.forEach(entry -> successors.add(new Successor(entry, state)));
             followedJumpTables.add(address);
@@ -194,10 +195,10 @@ final class X86BasicBlockInterpreter {
     return Optional.empty();
   }
 
-  private void recordFunctionExit(String eventName, int target, long registerMask) {
+  private void recordFunctionExit(String exitKind, int target, long registerMask) {
     var _ =
-        instructionInterpreter.recordEvent(
-            eventName, collectEventInputs(target, registerMask | X86RegisterBitmasks.CALLEE_SAVED));
+        instructionInterpreter.recordSideEffect(
+            exitKind, collectOperandIds(target, registerMask | X86RegisterBitmasks.CALLEE_SAVED));
   }
 
   private long executeCall(Instruction instruction) {
@@ -212,12 +213,12 @@ final class X86BasicBlockInterpreter {
                 new SymbolicExpressionInterner.Symbol(function.resolveTarget(instruction.getIP())))
             : instructionInterpreter.readOperand(instruction, 0, Long.BYTES);
     X86Function.UnwindInfo unwindInfo = function.unwindInfoAt(instruction.getNextIP() - 1, true);
-    instructionInterpreter.events.addAll(
+    instructionInterpreter.sideEffects.addAll(
         List.of(readVectorArgumentCount(callee), terms.internOperation(unwindInfo.rules())));
-    int callEvent =
-        instructionInterpreter.recordEvent(
+    int callOutcome =
+        instructionInterpreter.recordSideEffect(
             "call",
-            collectEventInputs(
+            collectOperandIds(
                 target,
                 callee.readMask()
                     | unwindInfo.requiredRegisterMask()
@@ -229,7 +230,7 @@ final class X86BasicBlockInterpreter {
             register,
             terms.internOperation(
                 "after",
-                callEvent,
+                callOutcome,
                 terms.internConstant(register),
                 mayPreserve ? state.get(register) : terms.zero));
       }
@@ -242,7 +243,7 @@ final class X86BasicBlockInterpreter {
           .forEach(register ->
               handlerState.set(
                   register,
-                  terms.internOperation("thrown", callEvent, terms.internConstant(register))));
+                  terms.internOperation("thrown", callOutcome, terms.internConstant(register))));
       successors.add(new Successor(unwindInfo.handlerAddress(), handlerState));
     }
     boolean continuesAfterCall =
@@ -254,7 +255,7 @@ final class X86BasicBlockInterpreter {
     return callee.mayBeVariadic() ? state.read(Register.AL) : terms.zero;
   }
 
-  private List<Integer> collectEventInputs(int target, long registerMask) {
+  private List<Integer> collectOperandIds(int target, long registerMask) {
     List<Integer> inputs = new ArrayList<>(List.of(target));
     IntStream.rangeClosed(0, X86RegisterBitmasks.FLAGS_INDEX)
         .filter(register -> X86RegisterBitmasks.contains(registerMask, register))

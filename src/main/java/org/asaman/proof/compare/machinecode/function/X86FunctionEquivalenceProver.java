@@ -34,7 +34,7 @@ public final class X86FunctionEquivalenceProver {
   ///
   /// An element of 0 or more is the ID of a known constant. A negative element labels an unknown
   /// value, and registers with the same label are equal.
-  private final Map<BlockPair, int[]> valueClassesByPair = new HashMap<>();
+  private final Map<BlockPair, int[]> entryValuesByBlockPair = new HashMap<>();
 
   private final NavigableSet<BlockPair> worklist =
       new TreeSet<>(
@@ -73,17 +73,17 @@ public final class X86FunctionEquivalenceProver {
             .map(slot -> -1 - slot % X86SymbolicRegisterState.SLOT_COUNT)
             .toArray());
     for (int steps = 0; !worklist.isEmpty(); ) {
-      X86FunctionNotProvenException.require(
+      X86EquivalenceNotProvenException.require(
           steps < MAX_STEPS_PER_INSTRUCTION * rebuiltFunction.instructions().size()
-              && valueClassesByPair.size() < MAX_BLOCK_PAIRS,
+              && entryValuesByBlockPair.size() < MAX_BLOCK_PAIRS,
           "it is too large");
       steps += compareBlocks(worklist.removeFirst());
     }
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         areAllInstructionsReached(rebuiltFunction, reachedRebuiltAddresses)
             && areAllInstructionsReached(publishedFunction, reachedPublishedAddresses),
         "nothing leads to some instructions");
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         followedJumpTables.containsAll(rebuiltFunction.jumpTables().keySet()),
         "no jump uses one of its tables");
   }
@@ -115,10 +115,10 @@ public final class X86FunctionEquivalenceProver {
             createEntryState(pair, X86SymbolicRegisterState.SLOT_COUNT));
     rebuiltBlock.run(pair.rebuiltAddress, reachedRebuiltAddresses);
     publishedBlock.run(pair.publishedAddress, reachedPublishedAddresses);
-    if (!rebuiltBlock.instructionInterpreter.events.equals(
-            publishedBlock.instructionInterpreter.events)
+    if (!rebuiltBlock.instructionInterpreter.sideEffects.equals(
+            publishedBlock.instructionInterpreter.sideEffects)
         || rebuiltBlock.successors.size() != publishedBlock.successors.size()) {
-      throw new X86FunctionNotProvenException(
+      throw new X86EquivalenceNotProvenException(
           "they differ after 0x%x and 0x%x".formatted(pair.rebuiltAddress, pair.publishedAddress));
     }
     followedJumpTables.addAll(rebuiltBlock.followedJumpTables);
@@ -148,24 +148,24 @@ public final class X86FunctionEquivalenceProver {
   /// Creates the register state with which the rebuilt or the published function enters its basic
   /// block in `pair`.
   ///
-  /// @param firstSlot selects the function: 0 for the rebuilt one,
+  /// @param arrayOffset selects the function: 0 for the rebuilt one,
   ///   [X86SymbolicRegisterState#SLOT_COUNT] for the published one
-  private X86SymbolicRegisterState createEntryState(BlockPair pair, int firstSlot) {
-    int[] valueClasses = Objects.requireNonNull(valueClassesByPair.get(pair));
+  private X86SymbolicRegisterState createEntryState(BlockPair pair, int arrayOffset) {
+    int[] registerValueIds = Objects.requireNonNull(entryValuesByBlockPair.get(pair));
     // An unknown value that fits into one half of a register has at most 32 bits, so truncate it
     // wherever else it occurs too.
     Set<Integer> halfWidthClasses =
-        IntStream.range(0, valueClasses.length)
+        IntStream.range(0, registerValueIds.length)
             .filter(slot ->
                 X86SymbolicRegisterState.isHalfRegisterSlot(
                     slot % X86SymbolicRegisterState.SLOT_COUNT))
-            .mapToObj(slot -> valueClasses[slot])
+            .mapToObj(slot -> registerValueIds[slot])
             .collect(Collectors.toSet());
     int[] slots = new int[X86SymbolicRegisterState.SLOT_COUNT];
     Arrays.setAll(
         slots,
         slot -> {
-          int valueClass = valueClasses[firstSlot + slot];
+          int valueClass = registerValueIds[arrayOffset + slot];
           return valueClass >= 0
               ? valueClass
               : terms.truncate(
@@ -179,21 +179,21 @@ public final class X86FunctionEquivalenceProver {
   /// values. If that changes what is known about the registers, schedules the blocks to be compared
   /// again.
   ///
-  /// @param valueClasses the register values of both functions; equal numbers stand for equal
+  /// @param registerValueIds the register values of both functions; equal numbers stand for equal
   ///   values
-  private void mergeIncomingState(BlockPair pair, int[] valueClasses) {
-    int[] previousClasses = valueClassesByPair.getOrDefault(pair, valueClasses);
+  private void mergeIncomingState(BlockPair pair, int[] registerValueIds) {
+    int[] previousClasses = entryValuesByBlockPair.getOrDefault(pair, registerValueIds);
     Map<List<Integer>, Integer> classIds = new HashMap<>();
     // Two registers stay equal only if they are equal on every incoming path.
-    int[] mergedClasses = new int[valueClasses.length];
+    int[] mergedClasses = new int[registerValueIds.length];
     Arrays.setAll(
         mergedClasses,
         i ->
-            previousClasses[i] >= 0 && previousClasses[i] == valueClasses[i]
+            previousClasses[i] >= 0 && previousClasses[i] == registerValueIds[i]
                 ? previousClasses[i]
                 : classIds.computeIfAbsent(
-                    List.of(previousClasses[i], valueClasses[i]), _ -> -1 - classIds.size()));
-    if (!Arrays.equals(valueClassesByPair.put(pair, mergedClasses), mergedClasses)) {
+                    List.of(previousClasses[i], registerValueIds[i]), _ -> -1 - classIds.size()));
+    if (!Arrays.equals(entryValuesByBlockPair.put(pair, mergedClasses), mergedClasses)) {
       worklist.add(pair);
     }
   }

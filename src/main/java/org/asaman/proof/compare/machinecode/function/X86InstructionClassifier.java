@@ -106,21 +106,21 @@ final class X86InstructionClassifier {
   static boolean hasSideEffects(Instruction instruction) {
     int mnemonic = instruction.getMnemonic();
     boolean hasMemoryDestination = instruction.getOp0Kind() == OpKind.MEMORY;
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         PURE_MNEMONICS.contains(mnemonic)
             || COMMUTATIVE_MNEMONICS.contains(mnemonic)
             || SIDE_EFFECT_MNEMONICS.contains(mnemonic),
         "an unknown instruction");
     // Reject bit tests on memory with the bit offset in a register, because they can access bytes
     // far from the memory operand.
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         !(hasMemoryDestination
             && instruction.getOp1Kind() == OpKind.REGISTER
             && Set.of(Mnemonic.BT, Mnemonic.BTS, Mnemonic.BTR, Mnemonic.BTC).contains(mnemonic)),
         "a bit in memory");
     // Reject `xadd` and `cmpxchg` between registers: each writes two results, and both could go to
     // the same register.
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         hasMemoryDestination || (mnemonic != Mnemonic.XADD && mnemonic != Mnemonic.CMPXCHG),
         "an exchange between registers");
     return SIDE_EFFECT_MNEMONICS.contains(mnemonic)

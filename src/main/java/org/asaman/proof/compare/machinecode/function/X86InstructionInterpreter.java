@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Symbolically executes x86-64 instructions other than jumps, calls and returns. Updates the
-/// register state and records side effects, such as stores, in [#events].
+/// register state and records side effects, such as stores, in [#sideEffects].
 final class X86InstructionInterpreter {
   private static final Set<Integer> SHIFT_MNEMONICS =
       Set.of(
@@ -34,7 +34,7 @@ final class X86InstructionInterpreter {
 
   /// The side effects so far, such as stores and calls, in execution order. Each element is the ID
   /// of a symbolic expression.
-  final List<Integer> events = new ArrayList<>();
+  final List<Integer> sideEffects = new ArrayList<>();
 
   private final X86Function function;
   private final SymbolicExpressionInterner terms;
@@ -63,20 +63,22 @@ final class X86InstructionInterpreter {
 
   /// Records a side effect that may change memory, such as a store or a call. Returns the ID of a
   /// symbolic expression that represents its outcome.
-  int recordEvent(Object name, List<Integer> inputs) {
-    events.add(
+  int recordSideEffect(Object operationName, List<Integer> operandIds) {
+    sideEffects.add(
         terms.intern(
             new SymbolicExpressionInterner.Operation(
                 "frame", stackReads.stream().sorted().toList())));
     stackReads.clear();
-    events.add(terms.intern(new SymbolicExpressionInterner.Operation(name, List.copyOf(inputs))));
-    memoryTerm = terms.internOperation("after", memoryTerm, events.getLast());
+    sideEffects.add(
+        terms.intern(
+            new SymbolicExpressionInterner.Operation(operationName, List.copyOf(operandIds))));
+    memoryTerm = terms.internOperation("after", memoryTerm, sideEffects.getLast());
     return memoryTerm;
   }
 
   void execute(Instruction instruction) {
     int stackPointer = state.get(X86RegisterBitmasks.RSP);
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         instruction.getEncoding() == EncodingKind.LEGACY
             && !instruction.getXacquirePrefix()
             && !instruction.getXreleasePrefix(),
@@ -87,7 +89,7 @@ final class X86InstructionInterpreter {
         state.set(
             X86RegisterBitmasks.RSP,
             terms.addScaled(Long.BYTES, stackPointer, terms.internConstant(-8), 1));
-        var _ = recordEvent("push", List.of(stackPointer, value));
+        var _ = recordSideEffect("push", List.of(stackPointer, value));
       }
       case Code.POP_R64 -> pop(instruction.getOp0Register(), stackPointer);
       case Code.LEAVEQ -> pop(Register.RBP, state.read(Register.RBP));
@@ -100,12 +102,12 @@ final class X86InstructionInterpreter {
     if (state.get(X86RegisterBitmasks.RSP) != stackPointer) {
       var _ =
           // A signal handler may overwrite memory below rsp.
-          recordEvent("stack", List.of(state.get(X86RegisterBitmasks.RSP)));
+          recordSideEffect("stack", List.of(state.get(X86RegisterBitmasks.RSP)));
     }
   }
 
   private void pop(int register, int stackAddress) {
-    int value = recordEvent("pop", List.of(stackAddress));
+    int value = recordSideEffect("pop", List.of(stackAddress));
     state.set(
         X86RegisterBitmasks.RSP,
         terms.addScaled(Long.BYTES, stackAddress, terms.internConstant(8), 1));
@@ -206,7 +208,7 @@ final class X86InstructionInterpreter {
             instruction.getSegmentPrefix());
     int result =
         hasSideEffects
-            ? recordEvent(operationKey, inputs)
+            ? recordSideEffect(operationKey, inputs)
             : terms.intern(new SymbolicExpressionInterner.Operation(operationKey, inputs));
     for (int operand = 0; operand < instruction.getOpCount(); operand++) {
       int access = info.getOpAccess(operand);
@@ -347,9 +349,9 @@ final class X86InstructionInterpreter {
     }
     // Another thread may write between two reads of the same address, so each read gets a distinct
     // symbolic value.
-    events.add(
+    sideEffects.add(
         terms.internOperation("read", memoryTerm, memoryAccess, terms.internConstant(readCount++)));
-    return terms.truncate(events.getLast(), widthBytes);
+    return terms.truncate(sideEffects.getLast(), widthBytes);
   }
 
   private void writeOperand(Instruction instruction, int operand, int value) {
@@ -357,7 +359,7 @@ final class X86InstructionInterpreter {
       state.write(instruction.getOpRegister(operand), value);
     } else {
       var _ =
-          recordEvent(
+          recordSideEffect(
               "store",
               List.of(
                   internMemoryAccess(instruction),
@@ -390,7 +392,7 @@ final class X86InstructionInterpreter {
       return terms.intern(
           new SymbolicExpressionInterner.Symbol(function.resolveTarget(instruction.getIP())));
     }
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         instruction.getMemoryDisplSize() != Integer.BYTES
             && (base == Register.NONE || Register.isGPR64(base))
             && (index == Register.NONE || Register.isGPR64(index)),

@@ -116,7 +116,7 @@ final class X86SymbolicRegisterState {
   }
 
   private static int requireRegisterIndex(int register) {
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         X86RegisterBitmasks.bitIndexOf(register) >= 0 && Register.getSize(register) <= 16,
         "an unknown register");
     return X86RegisterBitmasks.bitIndexOf(register);
@@ -144,7 +144,7 @@ final class X86SymbolicRegisterState {
   ///
   /// @throws X86FunctionProofFailedException if one of these flags is undefined
   int readFlags(int flagMask) {
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         (flagMask & undefinedFlags) == 0, "it reads an undefined flag");
     if (!(terms.getTerm(slots[FLAG_SETTER_SLOT])
             instanceof SymbolicExpressionInterner.Symbol(FlagSetter setter))

@@ -69,7 +69,7 @@ final class X86FunctionFixture implements X86Function {
     try {
       X86FunctionEquivalenceProver.prove(this, published, CONVENTIONS);
       return true;
-    } catch (X86FunctionNotProvenException _) {
+    } catch (X86EquivalenceNotProvenException _) {
       return false;
     }
   }
@@ -102,7 +102,7 @@ final class X86FunctionFixture implements X86Function {
         instruction.isIPRelativeMemoryOperand()
             ? instruction.ipRelativeMemoryAddress()
             : instruction.getNearBranchTarget();
-    X86FunctionNotProvenException.require(
+    X86EquivalenceNotProvenException.require(
         Math.abs(target - CODE_ADDRESS) > PAGE_BYTES, "it refers to its own code");
     long offsetInConstantPage = target - CODE_ADDRESS - SYMBOL_OFFSETS.get("constant");
     return new ExternalTarget(

@@ -92,7 +92,7 @@ class X86ProverAgainstEmulatorTest {
   /// Tests that running the same instructions twice is not assumed to give the same value, because
   /// flags or memory may change in between.
   @Test
-  void doesNotAssumeRepeatedInstructionsGiveSameResult() throws Exception {
+  void doesNotAssumeInstructionGivesSameResultAfterCpuStateChanges() throws Exception {
     List<String> sources = new ArrayList<>();
     for (int i = 0; i < 2 * CASE_COUNT; i++) {
       String computeValue =

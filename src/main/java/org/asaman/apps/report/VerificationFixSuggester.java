@@ -1,0 +1,129 @@
+package org.asaman.apps.report;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.VerificationResultCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// Suggests fixes for verification failures that `--accept` cannot waive, such as a quarantined
+/// package.
+public final class VerificationFixSuggester {
+  private VerificationFixSuggester() {}
+
+  /// Returns a `cannot accept PACKAGE` warning for each failure that `--accept` cannot waive.
+  public static List<Message> createWarnings(VerificationReport report) {
+    return report.failures().stream()
+        .filter(group -> !group.canBeAccepted())
+        .map(group ->
+            Message.of("cannot accept " + group.subject())
+                .withCause(
+                    findRequiredFix(group)
+                        .map(fix -> fix.withoutHints().withHints(group.hints()))
+                        .orElseGet(() -> suggestAllowEntry(group, report.settingsFile()))))
+        .distinct()
+        .toList();
+  }
+
+  /// Returns the reason and the fix for a failure for which an allow entry is no remedy.
+  static Optional<Message> findRequiredFix(WheelsWithSameFindings group) {
+    WheelVerificationResult wheel = group.firstResult();
+    boolean isNonPackage = VerificationResultCounts.isNonPackageFailure(wheel);
+    if (wheel.hasCause(VerificationResultCause.NOT_IN_PLAN)
+        && wheel.matchLevel() == WheelMatchLevel.UNKNOWN
+        && isNonPackage) {
+      return Optional.of(
+          Message.of("it is outdated", Hint.command("to update it, run", "asaman", "sync")));
+    }
+    if (wheel.hasCause(VerificationResultCause.CHANGED)
+        || wheel.hasCause(VerificationResultCause.NOT_IN_PLAN)) {
+      return fix(
+          "it does not match your lock file and settings",
+          "find out who changed it, then restore or delete it");
+    }
+    if (group.findings().stream()
+        .anyMatch(finding -> finding.type() == FindingType.INSTALLED_OWN_FILE)) {
+      return fix(
+          "its installed files do not match your project",
+          "if the project has changed, install it again");
+    }
+    if (isNonPackage) {
+      return fix(
+          "the virtual environment has content that belongs to no package",
+          "find out who changed the virtual environment, then create it again");
+    }
+    if (wheel.isAltered()) {
+      return fix(
+          "its files are not the expected ones",
+          "check the hashes in your lock file, then download or install it again");
+    }
+    if (wheel.hasCause(VerificationResultCause.OTHER_INPUTS)) {
+      return fix(
+          "it was not built from your lock file and settings",
+          "find out where the wheel came from, then delete it and build it again");
+    }
+    if (wheel.hasCause(VerificationResultCause.QUARANTINED)) {
+      return fix("the index has quarantined it", "remove it from your dependencies");
+    }
+    if (wheel.hasCause(VerificationResultCause.NO_ANSWER)
+        || group
+            .repositoryResult()
+            .filter(GitRepositoryCheckResult::isTransientFailure)
+            .isPresent()) {
+      return fix(
+          "a server or a tool did not answer", "check that the server is reachable, and run again");
+    }
+    if (group.isUnconfirmed()
+        || wheel
+            .builderResults()
+            .filter(votes -> !votes.groupDisagreeingBuildersByReason().isEmpty())
+            .isPresent()) {
+      return fix(
+          "the builders that you trust do not confirm it",
+          "ask the builders in your `trust` settings to rebuild and sign it");
+    }
+    if (wheel.localRebuild().provenance().isPresent()
+        && wheel.hasCause(VerificationResultCause.NOT_IN_INDEX)) {
+      return fix(
+          "one of its build inputs is on no index",
+          "pass `--find-links` with the directory that has the missing file");
+    }
+    return wheel.artifact().release().isEmpty()
+        ? fix("it has no exact version", "require one version with `==`, or remove it")
+        : Optional.empty();
+  }
+
+  private static Optional<Message> fix(String reason, String advice) {
+    return Optional.of(Message.of(reason, Hint.of(advice)));
+  }
+
+  private static Message suggestAllowEntry(
+      WheelsWithSameFindings group, PackageSettingsFile settingsFile) {
+    WheelVerificationResult wheel = group.firstResult();
+    Message reason =
+        wheel.hasCause(VerificationResultCause.NOT_IN_INDEX)
+            ? Message.of(
+                "no index has its file", Hint.of("configure its index, or update your lock file"))
+            : wheel.hasCause(VerificationResultCause.OLD_PYTHON)
+                ? Message.of(
+                    "its build needs an older Python",
+                    Hint.of("install an older Python, or run `asaman verify` with `--quick`"))
+                : Message.of("its files could not be compared", Hint.of("choose another version"));
+    Map<String, String> entry =
+        Map.of(
+            "package",
+            wheel.displayName().replace(" ", "=="),
+            "result",
+            group.resultLabel().toString(),
+            "reason",
+            "WHY");
+    return reason.withHints(
+        settingsFile.verifyHint("to let it pass unverified", "allow", List.of(entry)));
+  }
+}

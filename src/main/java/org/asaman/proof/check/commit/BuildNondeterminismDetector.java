@@ -1,0 +1,65 @@
+package org.asaman.proof.check.commit;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+
+/// Checks whether a released file differs only in lines that also vary between two builds of the
+/// same commit, such as a timestamp.
+final class BuildNondeterminismDetector {
+  /// The placeholder for consecutive lines that vary between builds. Lines are stored without their
+  /// line breaks, so this value cannot be confused with a real line.
+  private static final String VARYING_LINES_MARKER = "\n";
+
+  private BuildNondeterminismDetector() {}
+
+  static boolean differsOnlyInVaryingLines(
+      WheelFileTree firstBuild,
+      WheelFileTree secondBuild,
+      WheelFileTree releaseWheel,
+      String path) {
+    if (!releaseWheel.hasFile(path)) {
+      return !firstBuild.hasFile(path) || !secondBuild.hasFile(path);
+    }
+    if (Stream.of(firstBuild, secondBuild, releaseWheel)
+        .allMatch(wheel ->
+            wheel.hasFile(path) && FileContentClassifier.isElf(wheel.readFirstBytes(path, 4)))) {
+      return true; // ELF files cannot be compared line by line.
+    }
+    List<List<String>> linesPerWheel =
+        Stream.of(firstBuild, secondBuild, releaseWheel)
+            .flatMap(wheel -> wheel.readBytes(path).stream())
+            .map(bytes -> FileContentClassifier.decodeLatin1(bytes).lines().toList())
+            .toList();
+    if (linesPerWheel.size() < 3 || releaseWheel.isSymlink(path)) {
+      return false;
+    }
+    List<String> firstLines = linesPerWheel.get(0);
+    List<String> secondLines = linesPerWheel.get(1);
+    List<String> releaseLines = linesPerWheel.get(2);
+    if (firstLines.size() == secondLines.size()) {
+      return releaseLines.size() == firstLines.size()
+          && IntStream.range(0, firstLines.size())
+              .allMatch(i ->
+                  !firstLines.get(i).equals(secondLines.get(i))
+                      || firstLines.get(i).equals(releaseLines.get(i)));
+    }
+    Set<String> stableLines = new HashSet<>(firstLines);
+    stableLines.retainAll(new HashSet<>(secondLines));
+    return List.of(
+            maskVaryingLines(firstLines, stableLines), maskVaryingLines(secondLines, stableLines))
+        .contains(maskVaryingLines(releaseLines, stableLines));
+  }
+
+  private static List<String> maskVaryingLines(List<String> lines, Set<String> stableLines) {
+    return IntStream.range(0, lines.size())
+        .filter(i ->
+            i == 0 || stableLines.contains(lines.get(i)) || stableLines.contains(lines.get(i - 1)))
+        .mapToObj(i -> stableLines.contains(lines.get(i)) ? lines.get(i) : VARYING_LINES_MARKER)
+        .toList();
+  }
+}

@@ -1,0 +1,46 @@
+package org.asaman.proof.check.commit;
+
+import java.util.Set;
+import org.asaman.proof.buildsystem.PredictedWheelContents;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.VerificationFinding;
+
+/// The files already known to differ between a release and its Git commit. The later comparison of
+/// the built wheels uses this record to avoid reporting a file twice.
+///
+/// @param reportedFiles the files whose difference was already reported
+/// @param acceptedFiles the files whose difference does not count as a mismatch
+public record FilesKnownToDifferFromCommit(
+    Set<FindingFingerprint> reportedFiles, Set<FindingFingerprint> acceptedFiles) {
+  static FindingFingerprint toFileNameKey(FindingFingerprint file) {
+    return new FindingFingerprint(
+        ArchiveMemberPaths.fileName(file.path()), file.sha256(), file.source());
+  }
+
+  /// Returns true if a difference in a wheel's file was already reported for the source file that
+  /// it was copied from.
+  ///
+  /// @param predictedContents maps paths in the wheel to source paths
+  boolean isAlreadyReported(
+      VerificationFinding wheelFinding, PredictedWheelContents predictedContents) {
+    return wheelFinding
+        .fingerprint()
+        .filter(file ->
+            reportedFiles.contains(file)
+                || predictedContents
+                    .findSourcePath(file.path())
+                    .map(path -> new FindingFingerprint(path, file.sha256(), file.source()))
+                    .filter(reportedFiles::contains)
+                    .isPresent())
+        .isPresent();
+  }
+
+  boolean isAlreadyAccepted(VerificationFinding wheelFinding) {
+    return wheelFinding
+        .fingerprint()
+        .map(FilesKnownToDifferFromCommit::toFileNameKey)
+        .filter(acceptedFiles::contains)
+        .isPresent();
+  }
+}

@@ -1,0 +1,361 @@
+package org.asaman.proof.check.commit;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.rebuild.CachedWheelComparer;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FindingMessageDetail;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
+
+/// Checks that building a release's Git commit gives the same wheel as the release itself. This
+/// detects an sdist that was modified to build differently.
+///
+/// @param fileName the name of the release's sdist, or of its wheel if there is no sdist
+/// @param commitSource supplies the commit's source code
+/// @param knownDifferences the differences that were already reported
+public record WheelBuiltFromCommitCheck(
+    Release release,
+    String fileName,
+    Digest fileDigest,
+    Supplier<SourcePackage> commitSource,
+    FilesKnownToDifferFromCommit knownDifferences,
+    List<PublishedWheelRebuilder> rebuilders,
+    ProjectConfig config) {
+  /// Reads a Git commit's source code for a later build. A read error is deferred until the
+  /// returned supplier is called.
+  public static Supplier<SourcePackage> readCommitSource(
+      GitCommitTree tree,
+      String projectDirectory,
+      Release release,
+      PublishedWheelRebuilder rebuilder,
+      ProjectConfig config) {
+    // Read now, because the repository may be closed by the time the supplier is called.
+    try {
+      SourcePackage source =
+          rebuilder.readCommit(
+              tree,
+              release,
+              GeneratedSourceFileVerifier.createBuildConfig(config, release, projectDirectory));
+      return () -> source;
+    } catch (AsamanException e) {
+      return () -> {
+        throw e;
+      };
+    }
+  }
+
+  /// Builds a wheel from the Git commit and returns its differences from the release's wheel. A
+  /// commit that fails to build gives only an informational note.
+  ///
+  /// @param rebuildSummary describes an earlier build of the release's sdist, if any, whose
+  ///   settings are reused
+  public List<VerificationFinding> compare(LocalRebuildSummary rebuildSummary)
+      throws InterruptedException {
+    try {
+      SourcePackage source = commitSource.get();
+      WheelAndSdistBuilder defaultBuilder =
+          WheelAndSdistBuilder.createDefault(source, rebuilders.getFirst());
+      WheelWithBuildSettings releaseWheel;
+      try {
+        releaseWheel = resolveReleaseWheel(rebuildSummary, defaultBuilder, source);
+      } catch (AsamanException e) {
+        VerificationFinding brokenSdistFinding = createBrokenSdistFinding(e);
+        CommitBuild _ = buildWithFallback(source, List.of(defaultBuilder));
+        return List.of(brokenSdistFinding);
+      }
+      // The untrusted release influences this build only through build dependency versions and
+      // build options. Fall back to the default builder, so that a release cannot evade the check
+      // by choosing values that fail.
+      return compareWheels(
+          releaseWheel,
+          source,
+          buildWithFallback(
+              source,
+              Stream.of(
+                      releaseWheel.builder(),
+                      releaseWheel.builder().withUnpinnedBuildDependencies(),
+                      defaultBuilder)
+                  .distinct()
+                  .toList()));
+    } catch (AsamanException e) {
+      return createNotBuiltNote(ProblemFormatter.oneLine(rethrowIfTransient(e)));
+    }
+  }
+
+  private record CommitBuild(
+      WheelAndSdistBuilder builder, PublishedWheelRebuilder.RebuiltWheel wheel) {}
+
+  /// Tries the builders in order until one produces a readable wheel with the release's name and
+  /// version.
+  private CommitBuild buildWithFallback(SourcePackage source, List<WheelAndSdistBuilder> builders)
+      throws InterruptedException {
+    try {
+      PublishedWheelRebuilder.RebuiltWheel builtWheel = builders.getFirst().build(source);
+      openWheel(builtWheel).close();
+      if (WheelName.tryParse(builtWheel.fileName())
+          .filter(name -> name.release().isBuildOf(release))
+          .isEmpty()) {
+        throw AsamanException.badWheel(builtWheel.fileName(), "is not of this release");
+      }
+      return new CommitBuild(builders.getFirst(), builtWheel);
+    } catch (AsamanException e) {
+      if (e.problem().isTransient() || builders.size() == 1) {
+        throw e;
+      }
+      return buildWithFallback(source, builders.subList(1, builders.size()));
+    }
+  }
+
+  /// Returns the differences between the wheel built from the Git commit and the release's wheel.
+  private List<VerificationFinding> compareWheels(
+      WheelWithBuildSettings releaseWheel, SourcePackage source, CommitBuild commitBuild)
+      throws InterruptedException {
+    List<VerificationFinding> findings = new ArrayList<>();
+    try (SdistFileTree tree =
+        SdistFileTree.read(
+            source.sdist().fileName(), store().verifiedPath(source.sdist().digest()), store())) {
+      Supplier<StaticallyAnalyzedProject> project =
+          new Lazy<>(() ->
+              StaticallyAnalyzedProject.analyze(
+                  PathMappedFileTree.ofSubdirectory(
+                      tree, ArchiveMemberPaths.toDirectoryPath(source.config().directory())),
+                  release));
+      findings.addAll(findDifferences(releaseWheel, commitBuild.wheel(), project));
+      downgradeHarmlessFindings(
+          findings,
+          () -> recheckByBuildingViaSdist(releaseWheel, commitBuild.builder(), source, project));
+      downgradeHarmlessFindings(
+          findings, () -> explainByNondeterminism(releaseWheel, source, commitBuild));
+      if (DistributionFileId.isSdist(fileName) && releaseWheel.builder().recipe().isEmpty()) {
+        try (SdistFileTree sdist =
+                SdistFileTree.read(fileName, store().verifiedPath(fileDigest), store());
+            WheelFileTree wheel = openWheel(commitBuild.wheel())) {
+          PkgInfoRequirementsCheck.compare(releaseWheel.name(), sdist, wheel, project)
+              .ifPresent(findings::add);
+        }
+      }
+    } catch (AsamanException e) {
+      // Report the error as one more finding. Throwing would hide the findings collected so far.
+      findings.add(createBrokenSdistFinding(e));
+    }
+    return findings;
+  }
+
+  /// Downgrades reported differences to informational notes if an additional build shows that they
+  /// are harmless.
+  ///
+  /// @param harmlessnessCheck runs the build, and returns a predicate that matches the harmless
+  ///   differences
+  private static void downgradeHarmlessFindings(
+      List<VerificationFinding> findings,
+      ValueOrProblem.Step<Predicate<VerificationFinding>> harmlessnessCheck)
+      throws InterruptedException {
+    try {
+      if (!findings.stream().allMatch(VerificationFinding::isNote)) {
+        Predicate<VerificationFinding> isExplained = harmlessnessCheck.run();
+        findings.replaceAll(finding -> isExplained.test(finding) ? finding.asNote() : finding);
+      }
+    } catch (AsamanException e) {
+      // If the extra build fails, the findings stay unchanged.
+      Problem _ = rethrowIfTransient(e);
+    }
+  }
+
+  private VerificationFinding createBrokenSdistFinding(AsamanException e) {
+    return VerificationFinding.of(FindingType.BROKEN_SDIST, fileName)
+        .withMessageDetail(
+            new FindingMessageDetail.Remark(
+                FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(rethrowIfTransient(e)))));
+  }
+
+  /// Returns a single informational note that tells the user why the Git commit was not built.
+  public List<VerificationFinding> createNotBuiltNote(String reason) {
+    return List.of(
+        VerificationFinding.of(FindingType.NOT_CHECKED, fileName)
+            .withMessageDetail(
+                new FindingMessageDetail.Remark(
+                    FindingCollector.sanitizeDetail(
+                        "no build of the commit confirms it: " + reason)))
+            .asNote());
+  }
+
+  private WheelWithBuildSettings resolveReleaseWheel(
+      LocalRebuildSummary rebuildSummary, WheelAndSdistBuilder defaultBuilder, SourcePackage source)
+      throws InterruptedException {
+    PublishedWheelRebuilder preferredRebuilder = rebuilders.getFirst();
+    if (!DistributionFileId.isSdist(fileName)) {
+      return WheelWithBuildSettings.ofPublishedWheel(fileName, fileDigest, source, defaultBuilder);
+    }
+    return rebuildSummary.recipe().isEmpty()
+        ? WheelWithBuildSettings.ofSdist(readCachedSdist(fileName, fileDigest), defaultBuilder)
+        : WheelWithBuildSettings.ofRebuild(
+            rebuildSummary,
+            preferredRebuilder.readCachedSdist(
+                fileName, fileDigest, release, PackageBuildConfig.NONE),
+            defaultBuilder,
+            rebuilders);
+  }
+
+  private SourcePackage readCachedSdist(String name, Digest sdistDigest) {
+    return rebuilders
+        .getFirst()
+        .readCachedSdist(
+            name,
+            sdistDigest,
+            release,
+            GeneratedSourceFileVerifier.createBuildConfig(config, release, ""));
+  }
+
+  /// Builds the commit the way most publishers do: first an sdist, then a wheel from that sdist.
+  ///
+  /// @return a predicate that is true for each reported difference that no longer occurs in this
+  ///   wheel
+  private Predicate<VerificationFinding> recheckByBuildingViaSdist(
+      WheelWithBuildSettings releaseWheel,
+      WheelAndSdistBuilder builder,
+      SourcePackage source,
+      Supplier<StaticallyAnalyzedProject> project)
+      throws InterruptedException {
+    // Unlike a wheel built directly from the commit, this wheel lacks the files that the sdist
+    // excludes.
+    try (ScratchFolder workDirectory = store().createScratchFolder("commit")) {
+      Path builtSdist = builder.buildSdist(source, workDirectory.path());
+      Set<String> differingPaths =
+          findDifferences(
+                  releaseWheel,
+                  builder.build(
+                      readCachedSdist(
+                          String.valueOf(builtSdist.getFileName()), store().putFile(builtSdist))),
+                  project)
+              .stream()
+              .filter(finding -> !finding.isNote())
+              .map(VerificationFinding::path)
+              .collect(Collectors.toSet());
+      return finding -> !differingPaths.contains(finding.path());
+    }
+  }
+
+  /// Builds the commit a second time to detect nondeterministic output, such as a timestamp.
+  ///
+  /// @return a predicate that matches the findings caused only by such output
+  private Predicate<VerificationFinding> explainByNondeterminism(
+      WheelWithBuildSettings releaseWheel, SourcePackage source, CommitBuild commitBuild)
+      throws InterruptedException {
+    // The dummy variable changes the cache key, which forces a real second build.
+    SourcePackage cacheBypassingSource =
+        source.with(
+            source
+                .installer()
+                .plus(
+                    InstallerBuildSettings.Kind.EXTRA_BUILD_VARIABLES, List.of("SECOND_BUILD=1")));
+    try (WheelFileTree secondBuild = openWheel(commitBuild.builder().build(cacheBypassingSource));
+        WheelFileTree firstBuild = openWheel(commitBuild.wheel());
+        WheelFileTree releaseFiles =
+            new WheelFileTree(
+                releaseWheel.name().fileName(), store().verifiedPath(releaseWheel.wheelDigest()))) {
+      Set<String> nondeterministicPaths =
+          WheelEquivalenceCheck.findMismatches(release, firstBuild, secondBuild).stream()
+              .filter(mismatch -> mismatch.kind() == WheelEquivalenceCheck.MismatchKind.CONTENT)
+              .map(WheelEquivalenceCheck.InstallMismatch::path)
+              .filter(path ->
+                  BuildNondeterminismDetector.differsOnlyInVaryingLines(
+                      firstBuild, secondBuild, releaseFiles, path))
+              .collect(Collectors.toSet());
+      // The rebuild options are derived from the published wheel, so an attacker could pick options
+      // that make the build nondeterministic. The comparison must therefore also pass without those
+      // options.
+      boolean isNondeterminismAccepted =
+          !nondeterministicPaths.isEmpty()
+              && (releaseWheel.builder().recipe().isEmpty()
+                  || compare(LocalRebuildSummary.NONE).stream()
+                      .allMatch(VerificationFinding::isNote));
+      return finding -> isNondeterminismAccepted && nondeterministicPaths.contains(finding.path());
+    }
+  }
+
+  private WheelFileTree openWheel(PublishedWheelRebuilder.RebuiltWheel builtWheel) {
+    return new WheelFileTree(builtWheel.fileName(), store().verifiedPath(builtWheel.digest()));
+  }
+
+  private List<VerificationFinding> findDifferences(
+      WheelWithBuildSettings releaseWheel,
+      PublishedWheelRebuilder.RebuiltWheel builtWheel,
+      Supplier<StaticallyAnalyzedProject> project) {
+    return CachedWheelComparer.compare(
+            releaseWheel.name(), releaseWheel.wheelDigest(), builtWheel, project, store())
+        .stream()
+        .filter(finding ->
+            !knownDifferences.isAlreadyReported(finding, project.get().predictedContents()))
+        // If the published wheel was rebuilt, that rebuild has already reported any
+        // SHARED_DESTINATION finding.
+        .filter(finding ->
+            finding.type() != FindingType.SHARED_DESTINATION
+                || releaseWheel.builder().recipe().isEmpty())
+        .map(this::toCommitFinding)
+        .toList();
+  }
+
+  /// Relabels a difference between two wheels so that the report says the file was not built from
+  /// the Git commit.
+  private VerificationFinding toCommitFinding(VerificationFinding finding) {
+    if (finding.type().isAboutArchiveStructure()) {
+      return finding;
+    }
+    // Drop the fingerprint of machine code, because locally compiled bytes vary between machines. A
+    // user who accepts such a finding accepts the published file instead.
+    VerificationFinding commitFinding =
+        finding
+            .withType(FindingType.NOT_BUILT_FROM_COMMIT)
+            .withFingerprint(finding.fingerprint().filter(_ -> !finding.isUnprovenMachineCode()));
+    // If the release has an sdist, both wheels were built locally with one compiler, so their
+    // machine code must match.
+    boolean differs =
+        finding.isMismatch()
+            || (finding.isUnprovenMachineCode() && DistributionFileId.isSdist(fileName));
+    return differs && !knownDifferences.isAlreadyAccepted(finding)
+        ? commitFinding
+        : commitFinding.asNote();
+  }
+
+  private static Problem rethrowIfTransient(AsamanException e) {
+    if (e.problem().isTransient()) {
+      throw e;
+    }
+    return e.problem();
+  }
+
+  private DiskCacheStore store() {
+    return rebuilders.getFirst().store();
+  }
+}

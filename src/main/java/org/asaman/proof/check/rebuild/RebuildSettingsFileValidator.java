@@ -1,0 +1,93 @@
+package org.asaman.proof.check.rebuild;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.engine.toolchain.conda.CondaPackage;
+import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.recipe.HermeticRebuildSettings;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+
+/// Validates the build settings in an untrusted file before they are used to rebuild a wheel.
+/// Rejects build dependencies and options that asaman would never choose for the sdist.
+record RebuildSettingsFileValidator(
+    SourcePackage source, SdistFileListing sdistListing, InspectedPublishedWheel wheel) {
+  void validate(WheelToVerify.ByRecipe request, PublishedWheelRebuilder rebuilder)
+      throws InterruptedException {
+    RebuildRecipe recipe = request.recipe();
+    PinnedBuildInputsFile recipeFile =
+        new PinnedBuildInputsFile(request.file(), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
+    NativeDependencyScanner sourceScanner = new NativeDependencyScanner(source, rebuilder.store());
+    Optional<HermeticRebuildSettings> lockedSettings =
+        sourceScanner
+            .readProjectLock()
+            .flatMap(lock ->
+                HermeticBuildDetector.findCandidateSettings(
+                        HermeticBuildDetector.selectTargetLock(lock, wheel.name()),
+                        wheel.name(),
+                        wheel.properties().hasMachineCode(),
+                        Optional.empty())
+                    .stream()
+                    .findFirst());
+    if (!lockedSettings
+            .map(HermeticRebuildSettings::parseToolchain)
+            .equals(recipe.hermetic().map(HermeticRebuildSettings::parseToolchain))
+        || !lockedSettings
+            .map(HermeticRebuildSettings::switches)
+            .equals(recipe.hermetic().map(HermeticRebuildSettings::switches))) {
+      throw recipeFile.invalidPin(
+          "the file's compilers or build options differ from those locked in the sdist");
+    }
+    if (lockedSettings.isPresent()) {
+      rebuilder
+          .withHermeticToolchain(
+              lockedSettings.get().parseToolchain(), lockedSettings.get().epoch())
+          .checkUntrustedTools(
+              source.with(new PackagePins(List.of(), lockedSettings.get().switches())),
+              recipe.pinBuildDependenciesByHash(request.file()),
+              Set.of(),
+              BuildVariant.NONE);
+      return;
+    }
+    PublisherBuildSettings publisherSettings = recipe.imitation();
+    for (String flag : publisherSettings.switches()) {
+      if (!sourceScanner.findExtensionFlags().contains(flag)) {
+        throw recipeFile.invalidPin(
+            "the file sets " + flag + ", which is not a build option of the sdist");
+      }
+    }
+    if (publisherSettings.frontEnd() == PublisherBuildSettings.FrontEnd.BDIST_WHEEL
+        && !source.buildSystem().backend().startsWith("setuptools")) {
+      throw recipeFile.invalidPin(
+          "the file builds with setup.py, but the sdist's build backend is "
+              + source.buildSystem().backend());
+    }
+    if (!publisherSettings.mypyc().isEmpty() && !wheel.properties().hasMachineCode()) {
+      throw recipeFile.invalidPin("the file builds with mypyc, but the wheel has no machine code");
+    }
+    for (PinnedToolchain toolchain : recipe.toolchain().stream().toList()) {
+      List<CondaPackage> unneededPackages =
+          rebuilder.toolchainProvider().findUnneeded(toolchain, List.of(), CachePolicy.USE);
+      if (!unneededPackages.isEmpty()) {
+        throw recipeFile.invalidPin(
+            "the file lists a conda-forge package that its compilers do not need: "
+                + unneededPackages.getFirst().displayName());
+      }
+    }
+    publisherSettings.validateBuildDependencies(
+        recipe.toolchain().map(rebuilder::withToolchain).orElse(rebuilder),
+        source,
+        sdistListing,
+        recipe.pinBuildDependenciesByHash(request.file()));
+  }
+}

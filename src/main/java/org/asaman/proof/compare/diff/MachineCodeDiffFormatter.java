@@ -1,0 +1,79 @@
+package org.asaman.proof.compare.diff;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.asaman.proof.compare.machinecode.ElfEquivalenceProver;
+import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
+import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.MachineCodeEquivalenceReport;
+
+/// Converts the result of a machine code comparison into report entries.
+public final class MachineCodeDiffFormatter {
+  private static final int MAX_LISTED_FUNCTIONS = 10;
+  private static final int COLUMN_WIDTH = 56;
+
+  private MachineCodeDiffFormatter() {}
+
+  public static MachineCodeEquivalenceReport createReport(
+      ElfEquivalenceResult comparison, byte[] publishedBytes, byte[] rebuiltBytes) {
+    Set<String> publishedOnlyLibraries = new TreeSet<>();
+    if (!comparison.isProven()) {
+      publishedOnlyLibraries.addAll(ElfSymbolAndStringComparer.findStaticLibraries(publishedBytes));
+      publishedOnlyLibraries.removeAll(
+          ElfSymbolAndStringComparer.findStaticLibraries(rebuiltBytes));
+    }
+    return new MachineCodeEquivalenceReport(
+        Optional.ofNullable(comparison.cause()),
+        DifferenceSnippets.abbreviate(comparison.location()),
+        Optional.ofNullable(comparison.unreadableSide()),
+        comparison.equalFunctionCount(),
+        comparison.rewrittenFunctionCount(),
+        comparison.totalFunctionCount(),
+        comparison.publishedOnlyFunctions().size(),
+        List.copyOf(publishedOnlyLibraries));
+  }
+
+  /// Returns a side-by-side disassembly of up to [#MAX_LISTED_FUNCTIONS] functions that differ
+  /// between two binaries. `!` marks each differing instruction.
+  public static List<ArchiveDifference> formatFunctionDiffs(
+      String pathInArchive, ElfEquivalenceResult comparison) {
+    String rowFormat = "%s %-" + COLUMN_WIDTH + "s | %s";
+    return comparison.differingFunctions().stream()
+        .limit(MAX_LISTED_FUNCTIONS)
+        .map(function ->
+            DifferenceSnippets.createDifference(
+                pathInArchive,
+                ArchiveDifference.Kind.ELF,
+                MachineCodeEquivalenceReport.FUNCTION_LOCATION_PREFIX + function.name(),
+                "",
+                "",
+                function.rows().stream()
+                    .map(row ->
+                        rowFormat.formatted(
+                            row.equal() ? " " : "!", row.published(), row.rebuilt()))
+                    .toList()))
+        .toList();
+  }
+
+  /// Compares the functions of two ELF files for `asaman diff`. Returns a summary, followed by the
+  /// disassembly of differing functions.
+  static List<ArchiveDifference> compareFunctions(String pathInArchive, byte[] left, byte[] right) {
+    ElfEquivalenceResult comparison = ElfEquivalenceProver.compare(left, right);
+    ArchiveDifference summary =
+        DifferenceSnippets.createDifference(
+            pathInArchive,
+            ArchiveDifference.Kind.ELF,
+            "functions",
+            "",
+            "",
+            List.of(
+                createReport(comparison, left, right)
+                    .describe("the first file", "the second file")));
+    return Stream.concat(
+            Stream.of(summary), formatFunctionDiffs(pathInArchive, comparison).stream())
+        .toList();
+  }
+}

@@ -1,0 +1,256 @@
+package org.asaman.proof.input;
+
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.asaman.engine.host.files.FolderArgumentExpander;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.formats.applock.DependencyFileFinder;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.requirements.DependencyUrlOrPath;
+import org.asaman.formats.requirements.PipedInputBuffer;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+
+/// Parses the arguments of `asaman verify` into [VerifyTargets], without contacting an index.
+public final class VerifyCommandArgumentParser {
+  /// Matches arguments such as `requirements.txt` or `venv` that are valid project names, but more
+  /// likely name a missing file or directory.
+  private static final Pattern PATH_LIKE_NAME =
+      Pattern.compile(
+          "(?i).*\\.(txt|in|lock|toml|json|gz|zip)|v?env|dist|wheels|wheelhouse|downloads|requirements");
+
+  private static final Pattern WHEEL_FILE_NAME = Pattern.compile("(?s).*\\.whl");
+
+  private final List<Path> dependencyFiles = new ArrayList<>();
+  private final List<Path> pipedFiles = new ArrayList<>();
+  private final List<Path> directories = new ArrayList<>();
+  private final List<ProjectName> unversionedProjects = new ArrayList<>();
+  private final List<DependencyToVerify> dependencies = new ArrayList<>();
+  private final List<WheelToVerify> wheelsAndRecipes = new ArrayList<>();
+  private final List<WheelWithBuildRecord> wheelsWithRecords = new ArrayList<>();
+  private final List<VirtualEnvironment> environments = new ArrayList<>();
+  private final List<WheelVerificationResult> unverifiableResults = new ArrayList<>();
+  private final List<VerificationScope.SkippedItem> skippedPackages = new ArrayList<>();
+
+  private VerifyCommandArgumentParser() {}
+
+  /// Parses the positional arguments of `asaman verify`.
+  ///
+  /// @param stdin the stream to read if an argument is `-`
+  public static VerifyTargets parse(List<String> arguments, InputStream stdin) {
+    VerifyCommandArgumentParser parser = new VerifyCommandArgumentParser();
+    arguments.stream().distinct().forEach(argument -> parser.addArgument(argument, stdin));
+    return parser.build();
+  }
+
+  /// Selects the lock or requirements files of the project in `directory` for verification.
+  public static VerifyTargets parseProject(Path directory) {
+    VerifyCommandArgumentParser parser = new VerifyCommandArgumentParser();
+    parser.addProject(directory);
+    return parser.build();
+  }
+
+  private VerifyTargets build() {
+    return new VerifyTargets(
+        dependencyFiles,
+        pipedFiles,
+        directories,
+        unversionedProjects,
+        dependencies,
+        wheelsAndRecipes,
+        wheelsWithRecords,
+        environments,
+        unverifiableResults,
+        skippedPackages,
+        Optional.empty(),
+        VerifyTargets.ResolvedInputs.NONE);
+  }
+
+  private void addArgument(String argument, InputStream stdin) {
+    Path path = Path.of(argument);
+    if (argument.endsWith(RebuildRecipe.FILE_SUFFIX)) {
+      wheelsAndRecipes.add(new WheelToVerify.ByRecipe(path, RebuildRecipe.read(path)));
+    } else if (VirtualEnvironment.isEnvironment(path)) {
+      throwUsageIf(
+          ExpectedBuildInputsFinder.isOutputFolder(path),
+          path + " is both a directory of built wheels and a virtual environment",
+          Hint.of("find out who put pyvenv.cfg or the wheels there, and remove them"));
+      addEnvironment(VirtualEnvironment.of(path));
+    } else if (Files.isDirectory(path)) {
+      addDirectory(path);
+    } else if (argument.endsWith(".whl")) {
+      addWheel(path, /* isExplicitlyNamed= */ true, wheelsAndRecipes, wheelsWithRecords);
+    } else if (PipedInputBuffer.isPipe(path)) {
+      pipedFiles.add(PipedInputBuffer.capture(path, stdin));
+      dependencyFiles.add(pipedFiles.getLast());
+    } else if (Files.isRegularFile(path)) {
+      dependencyFiles.add(ProjectDependencyFiles.resolveDependencyFile(path));
+    } else {
+      addRelease(argument);
+    }
+  }
+
+  private void addEnvironment(VirtualEnvironment environment) {
+    environments.add(environment);
+    List<Release> nonIndexReleases = new ArrayList<>(environment.releases());
+    nonIndexReleases.removeAll(environment.releasesFromIndex());
+    for (Release workspaceRelease : environment.firstPartyReleases()) {
+      nonIndexReleases.remove(workspaceRelease);
+      skippedPackages.add(
+          new VerificationScope.SkippedItem(
+              VerificationScope.SkipReason.OWN_PROJECT, workspaceRelease.displayName()));
+    }
+    nonIndexReleases.forEach(release ->
+        unverifiableResults.add(
+            WheelVerificationResult.ofDirectReference(
+                release.name(), Optional.of(release.version()), DependencyUrlOrPath.UNKNOWN)));
+  }
+
+  /// Returns the lock or requirements files to verify when the user names `directory`. Returns none
+  /// for a virtual environment or a directory of downloaded wheels, even if it contains a
+  /// requirements file.
+  public static List<Path> findDependencyFiles(Path directory) {
+    boolean isWorkingDirectory =
+        directory.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
+    // Ignore lock files inside a build output directory, so that whoever built the wheels cannot
+    // choose what they are verified against.
+    if (VirtualEnvironment.isEnvironment(directory)
+        || (!isWorkingDirectory && ExpectedBuildInputsFinder.isOutputFolder(directory))) {
+      return List.of();
+    }
+    List<Path> projectFiles = DependencyFileFinder.find(directory);
+    if (!hasWheels(directory)) {
+      return projectFiles;
+    }
+    boolean isProject =
+        isWorkingDirectory
+            || Files.exists(directory.resolve("pyproject.toml"))
+            || projectFiles.stream().anyMatch(DependencyFileReader::isLock);
+    return isProject && projectFiles.stream().noneMatch(DependencyFileReader::isWrittenByAsaman)
+        ? projectFiles
+        : List.of();
+  }
+
+  private static boolean hasWheels(Path directory) {
+    return !ProjectDependencyFiles.glob(directory, "*.whl").isEmpty();
+  }
+
+  /// Selects the lock or requirements files in `directory` for verification, or throws a usage
+  /// error if there are none.
+  private void addProject(Path directory) {
+    List<Path> projectFiles = DependencyFileFinder.find(directory);
+    if (projectFiles.isEmpty()) {
+      ProjectDependencyFiles.glob(directory, "{pixi.lock,environment.yml}")
+          .forEach(ProjectDependencyFiles::resolveDependencyFile);
+    }
+    throwUsageIf(
+        projectFiles.isEmpty(),
+        "this directory has no lock or requirements file",
+        Hint.of("pass the path of one, or a package such as `six==1.17.0`"));
+    directories.add(directory);
+    dependencyFiles.addAll(projectFiles);
+  }
+
+  private void addDirectory(Path directory) {
+    if (!findDependencyFiles(directory).isEmpty()) {
+      addProject(directory.toString().equals(".") ? Path.of("") : directory);
+      if (!hasWheels(directory)) {
+        return;
+      }
+    }
+    directories.add(directory);
+    for (Path file :
+        FolderArgumentExpander.listMatching(
+            directory, WHEEL_FILE_NAME, "the directory has no wheel, lock or requirements file")) {
+      String name = String.valueOf(file.getFileName());
+      if (WheelName.tryParse(name).isPresent()) {
+        addWheel(file, /* isExplicitlyNamed= */ false, wheelsAndRecipes, wheelsWithRecords);
+      } else {
+        unverifiableResults.add(
+            WheelVerificationResult.unknown(
+                DistributionFileId.ofName(name),
+                Message.of("has an invalid wheel file name", Hint.of("rename or remove it"))));
+      }
+    }
+  }
+
+  private void addRelease(String argument) {
+    try {
+      Requirement requirement = Requirement.parse(argument);
+      if (requirement.specifier().clauses().isEmpty()
+          && requirement.url().isEmpty()
+          && !PATH_LIKE_NAME.matcher(argument).matches()) {
+        unversionedProjects.add(requirement.name());
+      } else {
+        dependencies.add(
+            DependencyToVerify.of(
+                DependencyToVerify.findPinnedRelease(requirement)
+                    .orElseThrow(() -> new IllegalArgumentException("no exact version is given"))));
+      }
+    } catch (IllegalArgumentException e) {
+      throw new AsamanException(
+          new Problem.Usage(
+              Message.of("'" + argument + "' is neither a file nor a package version")
+                  .withCause(String.valueOf(e.getMessage()))
+                  .withHints(Hint.of("pass an existing path, or a version such as `six==1.17.0`"))),
+          e);
+    }
+  }
+
+  /// Adds a local wheel to one of two lists: `asamanBuiltWheels` if asaman's record of the build is
+  /// next to the wheel, and `otherWheels` otherwise.
+  ///
+  /// @param isExplicitlyNamed true if the user named the wheel file itself rather than its
+  ///   directory
+  static void addWheel(
+      Path path,
+      boolean isExplicitlyNamed,
+      List<WheelToVerify> otherWheels,
+      List<WheelWithBuildRecord> asamanBuiltWheels) {
+    if (Files.notExists(Path.of(path + BuildRecord.SUFFIX))) {
+      otherWheels.add(WheelToVerify.OnDisk.of(path));
+      return;
+    }
+    WheelWithBuildRecord wheel =
+        WheelWithBuildRecord.read(path).withExplicitlyNamed(isExplicitlyNamed);
+    if (asamanBuiltWheels.stream()
+        .anyMatch(otherWheel ->
+            otherWheel.release().equals(wheel.release())
+                && readPythonMinorVersion(otherWheel).equals(readPythonMinorVersion(wheel)))) {
+      throw AsamanException.badFile(
+          path,
+          "cannot verify two built wheels of " + wheel.release().displayName() + " in one run",
+          Hint.of("verify each of them separately"));
+    }
+    asamanBuiltWheels.add(wheel);
+  }
+
+  private static String readPythonMinorVersion(WheelWithBuildRecord wheel) {
+    return new PythonVersionName(
+            wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
+        .minor();
+  }
+}

@@ -1,0 +1,70 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.config.VerificationResultLabel;
+
+/// The result of comparing a wheel's files with its sdist without building, as `asaman verify
+/// --quick` does.
+///
+/// @param findings the differences between the wheel and the sdist
+/// @param memberSources the source of each file in the wheel
+/// @param hasDynamicFileList true if a build script decides which files go into the wheel, so the
+///   list cannot be predicted exactly
+/// @param buildHook the build script or plugin that may generate files
+public record QuickVerificationResult(
+    List<VerificationFinding> findings,
+    List<WheelFileOrigin> memberSources,
+    boolean hasMachineCode,
+    boolean hasDynamicFileList,
+    Optional<String> buildHook)
+    implements WheelToSdistComparisonResult {
+  public QuickVerificationResult(
+      List<VerificationFinding> findings,
+      List<WheelFileOrigin> memberSources,
+      boolean hasDynamicFileList) {
+    this(
+        findings,
+        memberSources,
+        memberSources.stream()
+            .anyMatch(memberSource -> memberSource.kind() == WheelFileOrigin.Kind.MACHINE_CODE),
+        hasDynamicFileList,
+        Optional.empty());
+  }
+
+  public QuickVerificationResult withBuildHook(Optional<String> newBuildHook) {
+    return new QuickVerificationResult(
+        findings, memberSources, hasMachineCode, hasDynamicFileList, newBuildHook);
+  }
+
+  /// Returns true if the wheel has at most harmless differences from the sdist. The content of
+  /// machine code is not checked.
+  public boolean isExplainedBySdist() {
+    return findings.stream().allMatch(VerificationFinding::isNote);
+  }
+
+  @Override
+  public VerificationResultLabel label() {
+    return isExplainedBySdist()
+        ? VerificationResultLabel.TRACED
+        : VerificationResultLabel.UNEXPLAINED;
+  }
+
+  @Override
+  public String summary() {
+    return isExplainedBySdist()
+        ? ""
+        : VerificationMessageFormatter.summarizeWorstFinding(findingsWithoutNotes());
+  }
+
+  @Override
+  public List<VerificationResultCause> causes() {
+    return List.of(VerificationResultCause.SCREENED_ONLY);
+  }
+
+  @Override
+  public QuickVerificationResult withFindings(List<VerificationFinding> newFindings) {
+    return new QuickVerificationResult(
+        newFindings, memberSources, hasMachineCode, hasDynamicFileList, buildHook);
+  }
+}

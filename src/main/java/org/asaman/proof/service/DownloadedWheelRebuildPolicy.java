@@ -1,0 +1,91 @@
+package org.asaman.proof.service;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.proof.evidence.SbomWheelEntry;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
+
+/// Decides whether `asaman verify wheels` rebuilds each wheel selected by `only-binary`, or only
+/// compares the wheel's files with its sdist.
+final class DownloadedWheelRebuildPolicy {
+  private final Set<String> packageNames = new HashSet<>();
+  private final Map<String, CheckMode> checkModeByFileName = new HashMap<>();
+  private final Map<String, NativeCodeVerificationExemption> exemptionsByFileName = new HashMap<>();
+
+  DownloadedWheelRebuildPolicy(
+      List<WheelsFromSyncCommand.OnlyBinaryWheel> wheels, VerifyOptions options) {
+    for (WheelsFromSyncCommand.OnlyBinaryWheel wheel : wheels) {
+      String fileName = wheel.name().fileName();
+      Optional<NativeCodeVerificationExemption> exemption =
+          options.mustRebuildAllNativePackages()
+              ? Optional.empty()
+              : NativeCodeVerificationExemption.forWheel(wheel);
+      exemption.ifPresent(wheelExemption -> exemptionsByFileName.put(fileName, wheelExemption));
+      checkModeByFileName.put(
+          fileName,
+          exemption.isPresent()
+              ? CheckMode.SCREEN_ONLY
+              : wheel.canRebuild() ? CheckMode.REBUILD : CheckMode.SCREEN);
+      packageNames.add(wheel.name().name().value());
+    }
+  }
+
+  boolean needsAnyRebuild() {
+    return checkModeByFileName.containsValue(CheckMode.REBUILD);
+  }
+
+  CheckMode selectCheckMode(WheelToVerify wheel) {
+    return wheel instanceof WheelToVerify.Published published
+        ? checkModeByFileName.getOrDefault(published.filename(), CheckMode.REBUILD)
+        : CheckMode.REBUILD;
+  }
+
+  /// Returns the result with findings about native binaries made informational, if the user trusts
+  /// those binaries through `only-binary`.
+  WheelVerificationResult applyMachineCodeExemption(WheelVerificationResult quickCheckResult) {
+    return Optional.ofNullable(exemptionsByFileName.get(quickCheckResult.artifact().filename()))
+        .map(exemption -> exemption.downgradeBuildOutputFindings(quickCheckResult))
+        .orElse(quickCheckResult);
+  }
+
+  /// Returns the result marked as downloaded rather than built, if the package is an `only-binary`
+  /// package. The summary counts such wheels separately.
+  WheelVerificationResult markIfDownloaded(
+      WheelVerificationResult result,
+      List<ReleaseVerificationPlan> plans,
+      PublishedDistributionFetcher fetcher) {
+    if (!packageNames.contains(result.artifact().normalizedName())
+        || result.localRebuild().provenance().isPresent()) {
+      return result;
+    }
+    String fileName = result.artifact().filename();
+    // Record the sdist too, because attestations name it.
+    Optional<RebuildRecipe.PublishedFile> sdist =
+        plans.stream()
+            .flatMap(plan -> plan.wheels().stream())
+            .filter(wheel ->
+                wheel instanceof WheelToVerify.Published published
+                    && published.filename().equals(fileName))
+            .findFirst()
+            .flatMap(
+                wheel -> ExceptionTranslator.tryGet(() -> fetcher.findWheelAndSdist(wheel).sdist()))
+            .flatMap(SbomWheelEntry::describeSdist);
+    return result.withLocalRebuild(
+        result
+            .localRebuild()
+            .withProvenance(
+                LocalWheelProvenance.forPublishedWheel(
+                    LocalWheelProvenance.LockStatus.PUBLISHED, sdist)));
+  }
+}

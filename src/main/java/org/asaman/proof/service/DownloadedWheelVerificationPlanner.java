@@ -1,0 +1,142 @@
+package org.asaman.proof.service;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.SyncedProjectHints;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.LocalRebuildSummary;
+import org.asaman.proof.result.recipe.LocalWheelProvenance;
+
+/// Plans the verification of a published wheel that `asaman sync` downloaded instead of building.
+/// The project's lock file determines which wheel and sdist are acceptable.
+record DownloadedWheelVerificationPlanner(WheelsFromSyncCommand.OnlyBinaryWheel wheel) {
+
+  /// Checks the wheel against the lock file's hashes, and returns a plan for the remaining
+  /// verification.
+  ///
+  /// @param checksRepository true to compare a wheel that has no sdist with its Git repository
+  ReleaseVerificationPlan createPlan(InstallableWheelFinder wheelFinder, boolean checksRepository) {
+    RequirementLine requirement = wheel.line();
+    List<Hash> allowedHashes = requirement.hashesOf(wheel.name().fileName());
+    boolean isPinnedByHash = !requirement.hashes().isEmpty() || !requirement.files().isEmpty();
+    if (isPinnedByHash && !FileHasher.matchesAny(wheel.file(), allowedHashes)) {
+      return createRejectionPlan("it matches none of the hashes in " + requirement.origin());
+    }
+    if (!isPinnedByHash
+        && requirement.target() instanceof RequirementTarget.ArchivePath localArchive) {
+      isPinnedByHash =
+          FileHasher.matchesAny(localArchive.path(), List.of(Hash.sha256(wheel.sha256())));
+    }
+    boolean isFromIndex = requirement.target() instanceof RequirementTarget.Named;
+    if (wheel.isNamedInSettings()
+        && isPinnedByHash
+        && requirement.listsOnlyWheels()
+        && !(checksRepository && isFromIndex)) {
+      return createHashOnlyPlan();
+    }
+    if (!isFromIndex) {
+      return isPinnedByHash
+          ? ReleaseVerificationPlan.forWheel(WheelToVerify.OnDisk.of(wheel.file()))
+          : createRejectionPlan("it has no locked hash in " + requirement.origin());
+    }
+    List<Hash> hashes =
+        Stream.concat(
+                requirement.hashes().stream(), requirement.files().stream().map(LockedFile::hash))
+            .distinct()
+            .toList();
+    DependencyToVerify dependency =
+        new DependencyToVerify(
+            wheel.name().release(),
+            hashes,
+            requirement.files(),
+            Optional.of(requirement.origin()),
+            requirement.index());
+    try {
+      return createPlan(dependency, wheelFinder.select(dependency), checksRepository);
+    } catch (AsamanException e) {
+      return createPlanWithResult(
+          VerificationErrorClassification.classify(e.problem())
+              .toVerificationResult(dependency.release(), e.problem()));
+    }
+  }
+
+  private ReleaseVerificationPlan createPlan(
+      DependencyToVerify dependency,
+      InstallableWheelFinder.WheelSelection selection,
+      boolean checksRepository) {
+    Optional<WheelToVerify.Published> indexWheel =
+        selection.wheels().stream()
+            .filter(candidate ->
+                candidate.filename().equals(wheel.name().fileName())
+                    && candidate.sha256().equals(wheel.sha256()))
+            .findFirst();
+    if (indexWheel.isEmpty()) {
+      return createRejectionPlan("it matches no wheel on your index");
+    }
+    Optional<String> sdistSha256 = indexWheel.get().source();
+    // A locked hash that matches no file on the index may belong to an sdist that was removed from
+    // the index.
+    boolean isLockedSdistMissing =
+        sdistSha256.filter(sha256 -> dependency.hashes().contains(Hash.sha256(sha256))).isEmpty()
+            && selection.missing().stream()
+                .anyMatch(file -> !ArchiveFileExtensions.isWheel(file.filename()));
+    if (isLockedSdistMissing) {
+      return createRejectionPlan(
+          "your index is missing the source distribution locked in " + wheel.line().origin());
+    }
+    return sdistSha256.isEmpty() && wheel.isNamedInSettings() && !checksRepository
+        ? createHashOnlyPlan()
+        : new ReleaseVerificationPlan(
+            dependency,
+            List.of(indexWheel.get()),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            selection.yanked());
+  }
+
+  private ReleaseVerificationPlan createHashOnlyPlan() {
+    return createPlanWithResult(
+        WheelVerificationResult.unknown(
+                wheelId(), "has no source distribution, and your settings allow it by its hash")
+            .withLocalRebuild(
+                LocalRebuildSummary.NONE.withProvenance(
+                    LocalWheelProvenance.forPublishedWheel(
+                        LocalWheelProvenance.LockStatus.HASH_ONLY, Optional.empty()))));
+  }
+
+  private ReleaseVerificationPlan createRejectionPlan(String reason) {
+    return createPlanWithResult(
+        WheelVerificationResult.ofSyncOutputMismatch(
+            wheelId(),
+            Message.of("cannot verify " + wheel.file())
+                .withCause(reason)
+                .withHints(
+                    Hint.of("check your lock file and index"), SyncedProjectHints.THEN_SYNC)));
+  }
+
+  private ReleaseVerificationPlan createPlanWithResult(WheelVerificationResult result) {
+    return ReleaseVerificationPlan.forKnownResult(
+        DependencyToVerify.of(wheel.name().release()), result);
+  }
+
+  private DistributionFileId wheelId() {
+    return DistributionFileId.of(wheel.name(), wheel.sha256());
+  }
+}

@@ -1,0 +1,139 @@
+package org.asaman.proof.service;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.diff.TextLineComparer;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
+import org.asaman.proof.result.policy.PolicyViolation;
+import org.asaman.proof.result.policy.VerificationPolicy;
+
+/// Diffs a flagged file against the version that the user accepted earlier, so that the user needs
+/// to review only the new changes.
+record FileChangesSinceLastReviewFinder(
+    PublishedDistributionFetcher fetcher, VerificationPolicy policy) {
+  private static final int MAX_COMPARED_FILES = 50;
+
+  WheelVerificationResult applyTo(WheelVerificationResult result) {
+    String projectName = result.artifact().normalizedName();
+    Map<String, List<AcceptedFinding>> acceptedFindingsByPath =
+        policy.config().acceptedFindings().stream()
+            .filter(acceptedFinding ->
+                acceptedFinding.name().value().equals(projectName)
+                    && acceptedFinding.subject() instanceof AcceptedFinding.File)
+            .collect(Collectors.groupingBy(AcceptedFinding::describeSubject));
+    if (acceptedFindingsByPath.isEmpty()) {
+      return result;
+    }
+    Map<VerificationFinding, VerificationFinding> replacements = new HashMap<>();
+    Map<String, Optional<ReleaseFilesWithGitBlobIds>> archives = new HashMap<>();
+    Function<String, Optional<FileTree>> openArchive =
+        filename ->
+            archives
+                .computeIfAbsent(filename, _ -> fetchArchive(ProjectName.of(projectName), filename))
+                .map(ReleaseFilesWithGitBlobIds::files);
+    try {
+      for (PolicyViolation violation :
+          AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
+              List.of(policy.evaluate(result)))) {
+        if (violation.subject() instanceof AcceptedFinding.File currentFile
+            && replacements.size() < MAX_COMPARED_FILES) {
+          VerificationFinding finding = violation.finding().orElseThrow();
+          acceptedFindingsByPath.getOrDefault(currentFile.path(), List.of()).stream()
+              .filter(acceptedFinding ->
+                  acceptedFinding.check().appliesTo(violation.check())
+                      && acceptedFinding.check() != AcceptedFinding.Check.UPDATE)
+              .flatMap(acceptedFinding ->
+                  diffAgainstAcceptedFile(
+                      finding,
+                      currentFile,
+                      (AcceptedFinding.File) acceptedFinding.subject(),
+                      () -> openArchive.apply(violation.distributionFilename()),
+                      () -> openArchive.apply(acceptedFinding.seenIn()))
+                      .stream())
+              .min(
+                  Comparator.comparingInt(replacement ->
+                      VerificationFinding.toDiffLines(replacement.differences()).size()))
+              .ifPresent(replacement -> replacements.put(finding, replacement));
+        }
+      }
+    } finally {
+      archives.values().forEach(archive -> archive.ifPresent(ReleaseFilesWithGitBlobIds::close));
+    }
+    return result.mapFindings(findings ->
+        findings.stream()
+            .map(originalFinding -> replacements.getOrDefault(originalFinding, originalFinding))
+            .toList());
+  }
+
+  /// Returns a copy of the finding that shows the changes from `acceptedFile` to `currentFile`.
+  /// Returns empty if either file is unavailable or no useful diff exists.
+  private static Optional<VerificationFinding> diffAgainstAcceptedFile(
+      VerificationFinding finding,
+      AcceptedFinding.File currentFile,
+      AcceptedFinding.File acceptedFile,
+      Supplier<Optional<FileTree>> currentArchive,
+      Supplier<Optional<FileTree>> acceptedArchive) {
+    // If the source file has changed too, the existing diff against the source is more useful.
+    if (!currentFile.source().equals(acceptedFile.source())
+        || finding.type() == FindingType.BUNDLED_LIBRARY
+        || finding.type() == FindingType.NOT_CHECKED) {
+      return Optional.empty();
+    }
+    return currentArchive
+        .get()
+        .flatMap(tree -> readMatchingFile(tree, currentFile))
+        .flatMap(currentContent ->
+            acceptedArchive
+                .get()
+                .flatMap(tree -> readMatchingFile(tree, acceptedFile))
+                .map(acceptedContent ->
+                    finding
+                        .withType(FindingType.CHANGED_SINCE_ACCEPTED)
+                        .withMessageDetail(
+                            FindingCollector.describeFirstAddedLine(
+                                currentContent, acceptedContent))
+                        .withDifferencesAndNoExcerpt(
+                            TextLineComparer.compareIgnoringLineEndings(
+                                finding.path(), currentContent, acceptedContent))))
+        .filter(updatedFinding -> !updatedFinding.differences().isEmpty());
+  }
+
+  private static Optional<byte[]> readMatchingFile(FileTree tree, AcceptedFinding.File file) {
+    String fileName = ArchiveMemberPaths.fileName(file.path());
+    return tree.paths().stream()
+        .filter(path ->
+            ArchiveMemberPaths.fileName(path).equals(fileName)
+                && tree.fingerprint(path).sha256().equals(file.sha256()))
+        .findFirst()
+        .flatMap(tree::readBytes);
+  }
+
+  private Optional<ReleaseFilesWithGitBlobIds> fetchArchive(ProjectName project, String filename) {
+    return ExceptionTranslator.tryFind(() ->
+        fetcher.index().listFilesUnfiltered(project).stream()
+            .filter(file -> file.filename().equals(filename))
+            .findFirst()
+            .map(file ->
+                ReleaseFilesWithGitBlobIds.read(
+                    filename,
+                    fetcher.store().verifiedPath(fetcher.download(project, file)),
+                    fetcher.store())));
+  }
+}

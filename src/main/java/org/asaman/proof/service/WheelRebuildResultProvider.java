@@ -1,0 +1,232 @@
+package org.asaman.proof.service;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.execution.sandbox.RootfsDirectory;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.proof.check.rebuild.PerReleaseRebuildCache;
+import org.asaman.proof.check.rebuild.RebuildInterpreterSelector;
+import org.asaman.proof.check.rebuild.RebuildingWheelVerifier;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.QuickVerificationResult;
+import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.service.cache.WheelRebuildResultCache;
+
+/// Obtains a wheel's rebuild result from trusted builders' attestations, from the local cache, or
+/// by rebuilding the wheel.
+record WheelRebuildResultProvider(
+    RebuildingWheelVerifier rebuildVerifier,
+    WheelRebuildResultCache cache,
+    Optional<TrustedAttestationFetcher> attestationFetcher,
+    LocalRebuildPolicy rebuildPolicy,
+    Map<WheelToVerify, Lazy<TrustedBuilderResults>> builderResultCache) {
+  static WheelRebuildResultProvider create(
+      WheelBuildService.RebuildSession session,
+      PublishedDistributionFetcher fetcher,
+      VerifyOptions options,
+      Optional<TrustedAttestationFetcher> attestationFetcher,
+      ProgressListener listener) {
+    PublishedWheelRebuilder defaultRebuilder = session.rebuilders().getFirst();
+    String downloadLocations =
+        session.index().describeLocations()
+            + options
+                .buildRequest()
+                .settings()
+                .toolchain()
+                .mirror()
+                .map(" with "::concat)
+                .orElse("");
+    String buildSettingsKey =
+        List.of(
+                    options.asamanVersion(),
+                    session.rebuilders().stream()
+                        .map(rebuilder -> rebuilder.interpreter().fingerprint())
+                        .toList(),
+                    options.maxBuildAttempts(),
+                    defaultRebuilder.rootfs().map(RootfsDirectory::digest),
+                    downloadLocations)
+                .toString()
+            + defaultRebuilder.requestedCutoff().map(date -> " as of " + date).orElse("");
+    return new WheelRebuildResultProvider(
+        new RebuildingWheelVerifier(
+            fetcher.store(),
+            fetcher,
+            new RebuildInterpreterSelector(session.rebuilders()),
+            options.maxBuildAttempts(),
+            options.checksMachineCode(),
+            listener),
+        new WheelRebuildResultCache(
+            fetcher.store(),
+            options.checksMachineCode()
+                ? buildSettingsKey + " with machine code"
+                : buildSettingsKey,
+            List.of(
+                    options.asamanVersion(),
+                    defaultRebuilder.rootfs().map(RootfsDirectory::digest),
+                    downloadLocations)
+                .toString(),
+            new Lazy<>(defaultRebuilder::toolchainFingerprint)),
+        attestationFetcher,
+        options.rebuildPolicy(),
+        new ConcurrentHashMap<>());
+  }
+
+  /// Returns the wheel's rebuild result, and rebuilds locally if the [LocalRebuildPolicy] requires
+  /// it.
+  ///
+  /// @param quickCheck the result of comparing the wheel's files with the sdist, which helps to
+  ///   avoid needless build attempts
+  WheelVerificationResult check(
+      WheelToVerify wheel,
+      PerReleaseRebuildCache releaseCache,
+      Optional<QuickVerificationResult> quickCheck)
+      throws InterruptedException {
+    Optional<TrustedBuilderResults> builderResults = collectBuilderResults(wheel);
+    if (builderResults.isEmpty()) {
+      return rebuildUnlessCached(wheel, releaseCache, quickCheck);
+    }
+    Optional<WheelToVerify.Published> published = findPublishedWheelWithSdist(wheel);
+    if (published.isPresent() && shouldSkipLocalRebuild(builderResults.get())) {
+      return combineBuilderResults(published.get(), builderResults.get())
+          .withPublication(
+              new WheelPublicationInfo(
+                  WheelPublicationInfo.Status.NOT_ASKED,
+                  rebuildVerifier.fetcher().findPublisher(published.get().name()),
+                  Optional.empty()));
+    }
+    return rebuildPolicy == LocalRebuildPolicy.NEVER
+        ? rebuildVerifier.withoutBuilds().rebuildAndCompare(wheel, releaseCache, Set.of())
+        : rebuildUnlessCached(wheel, releaseCache, quickCheck)
+            .withBuilderAndLocalResults(builderResults.get());
+  }
+
+  /// Returns true if this machine must search for build settings that reproduce the wheel.
+  boolean needsBuildSettingsSearch(WheelToVerify wheel) {
+    // No search is needed if a `.recipe.json` file supplies the settings, or if trusted builders'
+    // results replace the local rebuild.
+    return !(wheel instanceof WheelToVerify.ByRecipe)
+        && collectBuilderResults(wheel).filter(this::shouldSkipLocalRebuild).isEmpty();
+  }
+
+  /// Returns the result that enough trusted builders agree on. Without such agreement, returns a
+  /// failing result if any builder's rebuild differed, and empty otherwise.
+  Optional<WheelVerificationResult> findTrustedBuilderResult(WheelToVerify wheel) {
+    return collectBuilderResults(wheel)
+        .flatMap(builderResults ->
+            findPublishedWheelWithSdist(wheel)
+                .map(publishedWheel -> combineBuilderResults(publishedWheel, builderResults))
+                .flatMap(result ->
+                    builderResults.reachesQuorum()
+                        ? Optional.of(result)
+                        : findReportedDifference(builderResults).map(result::withWheelComparison)));
+  }
+
+  /// Returns the cached result of an earlier local rebuild. Returns empty if none is cached, or if
+  /// enough trusted builders already agree on a result.
+  Optional<WheelVerificationResult> findCachedLocalResult(WheelToVerify wheel) {
+    return cache
+        .findLatest(wheel)
+        .or(() ->
+            findPublishedWheelWithSdist(wheel)
+                .filter(publishedWheel -> !publishedWheel.equals(wheel))
+                .flatMap(cache::findLatest))
+        .filter(_ ->
+            collectBuilderResults(wheel).filter(TrustedBuilderResults::reachesQuorum).isEmpty())
+        .map(result ->
+            rebuildVerifier.checksMachineCode() ? result : result.withoutMachineCodeProof())
+        .map(result ->
+            collectBuilderResults(wheel).map(result::withBuilderAndLocalResults).orElse(result));
+  }
+
+  /// Returns a failing result if any trusted builder's rebuild differed from the wheel. One such
+  /// report overrides a passing `--quick` check.
+  private static Optional<WheelToSdistComparisonResult> findReportedDifference(
+      TrustedBuilderResults builderResults) {
+    return builderResults.votes().stream()
+        .filter(
+            builderResult -> builderResult.result().equals(Optional.of(WheelMatchLevel.DIFFERS)))
+        .findFirst()
+        .map(builderResult ->
+            WheelToSdistComparisonResult.of(
+                WheelMatchLevel.DIFFERS,
+                "does not match the wheel rebuilt by " + builderResult.builder()));
+  }
+
+  private boolean shouldSkipLocalRebuild(TrustedBuilderResults builderResults) {
+    return rebuildPolicy == LocalRebuildPolicy.NEVER
+        || (rebuildPolicy == LocalRebuildPolicy.MISSING
+            && builderResults.reachesQuorum()
+            && !(rebuildVerifier.checksMachineCode()
+                && builderResults.quorumMatchLevel() == WheelMatchLevel.COMPILED));
+  }
+
+  private Optional<TrustedBuilderResults> collectBuilderResults(WheelToVerify wheel) {
+    return attestationFetcher.map(collector ->
+        builderResultCache
+            .computeIfAbsent(
+                wheel,
+                _ ->
+                    new Lazy<>(() ->
+                        collector.collectForPublishedWheel(findPublishedWheelWithSdist(wheel))))
+            .get());
+  }
+
+  private Optional<WheelToVerify.Published> findPublishedWheelWithSdist(WheelToVerify wheel) {
+    return rebuildVerifier
+        .fetcher()
+        .findPublishedWheel(wheel)
+        .filter(publishedWheel -> publishedWheel.source().isPresent());
+  }
+
+  private static WheelVerificationResult combineBuilderResults(
+      WheelToVerify.Published wheel, TrustedBuilderResults builderResults) {
+    return WheelVerificationResult.of(
+            DistributionFileId.of(wheel.name(), wheel.sha256()),
+            builderResults.toComparisonResult())
+        .withBuilderResults(builderResults);
+  }
+
+  private WheelVerificationResult rebuildUnlessCached(
+      WheelToVerify wheel,
+      PerReleaseRebuildCache releaseCache,
+      Optional<QuickVerificationResult> quickCheck)
+      throws InterruptedException {
+    Optional<WheelVerificationResult> cachedResult = cache.find(wheel);
+    if (cachedResult.isEmpty()) {
+      return rebuildIgnoringCache(wheel, releaseCache, quickCheck);
+    }
+    cache.putLatest(wheel, cachedResult.get());
+    return cachedResult.get();
+  }
+
+  WheelVerificationResult rebuildIgnoringCache(
+      WheelToVerify wheel,
+      PerReleaseRebuildCache releaseCache,
+      Optional<QuickVerificationResult> quickCheck)
+      throws InterruptedException {
+    Set<String> unexplainedPaths =
+        quickCheck.stream()
+            .flatMap(outcome -> outcome.findingsWithoutNotes().stream())
+            .map(VerificationFinding::path)
+            .collect(Collectors.toSet());
+    WheelVerificationResult result =
+        rebuildVerifier.rebuildAndCompare(wheel, releaseCache, unexplainedPaths);
+    cache.put(wheel, result);
+    return result;
+  }
+}
