@@ -309,7 +309,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     return ExitCode.USAGE;
   }
 
-  /// Converts picocli's `Invalid value for option '--jobs': REASON` to a summary and a cause.
+  /// Rewrites a picocli parse error, such as `Invalid value for option '--jobs'`, in the style of
+  /// asaman's own error messages.
   private static Message formatParserError(String text) {
     Matcher invalidValue = Pattern.compile("Invalid (value for .*?): (.*)").matcher(text);
     return invalidValue.matches()
@@ -359,7 +360,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
         Message.of(messagePrefix + argument + "'").withHints(corrections).withHints(hint));
   }
 
-  /// Returns what to do instead of a command or option known from pip or uv, such as `install`.
+  /// Returns a hint for a user who typed a pip or uv command or option that asaman lacks. For
+  /// example, the hint for `install` suggests `asaman sync`.
   private static Optional<Hint> findReplacementHint(
       String unknownName, Set<String> supportedNames) {
     return Optional.ofNullable(

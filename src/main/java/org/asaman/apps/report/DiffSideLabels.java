@@ -19,7 +19,8 @@ record DiffSideLabels(String checked, String reference) {
     return new DiffSideLabels(checked, newReference);
   }
 
-  /// Returns these labels, unless the finding comes from a comparison of other files.
+  /// Returns the labels for the two sides of a finding's diff, such as `installed` and `expected`
+  /// for a file that was modified after installation.
   DiffSideLabels forFinding(VerificationFinding finding) {
     return switch (finding.type()) {
       case CHANGED_SINCE_ACCEPTED -> withReference("accepted");
@@ -37,14 +38,16 @@ record DiffSideLabels(String checked, String reference) {
     };
   }
 
-  /// Returns one of the labels, right-aligned with the other.
+  /// Returns the `checked` or the `reference` label, padded on the left so that both labels have
+  /// the same width.
   String formatAligned(boolean isCheckedSide) {
     String label = isCheckedSide ? checked : reference;
     return " ".repeat(Math.max(checked.length(), reference.length()) - label.length()) + label;
   }
 
-  /// Returns the legend for the lines of [VerificationFinding#toDiffLines].
+  /// Returns a legend that explains a diff's `-` and `+` lines, such as `(- published, + source)`.
   String formatLegend() {
+    // The signs must agree with `VerificationFinding.toDiffLines`.
     return "(- " + checked + ", + " + reference + ")";
   }
 }

@@ -84,9 +84,11 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean ca
             && !group.findings().stream().allMatch(VerificationFinding::existsInReference));
   }
 
-  /// Returns the advice for a repository problem, or empty if the report suggests a setting
-  /// instead.
+  /// Returns advice for a failed comparison with a git repository, such as asking the maintainers
+  /// to push a missing tag.
   static Optional<Hint> suggestForRepository(GitRepositoryCheckResult.ProblemReason reason) {
+    // Problems that a setting can fix get no advice here, because `suggestRepositorySettings`
+    // covers them.
     return Optional.ofNullable(
             switch (reason) {
               case OTHER_REPOSITORY ->

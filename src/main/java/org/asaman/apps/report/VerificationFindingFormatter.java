@@ -30,8 +30,8 @@ final class VerificationFindingFormatter {
     return formatFileName(finding) + " " + VerificationMessageFormatter.describeFinding(finding);
   }
 
-  /// Returns the most relevant lines of a differing file. In a diff, each line has a prefix such as
-  /// `published` or `source`.
+  /// Returns a short excerpt of a differing file. Diff lines start with the side that they come
+  /// from, as in `published | import os`.
   static List<String> formatPreview(
       VerificationFinding finding, DiffSideLabels labels, int maxLines) {
     List<DiffPreviewSelector.Line> lines = DiffPreviewSelector.selectLines(finding, maxLines);
@@ -105,7 +105,8 @@ final class VerificationFindingFormatter {
         + (codeFileCount == 0 ? "" : ", " + codeFileCount + " with code");
   }
 
-  /// Returns the highest risk of code execution among the findings.
+  /// Returns the risk level of the most dangerous file among the findings. For example, a `.pth`
+  /// file outranks a data file.
   static FileExecutionRisk findHighestRisk(List<VerificationFinding> findings) {
     // Default to `CODE`, because a failure that names no file could involve executable code.
     return findings.stream()

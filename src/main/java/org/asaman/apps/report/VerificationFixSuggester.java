@@ -31,7 +31,8 @@ public final class VerificationFixSuggester {
         .toList();
   }
 
-  /// Returns the reason and the fix for a failure for which an allow entry is no remedy.
+  /// Returns the cause and the fix for a failure that the user must not ignore, such as a
+  /// quarantined package. Returns empty for other failures.
   static Optional<Message> findRequiredFix(WheelsWithSameFindings group) {
     WheelVerificationResult wheel = group.firstResult();
     boolean isNonPackage = VerificationResultCounts.isNonPackageFailure(wheel);

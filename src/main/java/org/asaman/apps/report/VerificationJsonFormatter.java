@@ -103,12 +103,12 @@ public final class VerificationJsonFormatter {
     }
   }
 
-  /// The file paths of a wheel's findings that the user has not accepted.
+  /// The JSON form of a wheel's findings that the user has not accepted.
   ///
-  /// @param members paths from the comparison with a rebuilt wheel
-  /// @param contents paths from the comparison with the sdist, without a build
-  /// @param repository paths from the comparison with the git commit
-  /// @param acceptable whether `--accept` can waive any of the findings
+  /// @param members the archive members that differ from the rebuilt wheel
+  /// @param contents the files whose contents do not match the sdist, as found by `verify --quick`
+  /// @param repository the files that differ from the git repository
+  /// @param acceptable whether the user can accept any of the findings with `--accept`
   record UnacceptedFindingsJson(
       List<String> members, List<String> contents, List<String> repository, boolean acceptable) {
     static UnacceptedFindingsJson of(WheelWithPolicyDecisions wheel) {

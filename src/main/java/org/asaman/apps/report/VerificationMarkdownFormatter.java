@@ -104,7 +104,7 @@ public final class VerificationMarkdownFormatter {
     group.hints().forEach(this::appendHint);
   }
 
-  /// Appends a hint as code, because it may name an untrusted file.
+  /// Appends a hint in backticks, so that a malicious file name in the hint cannot inject Markdown.
   private void appendHint(Hint hint) {
     if (hint instanceof Hint.Snippet(String text, List<String> lines)) {
       appendParagraph("Hint: " + formatCodeSpan(text));

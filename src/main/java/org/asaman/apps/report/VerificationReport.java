@@ -23,11 +23,9 @@ import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 /// The content of a verification report, shared by the text, Markdown, SARIF, JSON and HTML
 /// formats.
 ///
-/// @param summaryLines the lines that summarize the whole run
-/// @param summaryHints the advice that belongs to those lines
-/// @param settingsFile the file for which hints suggest settings
-/// @param failures the failing wheels, with detected differences before wheels that could not be
-///   checked
+/// @param summaryHints the hints to print below the summary
+/// @param settingsFile the project's settings file, such as `pyproject.toml`
+/// @param failures the failing wheels, most severe first
 /// @param repositoryComparisons the results of comparing releases with their git repositories, most
 ///   severe first
 public record VerificationReport(
@@ -69,12 +67,14 @@ public record VerificationReport(
         obsoleteAllowEntries);
   }
 
-  /// Returns the summary lines followed by their advice, for formats without `hint:` lines.
+  /// Returns the summary lines and their hints as one list of strings, for the JSON, Markdown and
+  /// SARIF reports.
   public List<String> summaryWithHints() {
     return Stream.concat(summaryLines.stream(), summaryHints.stream().map(Hint::oneLine)).toList();
   }
 
-  /// Returns the failures to display individually, merged by release where possible.
+  /// Returns the failures to list in the report. Wheels of the same release share one entry where
+  /// possible.
   List<WheelsWithSameFindings> mergeFailuresByRelease() {
     // Omit the releases without an sdist if a single summary line already lists them.
     boolean hasMissingSdistSummary = formatMissingSdistSummary().isPresent();
@@ -84,8 +84,8 @@ public record VerificationReport(
             .toList());
   }
 
-  /// Returns one line that lists the releases without an sdist, or empty if there are fewer than
-  /// two.
+  /// Returns a line such as `2 releases have no source distribution: a 1.0, b 2.0`. Returns empty
+  /// for fewer than two releases, which need no summary.
   Optional<String> formatMissingSdistSummary() {
     List<String> names =
         failures.stream()

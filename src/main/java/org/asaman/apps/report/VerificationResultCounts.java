@@ -17,10 +17,11 @@ import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 
 /// The wheel counts of a verification run.
 ///
-/// @param screened the number of wheels that were compared with their sdist without a rebuild
+/// @param screened the number of wheels that were only screened against their sdist, without a
+///   rebuild
 /// @param results the number of wheels with each result, such as `match`
-/// @param byRelease the number of results for each release, including results for files other than
-///   wheels
+/// @param byRelease maps a release, such as `six 1.16.0`, to the number of its checked files,
+///   including sdists
 public record VerificationResultCounts(
     long wheels,
     long failing,

@@ -44,9 +44,10 @@ public final class VerificationSarifFormatter {
   ///
   /// @param risk the execution risk of the affected file, or empty if the alert is about a setting
   private record Alert(SarifRule rule, Optional<FileExecutionRisk> risk, ObjectNode result) {
-    /// Orders alerts by importance, because only the first 5,000 are reported. Alerts about
-    /// weakened settings come first: they do not fail the run, so they would otherwise go
-    /// unnoticed.
+    /// Orders alerts by importance, because only the first 5,000 are reported.
+    ///
+    /// Alerts about settings that make verification less strict come first. Such settings do not
+    /// fail the run, so they would otherwise go unnoticed.
     static final Comparator<Alert> WORST_FIRST =
         Comparator.comparing((Alert alert) -> alert.risk.isPresent())
             .thenComparing(alert -> alert.risk.orElse(FileExecutionRisk.DATA));
@@ -181,10 +182,8 @@ public final class VerificationSarifFormatter {
 
   /// The content of one SARIF result.
   ///
-  /// @param subject the path of the affected file in the archive, or the detail of a failure
-  ///   without a file
-  /// @param distinguishingDetail text that gives findings with the same rule and path different
-  ///   fingerprints
+  /// @param subject what the result is about, usually a file path such as `pkg/a.py`
+  /// @param distinguishingDetail text that tells apart several findings in the same file
   private record AlertContent(
       String subject,
       String distinguishingDetail,
@@ -260,6 +259,8 @@ public final class VerificationSarifFormatter {
   }
 
   /// Sets the fingerprints with which GitHub recognizes the same SARIF result across runs.
+  ///
+  /// @param distinguishingDetail text that tells apart several findings in the same file
   private void putFingerprints(ObjectNode result, String findingHash, String distinguishingDetail) {
     // GitHub reads only `primaryLocationLineHash`. Its default is a hash of the lock file line,
     // which is equal for all findings of a package. Duplicates are numbered as GitHub numbers them.

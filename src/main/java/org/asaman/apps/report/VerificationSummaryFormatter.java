@@ -439,8 +439,8 @@ record VerificationSummaryFormatter(
         "allowed: %s: %s (%s)".formatted(wheel.displayName(), label, allowEntry.reason()));
   }
 
-  /// Adds lines about trusted builders: how many wheels passed on their attestations alone, how
-  /// many lack confirmation, and which builders disagreed.
+  /// Summarizes the signed rebuild results from other machines that the user trusts, such as how
+  /// many wheels they confirmed.
   private void addTrustedBuilderResults() {
     Set<String> agreeingBuilders = new TreeSet<>();
     int attestedOnlyCount = 0;

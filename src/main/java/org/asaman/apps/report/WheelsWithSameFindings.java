@@ -34,9 +34,7 @@ import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 /// A group of wheels from one release that have the same verification result and findings. Reports
 /// show the group as a single entry.
 ///
-/// @param message what went wrong
-/// @param messageDescribesFirstFinding true if the message's summary is the first finding's
-///   headline
+/// @param message the description of the failure
 /// @param findings the findings that the user has not accepted, most severe first
 public record WheelsWithSameFindings(
     List<WheelWithPolicyDecisions> wheels,
@@ -228,7 +226,7 @@ public record WheelsWithSameFindings(
         : message.withDetails(details);
   }
 
-  /// Returns the failure with its causes and hints as one line.
+  /// Returns a one-line description of the failure, including its causes and hints.
   String summary() {
     return repositoryResult()
         .map(GitRepositoryCheckResult::summary)
@@ -239,7 +237,7 @@ public record WheelsWithSameFindings(
     return VerificationMessageFormatter.toSummary(message.withoutHints());
   }
 
-  /// Returns the advice for this failure. [VerificationFailureHints] has the advice for all.
+  /// Returns the hints that tell the user how to fix this failure.
   List<Hint> hints() {
     return message.hints().isEmpty() && !canBeAccepted()
         ? VerificationFixSuggester.findRequiredFix(this).map(Message::hints).orElse(List.of())
@@ -334,14 +332,14 @@ public record WheelsWithSameFindings(
     return decision.status() == PolicyDecisionStatus.UNCONFIRMED;
   }
 
-  /// Returns true if the summary has information that the list of findings lacks, so a report must
-  /// print both.
+  /// Returns true if the failure message says more than the list of differing files, so that a
+  /// report must print both.
   boolean needsFailureMessage() {
     return !messageDescribesFirstFinding() || firstResult().builderResults().isPresent();
   }
 
   /// Returns the result of the comparison with the Git repository, without the findings that the
-  /// user accepted. Returns empty if this report entry is about a different check.
+  /// user accepted. Returns empty if this report entry compares a wheel with its sdist instead.
   Optional<GitRepositoryCheckResult> repositoryResult() {
     return decision.remainingResult() instanceof GitRepositoryCheckResult repositoryResult
         ? Optional.of(repositoryResult)

@@ -13,8 +13,10 @@ record GitRepositoryCheckResultStore(SqlStatementRunner database) {
   private static final String REQUEUE_SQL_PREFIX =
       "update wheel set state = 'queued', attempts = 0, due = :due where state in ('done', 'built') and ";
 
-  /// Saves the result of the Git repository check for a wheel. Does nothing if the wheel is no
-  /// longer assigned to the worker.
+  /// Saves the result of the Git repository check for a wheel.
+  ///
+  /// @param workerId the worker that ran the check; the result is discarded if another worker has
+  ///   since taken over the job
   void saveResult(
       WheelVerificationRow wheel, String workerId, Optional<GitRepositoryCheckResult> checkResult) {
     String json = checkResult.map(GitRepositoryCheckResultJson::serializeWithoutDiffs).orElse("");
@@ -23,8 +25,8 @@ record GitRepositoryCheckResultStore(SqlStatementRunner database) {
         Map.of("json", json, "sha256", wheel.sha256(), "worker", workerId));
   }
 
-  /// Schedules a comparison with the Git repository for each processed file that has not had one.
-  /// Existing verification results are kept.
+  /// Queues the verified wheels and built sdists that have not yet been compared with their Git
+  /// repository. Their existing results are kept.
   void queueUnchecked() {
     database.update(REQUEUE_SQL_PREFIX + "repository = ''", Map.of("due", 0));
   }

@@ -257,7 +257,8 @@ public final class PackageIndexServer implements AutoCloseable {
     }
   }
 
-  /// Closes the connection after a HEAD request or a request with `Connection: close`.
+  /// Works around bugs in the Helidon web server by closing the connection after a HEAD request or
+  /// a request with `Connection: close`.
   private static void closeConnectionIfNeeded(
       FilterChain chain, RoutingRequest request, RoutingResponse response) {
     // Work around two bugs in Helidon 4.5.0: it sends a body in reply to HEAD, and it acknowledges

@@ -155,8 +155,8 @@ final class ServerPackageCatalog {
     return new CachedListing(project.map(this::buildListing), now, now);
   }
 
-  /// Returns a copy of an upstream project page without the parts that are unsafe to pass on to
-  /// installers.
+  /// Returns a copy of an upstream project page that is safe to pass on to installers. For example,
+  /// files with ambiguous names are removed.
   private IndexProjectPage sanitizePage(IndexProjectPage upstreamPage) {
     // Drop files with `%` in their name, because clients decode such names differently. Unless the
     // policy is WARN, also drop the PEP 658 metadata hashes, so that installers read the metadata

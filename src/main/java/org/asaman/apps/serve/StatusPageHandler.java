@@ -47,7 +47,8 @@ record StatusPageHandler(
       "default-src 'none'; style-src 'self' 'unsafe-inline'; script-src 'self'; img-src 'self';"
           + " connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-  /// A named `null` for the optional interceptor argument of the generated HTML templates.
+  /// Passed to the jte HTML templates in place of an optional rendering callback, which this server
+  /// does not need.
   @SuppressWarnings("NullAway") // The generated templates accept null.
   private static final HtmlInterceptor NO_INTERCEPTOR = null;
 

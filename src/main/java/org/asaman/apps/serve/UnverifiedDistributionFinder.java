@@ -63,8 +63,8 @@ record UnverifiedDistributionFinder(
     return reasonsByFile;
   }
 
-  /// Returns a wheel's verification result, or empty if there is none yet. The result may omit the
-  /// per-file details.
+  /// Returns a wheel's verification result, or empty if there is none yet. Loads the per-file
+  /// details only if the verification policy needs them.
   Optional<WheelVerificationResult> loadResult(WheelVerificationRow wheel) {
     // The full report is needed only if the configuration accepts individual findings for this
     // project.

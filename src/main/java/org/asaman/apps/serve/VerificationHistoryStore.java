@@ -20,10 +20,8 @@ record VerificationHistoryStore(
       Instant changedAt,
       String reportJson) {}
 
-  /// Archives the passing results that older, less strict versions of asaman recorded, and queues
-  /// those wheels to be verified again.
-  ///
-  /// @param currentRulesVersion the current version number of the verification logic
+  /// Archives the passing results that were recorded under older, less strict verification rules,
+  /// and queues those wheels to be verified again.
   void archiveOutdatedResults(int currentRulesVersion) {
     Map<String, Integer> parameters = Map.of("rules", currentRulesVersion);
     database.runInTransaction(() -> {

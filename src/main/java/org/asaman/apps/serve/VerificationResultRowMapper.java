@@ -16,8 +16,8 @@ import org.jdbi.v3.core.statement.StatementContext;
 
 /// Converts database rows to wheel verification results.
 ///
-/// @param checksMachineCode whether the server runs with `--machine-code`; if false, machine code
-///   is always reported as unverified
+/// @param checksMachineCode whether this server verifies the native binaries in wheels; if false,
+///   they are reported as unverified even if an earlier run verified them
 record VerificationResultRowMapper(boolean checksMachineCode) {
   WheelMatchLevel parseMatchLevel(String storedValue) {
     return checksMachineCode
@@ -25,7 +25,7 @@ record VerificationResultRowMapper(boolean checksMachineCode) {
         : WheelMatchLevel.parse(storedValue).withoutMachineCodeProof();
   }
 
-  /// Returns the SQL expression that selects a wheel's verification result.
+  /// Returns the SQL expression for a wheel's verification result, for use in a `where` clause.
   String buildResultColumnSql() {
     // Without `--machine-code`, report `equivalent` (machine code verified) as `compiled` (machine
     // code not verified).

@@ -55,8 +55,8 @@ public final class WheelVerificationDatabase implements AutoCloseable {
 
   /// Creates a database that uses the given connection pools.
   ///
-  /// @param writePool the pool for updates; for SQLite it must have only one connection, so that
-  ///   competing writers cannot starve each other
+  /// For SQLite, `writePool` must have only one connection. SQLite allows one writer at a time, and
+  /// connections that compete for its lock can starve.
   private WheelVerificationDatabase(
       HikariDataSource readPool,
       HikariDataSource writePool,
@@ -81,8 +81,8 @@ public final class WheelVerificationDatabase implements AutoCloseable {
   /// Opens a database, and creates or migrates its tables.
   ///
   /// @param location a PostgreSQL JDBC URL, or the path of a SQLite file
-  /// @param checksMachineCode whether the server runs with `--machine-code`; if so, compiled wheels
-  ///   that were verified without that option are queued again
+  /// @param checksMachineCode whether this server verifies the native binaries in wheels; if so,
+  ///   wheels with unchecked binaries are queued again
   public static WheelVerificationDatabase open(String location, boolean checksMachineCode) {
     boolean isPostgres = location.startsWith("jdbc:");
     try {
@@ -350,8 +350,10 @@ where state = 'done' and report not like '%"not-proven"%'
     /// The URL that marks a locally built wheel, which has no upstream download URL.
     static final URI PLACEHOLDER_URL = URI.create("built:here");
 
-    /// Returns an index entry for this wheel. The upload time, `Requires-Python` and yank status
-    /// are copied from the sdist.
+    /// Returns the entry that lists this wheel in the server's package index.
+    ///
+    /// @param sdist the sdist that the wheel was built from; supplies the upload time,
+    ///   `Requires-Python` and yank status
     DistributionFile toDistributionFile(DistributionFile sdist) {
       return new DistributionFile(
           filename,

@@ -23,7 +23,8 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param changedAt the time of the last state change
 /// @param isRequested whether a user asked for the file, for example by downloading it
 /// @param quickCheckFailed whether the wheel could not be rebuilt and also failed `verify --quick`
-/// @param causes the reasons for a mismatch, limited to those that decide whether the wheel passes
+/// @param causes why the wheel differs from its rebuild; holds only the causes that the
+///   verification policy needs, while the full report has all of them
 public record WheelVerificationRow(
     String sha256,
     String project,
@@ -100,16 +101,16 @@ public record WheelVerificationRow(
     }
   }
 
-  /// Fills in this wheel's SHA-256 if the package index lists the wheel without one, so that
-  /// downloads can be checked against the hash. Returns any other file unchanged.
+  /// Adds this row's SHA-256 to a package index entry that has the same file name but no hash, so
+  /// that the download can be checked.
   public DistributionFile addHashIfMissing(DistributionFile indexEntry) {
     return indexEntry.sha256().isEmpty() && indexEntry.filename().equals(filename)
         ? indexEntry.withHash(Hash.sha256(sha256))
         : indexEntry;
   }
 
-  /// Returns the verification summary, followed by the result of the Git repository check if there
-  /// is one.
+  /// Returns the verification summary, followed by the result of comparing the release with its Git
+  /// repository, if available.
   public String formatDetails() {
     return Stream.concat(
             Stream.of(summary),
@@ -125,7 +126,8 @@ public record WheelVerificationRow(
         .collect(Collectors.joining("; "));
   }
 
-  /// Returns the result of the Git repository check, or empty if that check passed or did not run.
+  /// Returns the result of comparing the release with its Git repository, or empty if that
+  /// comparison passed or did not run.
   Optional<GitRepositoryCheckResult> failedRepositoryCheck() {
     return repositoryResult.filter(
         checkResult -> checkResult.status() != GitRepositoryCheckResult.Status.VERIFIED);

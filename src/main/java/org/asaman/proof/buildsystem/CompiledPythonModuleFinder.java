@@ -2,8 +2,8 @@ package org.asaman.proof.buildsystem;
 
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
-/// Guesses which of a project's Python modules are compiled to native extensions by Cython or
-/// mypyc. Verification rejects a native extension that replaces any other Python module.
+/// Guesses which of a project's `.py` files Cython or mypyc compiles. Verification accepts a native
+/// extension in place of a `.py` file only for these files.
 final class CompiledPythonModuleFinder {
   private CompiledPythonModuleFinder() {}
 

@@ -31,9 +31,8 @@ public final class ExpectedNativeBinaries {
   /// running it.
   boolean mayHaveUnknownBinaries;
 
-  /// Records that the build may produce native binaries if the project contains source code in a
-  /// compiled language, such as C or Rust. This is a fallback for build scripts that cannot be
-  /// analyzed.
+  /// Guesses whether the build compiles native binaries, by looking for source files such as `.c`
+  /// or `.rs`. Used when the build scripts cannot be analyzed.
   void inferFromNativeSources(ProjectFileReader projectFiles) {
     mayHaveUnknownBinaries |=
         projectFiles.tree.paths().stream()

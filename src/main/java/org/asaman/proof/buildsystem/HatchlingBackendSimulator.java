@@ -108,8 +108,8 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
         : metadata;
   }
 
-  /// Predicts the wheel contents for a project whose files hatch moved while building the sdist,
-  /// for example from `src/pkg` to `pkg`.
+  /// Predicts the wheel's files from the project's original layout, by undoing the moves that hatch
+  /// made in the sdist (such as `src/pkg` to `pkg`).
   private static void addFilesFromOriginalLayout(
       BuildSimulationContext context,
       TomlTableReader buildSettings,

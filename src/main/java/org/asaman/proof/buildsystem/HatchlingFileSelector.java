@@ -39,8 +39,8 @@ final class HatchlingFileSelector {
   ///
   /// @param settings the `[tool.hatch.build]` table
   /// @param targetName `wheel` or `sdist`
-  /// @param keepAmbiguousFiles true to also select files whose exclusion depends on the version of
-  ///   hatchling's pattern library, `pathspec`
+  /// @param keepAmbiguousFiles true to keep a file if old and new versions of hatchling's
+  ///   `pathspec` library disagree on whether it is excluded
   HatchlingFileSelector(
       BuildSimulationContext context,
       TomlTableReader settings,
@@ -223,7 +223,8 @@ final class HatchlingFileSelector {
 
   /// Finds the files that hatch moved when it built the sdist, for example from `src/pkg` to `pkg`.
   ///
-  /// @param wheelSelector supplies the wheel settings, which still name the original directories
+  /// @param wheelSelector reveals the original directories, through settings such as `packages =
+  ///   ["src/pkg"]`
   /// @return a map from each file's original path to its path in the sdist
   Map<String, String> findRelocatedFiles(HatchlingFileSelector wheelSelector) {
     Set<String> sdistFiles = new HashSet<>(selectFiles().values());

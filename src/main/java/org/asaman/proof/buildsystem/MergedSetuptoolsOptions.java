@@ -27,8 +27,8 @@ final class MergedSetuptoolsOptions {
   private final Map<String, SetupPyExpressionValue> setupCfgOptions = new HashMap<>();
   private final Map<String, SetupPyExpressionValue> pyprojectOptions = new HashMap<>();
 
-  /// Maps package names to the directories where setuptools' package discovery found them. As in
-  /// `package_dir`, the empty name stands for all packages.
+  /// The directory of each automatically discovered package, in the format of setuptools'
+  /// `package_dir` option. For example, `{"": "src"}` means that all packages are in `src`.
   final Map<String, String> discoveredPackageDirs = new HashMap<>();
 
   MergedSetuptoolsOptions(ProjectFileReader projectFiles, TomlTableReader pyproject) {

@@ -110,10 +110,11 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
         : Optional.empty();
   }
 
-  /// Adds the files that one `meson.build` installs or compiles to the predicted wheel.
+  /// Reads one `meson.build`, and records the files that it installs or compiles as expected in the
+  /// wheel.
   ///
-  /// @param guessedWheelFiles the files found in usual package locations such as `src`, keyed by
-  ///   wheel path
+  /// @param guessedWheelFiles the wheel's files as guessed from the directory layout; a fallback
+  ///   for when a file's install directory is unknown
   /// @param listedSources collects the paths passed to `install_sources()`
   /// @return the nested `meson.build` files to analyze next
   private static List<MesonBuildFile> analyzeBuildFile(

@@ -5,7 +5,8 @@ import java.util.List;
 
 /// Matches paths against a glob with `*`, `?`, `[a-z]` and `**`.
 ///
-/// @param projectFiles counts the matching steps and throws at a limit, so that a malicious pattern
+/// @param segments the glob, split at each slash
+/// @param projectFiles enforces a limit on the matching work per project, so that a malicious glob
 ///   cannot hang the process
 record PathGlobMatcher(List<String> segments, ProjectFileReader projectFiles) {
   static boolean containsWildcard(String text) {
@@ -50,7 +51,7 @@ record PathGlobMatcher(List<String> segments, ProjectFileReader projectFiles) {
   /// Returns true if the text matches the wildcard pattern. As in Python's `fnmatch`, `*` also
   /// matches a slash.
   ///
-  /// @param projectFiles limits the number of matching steps
+  /// @param projectFiles enforces a limit on the matching work per project
   static boolean fnmatch(String pattern, String text, ProjectFileReader projectFiles) {
     int patternIndex = 0;
     int indexAfterStar = -1;
@@ -80,8 +81,10 @@ record PathGlobMatcher(List<String> segments, ProjectFileReader projectFiles) {
     return pattern.substring(patternIndex).replace("*", "").isEmpty();
   }
 
-  /// Matches one character against the pattern element at `patternIndex`. Returns the index of the
-  /// next element, or -1 if the character does not match.
+  /// Matches one character against the glob element, such as `?` or `[a-z]`, at `patternIndex`.
+  ///
+  /// @param projectFiles enforces a limit on the matching work per project
+  /// @return the index of the next element, or -1 if the character does not match
   private static int matchCharacter(
       String pattern, int patternIndex, char character, ProjectFileReader projectFiles) {
     char patternChar = pattern.charAt(patternIndex);

@@ -128,8 +128,8 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
 
   /// Returns the files that pdm-backend would package, given its `includes` and `excludes` globs.
   ///
-  /// @param patternPriority decides which glob applies when several globs of one list match the
-  ///   same path
+  /// @param patternPriority breaks ties between overlapping globs, such as the includes `pkg/*` and
+  ///   `pkg/a.py`
   private static Set<String> selectFiles(
       ProjectFileReader projectFiles,
       List<String> includes,
@@ -163,7 +163,7 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
   }
 
   /// Expands the globs, and returns a map from each path to the glob that matched it. If several
-  /// globs match, the one with the highest priority wins.
+  /// globs match a path, keeps the one that `patternPriority` sorts last.
   private static Map<String, String> expandGlobs(
       ProjectFileReader projectFiles, List<String> patterns, Comparator<String> patternPriority) {
     Map<String, String> patternByPath = new HashMap<>();

@@ -176,10 +176,12 @@ final class PoetryMetadataReader {
         .collect(Collectors.joining(" or "));
   }
 
-  /// Returns the requirements that Poetry writes for one dependency, including a copy with an
-  /// `extra == "name"` marker for each given extra.
+  /// Returns the `Requires-Dist` entries that Poetry writes for a dependency, such as `requests;
+  /// extra == "http"`.
   ///
-  /// @param isOptional whether the dependency is declared with `optional = true`
+  /// @param requirements the dependency's entries without `extra` markers
+  /// @param extras the extras that list the dependency
+  /// @param isOptional true if the dependency is installed only through those extras
   private static PartiallyKnownList<DeclaredRequirement> addExtraMarkers(
       PartiallyKnownList<DeclaredRequirement> requirements,
       List<String> extras,

@@ -24,10 +24,10 @@ public final class PredictedWheelContents {
   /// Specifies whether a predicted file must be present in the wheel.
   public enum ExpectedPresence {
     ALWAYS,
-    /// The build settings list the file, but the wheel may still omit it because the project
-    /// customizes the setuptools build.
+    /// The file is listed in the build settings, but is not required, because custom code in a
+    /// setuptools build could leave it out.
     LISTED,
-    /// The wheel must contain the file, unless the wheel omits all Python modules of the file's
+    /// The file is required only if the wheel contains another Python module from the same
     /// directory.
     WITH_FOLDER,
     /// The file may be absent, depending on build code, the platform or the backend version.
@@ -106,8 +106,8 @@ public final class PredictedWheelContents {
     isIncomplete = true;
   }
 
-  /// Allows, but does not require, the wheel to contain further files from the project's package
-  /// directories.
+  /// Records the files in the project's package directories as optional in the wheel. Files that
+  /// are already required stay required.
   ///
   /// @param sourceFilter selects the files by source path
   void addOptionalPackageFiles(ProjectFileReader projectFiles, Predicate<String> sourceFilter) {
@@ -131,8 +131,8 @@ public final class PredictedWheelContents {
     }
   }
 
-  /// Removes optional files from the prediction if Python could import them in place of a required
-  /// module. For example, `foo/__init__.py` would hide `foo.py`.
+  /// Removes optional files that would shadow a required module, as `foo/__init__.py` shadows
+  /// `foo.py`. Otherwise a wheel could replace that module's code and still match the prediction.
   void removeShadowingFiles() {
     Set<String> requiredModules = new HashSet<>();
     files.forEach((path, entry) ->

@@ -64,8 +64,8 @@ public final class ProjectBuildScripts {
     plugins.add(name);
   }
 
-  /// Returns the name of a build script or plugin that may write files during the build, for use in
-  /// hints to the user.
+  /// Returns the name of the first build script or plugin that may write files, such as
+  /// `hatch_build.py`.
   public Optional<String> findFileWritingHook() {
     return Stream.concat(
             entryScripts.stream()
@@ -88,9 +88,8 @@ public final class ProjectBuildScripts {
     return Collections.unmodifiableSet(entryScripts);
   }
 
-  /// Returns true if the build scripts appear to mention the file or directory name.
-  ///
-  /// Even a docstring can match, so a match is no proof that the build uses the file.
+  /// Returns true if the build scripts mention the file or directory name, even if only in a
+  /// docstring. A match is no proof that the build uses the file.
   public boolean mentionsInCodeOrDocs(String name) {
     // Anyone can add a name to a comment. Callers may use this result to reject a file, but must
     // use `mentionsInCode` to allow one.

@@ -191,8 +191,6 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
   }
 
   /// Records that a Python list or dict may have been modified by code that cannot be analyzed.
-  ///
-  /// @param possiblyInsertedValue the value that the code may have inserted
   private void markContentsUnknown(
       SetupPyExpressionValue container, SetupPyExpressionValue possiblyInsertedValue) {
     if (container instanceof ListValue(List<SetupPyExpressionValue> items, _)) {

@@ -18,7 +18,7 @@ sealed interface SetupPyExpressionValue {
   /// A `pathlib.Path` or an open file object.
   record PathValue(String path) implements SetupPyExpressionValue {}
 
-  /// A number, a constant such as `None`, or an imported name such as `os.path.join`.
+  /// A Python name or number, stored as text, such as `None`, `os.path.join` or `42`.
   record Symbol(String name) implements SetupPyExpressionValue {}
 
   /// A value that cannot be determined without running `setup.py`.
@@ -38,16 +38,17 @@ sealed interface SetupPyExpressionValue {
 
   /// A Python list, tuple or set.
   ///
-  /// @param creationBranch identifies the code branch, such as an `if` body, that created the list.
-  ///   An item appended in another branch may be missing, because that branch may not run.
+  /// @param creationBranch an opaque ID of the code branch that created the list; used to detect
+  ///   conditional changes, such as an `append` inside a later `if`
   record ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
       implements SetupPyExpressionValue {}
 
   /// A Python dict with string keys.
   ///
-  /// @param unknownEntrySources values merged into the dict that could not be evaluated, such as
-  ///   `x` in `d.update(x)`
-  /// @param creationBranch identifies the code branch, such as an `if` body, that created the dict
+  /// @param unknownEntrySources values that were merged into the dict but could not be evaluated,
+  ///   such as `x` in `d.update(x)`
+  /// @param creationBranch an opaque ID of the code branch that created the dict; used to detect
+  ///   conditional changes, such as an assignment inside a later `if`
   record DictValue(
       Map<String, SetupPyExpressionValue> entries,
       List<SetupPyExpressionValue> unknownEntrySources,

@@ -44,8 +44,8 @@ final class SetupPyStaticEvaluator {
       Collections.newSetFromMap(new IdentityHashMap<>());
   private SetupPyExpressionValue returnValue = SetupPyConstantValues.ABSENT;
 
-  /// Identifies the branch of `setup.py` that is being evaluated, such as the body of an `if`. Each
-  /// branch is represented by a unique object.
+  /// An opaque ID of the branch of `setup.py` that is being evaluated, such as the body of an `if`.
+  /// The initial value stands for the script's top level.
   Object currentBranch = SetupPyConstantValues.ABSENT;
 
   private int stepCount;

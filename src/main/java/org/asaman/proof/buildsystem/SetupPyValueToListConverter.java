@@ -72,9 +72,9 @@ record SetupPyValueToListConverter(ProjectFileReader projectFiles) {
         : strings;
   }
 
-  /// Applies `entryMapper` to each entry of a Python dict and concatenates the results. If some
-  /// keys could not be determined statically, the mapper is also called with the placeholder key
-  /// `*`.
+  /// Applies `entryMapper` to each entry of a Python dict and concatenates the results. Entries
+  /// that cannot be determined without running `setup.py` are passed as one entry with the key `*`
+  /// and an unknown value.
   <T> PartiallyKnownList<T> flatMapEntries(
       SetupPyExpressionValue dict,
       BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<T>> entryMapper) {
@@ -105,8 +105,8 @@ record SetupPyValueToListConverter(ProjectFileReader projectFiles) {
         Object::equals);
   }
 
-  /// Returns all strings that went into a `setup.py` value. For example, the value of
-  /// `load("requirements.txt")` gives `requirements.txt` even if `load` cannot be evaluated.
+  /// Returns all strings nested in a `setup.py` value, including the arguments of calls that could
+  /// not be evaluated. For example, `load("requirements.txt")` gives `requirements.txt`.
   List<String> collectReachableStrings(SetupPyExpressionValue value) {
     return collectReachableValues(value).stream().flatMap(part -> part.asText().stream()).toList();
   }

@@ -214,10 +214,8 @@ final class SetuptoolsFileSelector {
         optionalPackages.contains(packageName) ? ExpectedPresence.OPTIONAL : presence);
   }
 
-  /// Reads the file globs of a setuptools option such as `package_data`.
-  ///
-  /// @return for each package name (`""` means all packages), a map from each glob to whether its
-  ///   files are required or optional
+  /// Reads a setuptools option such as `package_data`, which maps package names to file globs. The
+  /// name `""` means all packages. Each glob is paired with whether every build uses it.
   private Map<String, Map<String, ExpectedPresence>> readPatternsByPackage(String option) {
     Map<String, Map<String, ExpectedPresence>> patterns = new HashMap<>();
     forEachPossibleItem(
@@ -283,9 +281,6 @@ final class SetuptoolsFileSelector {
   }
 
   /// Predicts the data files that setuptools' `include_package_data` option adds to the wheel.
-  ///
-  /// @param alreadySelectedFiles the source files that other options, such as `packages`, already
-  ///   selected
   private void addManifestData(Set<String> alreadySelectedFiles) {
     Optional<Boolean> includePackageData = options.get("include_package_data").evaluateAsBoolean();
     if (!includePackageData.orElse(true)) {

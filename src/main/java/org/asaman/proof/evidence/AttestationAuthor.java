@@ -27,7 +27,7 @@ public record AttestationAuthor(Optional<SigningKey> signingKey, String program,
     return "urn:asaman:builder:" + key.id();
   }
 
-  /// Returns the version without the program name, such as `1.0.0`.
+  /// Returns asaman's version number, such as `1.0.0`.
   String programVersion() {
     return program.substring(program.indexOf(' ') + 1);
   }

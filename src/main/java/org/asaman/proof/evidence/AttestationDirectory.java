@@ -62,12 +62,10 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
     writeIndexPages(wheel);
   }
 
-  /// Stores an attestation (SLSA provenance) of how a published wheel was rebuilt. If the rebuild
-  /// matches, also stores a summary attestation that the wheel passed; otherwise deletes any
-  /// earlier summary.
+  /// Stores an attestation (SLSA provenance) of how a published wheel was rebuilt. Depending on the
+  /// rebuild's result, also adds or removes the attestation that the wheel passed verification.
   ///
   /// @param recipe the inputs and settings of the rebuild
-  /// @param otherBuilderResults the results that other trusted builders signed for this wheel
   public void addRebuildProvenance(
       RebuildRecipe recipe,
       RebuiltWheelInfo rebuiltWheel,
@@ -115,12 +113,13 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
     write(path, out -> Files.copy(file, out));
   }
 
-  /// Stores an attestation that a published wheel matches its source. If `repositoryCheck` did not
-  /// confirm that the release matches its Git repository, deletes any such attestation instead.
+  /// Stores an attestation that a published wheel passed verification, or deletes that attestation
+  /// if `repositoryCheck` did not succeed.
   ///
   /// @param rebuildResult the result of the local rebuild, if there was one
   /// @param localProvenance the provenance file of that rebuild
-  /// @param otherBuilderResults the results that other trusted builders signed for this wheel
+  /// @param repositoryCheck the result of comparing the release with its Git repository, if that
+  ///   was done
   public void addVerificationSummary(
       WheelName wheel,
       String sha256,

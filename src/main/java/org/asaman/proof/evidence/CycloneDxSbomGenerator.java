@@ -64,8 +64,8 @@ public final class CycloneDxSbomGenerator {
   /// @param version the declared version, or an empty string
   /// @param requirements the declared dependencies, with their extras
   public record Application(String name, String version, List<Requirement> requirements) {
-    /// Reads the application from the `pyproject.toml` in `directory`. Uses `fallbackName` if no
-    /// project name is declared.
+    /// Reads the application's name, version and dependencies from the `pyproject.toml` in
+    /// `directory`. Uses `fallbackName` if no name is declared.
     public static Application fromPyproject(Path directory, String fallbackName) {
       return new Application(
           FirstPartyProjectDetector.readName(directory)

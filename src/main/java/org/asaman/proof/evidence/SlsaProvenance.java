@@ -65,16 +65,14 @@ public record SlsaProvenance(
     }
   }
 
-  /// A published wheel and the result of comparing it with a rebuilt wheel, as recorded in an
-  /// attestation.
+  /// The result of comparing a published wheel with its rebuild, as recorded in an attestation.
   ///
-  /// @param result how closely the wheels match if even minor differences count
+  /// @param result how closely the wheels match
   /// @param summary the differences in one line
-  /// @param lenientResult how closely the wheels match if minor differences are ignored; empty if
+  /// @param lenientResult how closely the wheels match if `minorDifferences` are ignored; empty if
   ///   no better than `result`
-  /// @param minorDifferences the minor differences, one line each
-  /// @param hasDifferentInstructions true if the machine code uses different instructions but was
-  ///   proven to behave the same
+  /// @param hasDifferentInstructions true if the machine code differs but was proven to behave the
+  ///   same
   /// @param rulesVersion the version of asaman's verification rules, or 0 if unknown
   /// @param repositoryCheck the result of comparing the release with its Git repository
   public record PublishedWheelComparison(
@@ -377,8 +375,8 @@ public record SlsaProvenance(
   private static PublishedWheelComparison parseComparison(JsonNode byproducts)
       throws AttestationRejectedException {
     rejectUnless(byproducts.isArray() && byproducts.size() == 1, AttestationRejectionReason.RESULT);
-    // The notes and the repository check are not read back. Users check the Git repository
-    // themselves.
+    // The minor differences and the repository check are not read back. Users check the Git
+    // repository themselves.
     JsonNode byproduct = byproducts.path(0);
     Optional<WheelMatchLevel> result = parseMatchLevel(stringAt(byproduct, "/annotations/result"));
     String sha256 = stringAt(byproduct, "/digest/sha256");

@@ -39,11 +39,10 @@ import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
 
-/// Downloads and validates the signed build results (attestations) that the project's trusted
-/// builders have published for a wheel.
+/// Downloads and validates attestations: signed build results from third-party builders that the
+/// user trusts.
 ///
-/// @param requiredLevel how closely a builder's wheel must match for the result to count as a
-///   confirmation
+/// @param requiredLevel how closely a builder's wheel must match the wheel being verified
 /// @param checksMachineCode true to accept a builder's proof that differing machine code is
 ///   equivalent
 /// @param attestationSink receives the bytes of valid attestations, so that they can be republished
@@ -111,13 +110,13 @@ public record TrustedAttestationFetcher(
     }
   }
 
-  /// The oldest version of asaman's verification rules whose machine code proofs are trusted. Older
-  /// versions wrongly reported some machine code as `equivalent`.
+  /// An attestation's claim that machine code is equivalent is trusted only from this version of
+  /// asaman's verification rules onwards. Older versions made that claim wrongly in some cases.
   private static final int MIN_RULES_FOR_MACHINE_CODE = 9;
 
-  /// The oldest version of asaman's verification rules that is trusted for builds whose build
-  /// dependencies are not locked. Older versions installed whichever build dependencies the wheel's
-  /// producer had recorded, even malicious ones.
+  /// If the user has not locked the build dependencies, an attestation must use at least this
+  /// version of asaman's verification rules. Older versions let the wheel's producer choose the
+  /// build dependencies, even malicious ones.
   private static final int MIN_RULES_FOR_UNLOCKED_BUILD = 10;
 
   /// Identifies the wheel to fetch attestations for, and the inputs that the wheel must have been
@@ -131,7 +130,7 @@ public record TrustedAttestationFetcher(
       String sha256,
       String sdistSha256,
       Optional<ExpectedBuildInputs> expectedInputs) {
-    /// Creates the query for a locally built wheel from its build record.
+    /// Creates a query for attestations about the locally built wheel that `record` describes.
     public static WheelQuery of(BuildRecord record, ExpectedBuildInputs expectedInputs) {
       return new WheelQuery(
           SlsaProvenance.BuildType.BUILD,
@@ -171,9 +170,8 @@ public record TrustedAttestationFetcher(
             .toList());
   }
 
-  /// Downloads a trusted builder's attestations for a wheel, and returns the build result from the
-  /// newest valid one. If none is valid, the returned [BuilderResult] holds no result, only the
-  /// reason for any rejection.
+  /// Downloads a trusted builder's attestations for a wheel, and returns what the newest valid one
+  /// states. If all of them are rejected, the return value gives the reason instead.
   private BuilderResult fetchBuilderResult(
       TrustedBuildersConfig.TrustedBuilder builder, WheelQuery query) {
     String builderName = builder.name();
@@ -242,12 +240,11 @@ public record TrustedAttestationFetcher(
     return problem instanceof Problem.IndexFailed ? message.withoutHints() : message;
   }
 
-  /// Downloads a trusted builder's version of a wheel that differs from the local build, so that
+  /// Downloads the wheel that a trusted builder built, if it differs from the local build, so that
   /// the two can be compared.
   ///
-  /// @param builderResult the builder's signed result for the wheel
-  /// @return the digest of the download in `store`, or empty if the builder has no differing wheel
-  ///   or the download fails
+  /// @return the digest of the download in `store`, or empty if there is no differing wheel or the
+  ///   download fails
   public Optional<Digest> downloadDifferingWheel(
       BuilderResult builderResult, DiskCacheStore store) {
     return builderResult

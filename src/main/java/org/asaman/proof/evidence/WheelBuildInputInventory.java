@@ -28,8 +28,8 @@ import tools.jackson.databind.JsonNode;
 
 /// The build dependencies, Rust crates and native libraries that went into a wheel.
 ///
-/// @param isPublished true if somebody else may have built the wheel, so that only the inputs of a
-///   rebuild can be known
+/// @param isPublished true unless the wheel is known to be a local build. A publisher's real inputs
+///   are unknown, so `packageUrls` can then only describe a rebuild.
 /// @param packageUrls the known inputs, such as `pkg:pypi/setuptools@80.9.0`
 /// @param isComplete true if `packageUrls` lists every input
 /// @param possiblyBundledLibraries the libraries that were available to the build; listed only if
@@ -48,9 +48,6 @@ public record WheelBuildInputInventory(
       Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
 
   /// Lists the build dependencies, Rust crates and native libraries that went into a wheel.
-  ///
-  /// @param usesAuditwheel true if the project runs auditwheel on its wheels, which makes
-  ///   auditwheel a build dependency too
   public static WheelBuildInputInventory of(
       String fileName, SbomWheelEntry wheelWithInputs, boolean usesAuditwheel) {
     SbomPythonPackage wheel = wheelWithInputs.wheel();
@@ -60,6 +57,7 @@ public record WheelBuildInputInventory(
     boolean isPure = WheelName.tryParse(fileName).filter(WheelName::isForAnyPlatform).isPresent();
     List<SbomComponent> embeddedComponents =
         new WheelNativeDependencyScanner(wheelWithInputs).components();
+    // If the project runs auditwheel on its wheels, auditwheel is a build dependency too.
     List<String> packageUrls =
         Stream.of(
                 wheelWithInputs.buildDependencies().stream()

@@ -251,12 +251,11 @@ final class WheelNativeDependencyScanner {
     }
   }
 
-  /// Records that a library was found in one of the wheel's files.
+  /// Records in the SBOM that one of the wheel's files contains a library.
   ///
-  /// @param declaredLibraries the libraries already listed for the wheel; one with a matching name
-  ///   is reused
-  /// @param mayAddComponent true to add an unlisted library as a new SBOM component, false to
-  ///   ignore it
+  /// @param declaredLibraries the libraries that the SBOM already lists for the wheel
+  /// @param mayAddComponent true to add the library if it is not listed yet, false to ignore it in
+  ///   that case
   private void addOccurrence(
       LibraryOccurrence occurrence,
       List<SbomComponent> declaredLibraries,

@@ -62,8 +62,7 @@ public final class BaselineLockFileReader {
 
   /// Creates a reader for the lock files as they were at `baseline`.
   ///
-  /// @param commandLineSelection the dependency groups and extras given on the command line; those
-  ///   from a settings file must not be included
+  /// @param commandLineSelection the dependency groups and extras given on the command line
   /// @param otherPlatformReleases the releases in the current lock files that are installed only on
   ///   other platforms
   public BaselineLockFileReader(
@@ -254,6 +253,8 @@ public final class BaselineLockFileReader {
   }
 
   private InterpreterFilteredRequirements readRequirements(Path file, VerificationConfig settings) {
+    // The baseline's own settings add groups and extras here, so `commandLineSelection` must not
+    // include any from the current settings.
     GroupAndExtraSelection effectiveSelection =
         commandLineSelection.withAll(
             settings.isEnabled(BooleanVerificationSetting.ALL_GROUPS),
@@ -278,8 +279,10 @@ public final class BaselineLockFileReader {
         : input;
   }
 
-  /// Returns true if a requirement from the earlier lock file is still installed only on platforms
-  /// other than this one.
+  /// Returns true if the current lock files install the release in `baselineLine` only on other
+  /// platforms.
+  ///
+  /// @param baselineLine a requirement from the earlier lock file
   private boolean isStillForOtherPlatform(RequirementLine baselineLine) {
     // A package that now applies to this platform counts as new, because it could not be rebuilt
     // here before.

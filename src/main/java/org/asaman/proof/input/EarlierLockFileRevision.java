@@ -50,9 +50,10 @@ public record EarlierLockFileRevision(String reference, Map<String, String> envi
 
   /// An earlier version of a lock or requirements file.
   ///
-  /// @param file the path of the earlier version; does not exist if the revision lacks the file
-  /// @param root the temporary directory into which the revision's files are extracted
-  /// @param revision empty if the user named an older file instead of a git revision
+  /// @param file the path of the earlier version; may not exist if the file was added later
+  /// @param root the temporary directory that holds the files extracted from Git
+  /// @param revision the Git revision that the file comes from, or empty if the user supplied the
+  ///   file directly
   public record FileSnapshot(Path file, Path root, Optional<LocalGitRevision> revision) {
     /// Rewrites the paths in `text` that point into the temporary copy of the revision, so that
     /// they point into the git working tree.
@@ -85,11 +86,9 @@ public record EarlierLockFileRevision(String reference, Map<String, String> envi
       return readSettingsBeside(ProjectDependencyFiles.settingsLookupPath(file));
     }
 
-    /// Reads `asaman.toml` or `pyproject.toml` as it was in the earlier Git revision. Any patch
-    /// files that the settings list are extracted from that revision too.
-    ///
-    /// @param extractedFile any file in the same directory as the settings, inside the temporary
-    ///   copy of the revision
+    /// Reads the `asaman.toml` or `pyproject.toml` in the same directory as `extractedFile`, a file
+    /// extracted from an earlier Git revision. Also extracts any patch files that those settings
+    /// list.
     public ProjectConfig readSettingsBeside(Path extractedFile) {
       for (String name : List.of("asaman.toml", "pyproject.toml")) {
         Path path = extractedFile.resolveSibling(name);
@@ -195,7 +194,8 @@ public record EarlierLockFileRevision(String reference, Map<String, String> envi
         .isPresent();
   }
 
-  /// Returns true if the `--since` argument names a file but may have been meant as a Git revision.
+  /// Returns true if the `--since` argument names a file but may have been meant as a Git revision,
+  /// as with a file named `main`.
   private boolean mayMeanRevision() {
     // If a clone lacks the branch `main`, a malicious change could add a file named `main`.
     // `--since main` would then skip every package that the attacker lists in that file.
@@ -235,8 +235,8 @@ public record EarlierLockFileRevision(String reference, Map<String, String> envi
     return Hint.of("to use the file, pass `--since ./" + reference + "`");
   }
 
-  /// Returns a snapshot for `olderFile`, an older copy of the lock or requirements file
-  /// `currentFile`.
+  /// Prepares an older copy of a lock or requirements file, such as `uv.lock.old`, for comparison
+  /// with `currentFile`. Throws if both are the same file.
   private FileSnapshot prepareOlderFile(Path olderFile, Path currentFile, Path scratchDirectory)
       throws IOException {
     throwUsageIf(
@@ -244,7 +244,7 @@ public record EarlierLockFileRevision(String reference, Map<String, String> envi
         "`--since " + reference + "` would compare the file to verify with itself",
         Hint.of("pass an older copy of the file, or a git revision"));
     // The file name determines the lock format, so copy a file such as `uv.lock.old` to the name of
-    // `input`.
+    // `currentFile`.
     boolean needsLockFileName =
         DependencyFileReader.isLock(currentFile)
             && !DependencyFileReader.isLock(olderFile)

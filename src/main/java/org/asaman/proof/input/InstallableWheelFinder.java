@@ -69,7 +69,7 @@ public record InstallableWheelFinder(
   /// The wheels to verify for one dependency. If `wheels` and `missing` are both empty, an
   /// installer would build the sdist.
   ///
-  /// @param leftOut the skipped files, such as wheels for other platforms
+  /// @param leftOut the files that will not be verified, such as wheels for other platforms
   /// @param missing the files that should be verified but are not available from the index
   /// @param yanked the index's reason for each yanked wheel, keyed by file name
   public record WheelSelection(
@@ -188,8 +188,8 @@ public record InstallableWheelFinder(
         findLockedUploadTime(wheel, dependency));
   }
 
-  /// Returns the extra sdists in the lock file that go unverified because `wheels` are compared
-  /// with a different sdist.
+  /// Returns the locked sdists that no wheel is compared with. For example, if a release has both a
+  /// `.tar.gz` and a `.zip` sdist, only one of them is used.
   private static Stream<VerificationScope.SkippedItem> findUncomparedSdists(
       List<DistributionFile> wheels, List<DistributionFile> files, DependencyToVerify dependency) {
     // These sdists must be reported, because an installer may build any locked sdist when no wheel
@@ -339,8 +339,8 @@ public record InstallableWheelFinder(
     return file.sha256().orElseGet(() -> indexClient.download(file, List.of(), store).hash());
   }
 
-  /// Downloads the file and returns it with the hashes of its content added. Skips the download if
-  /// the SHA-256 from the index is enough to tell whether the lock file allows the file.
+  /// Returns `file` with the hashes needed to check it against the lock file. If the index's
+  /// SHA-256 is not enough, downloads the file to compute them.
   private DistributionFile withComputedHashes(
       DistributionFile file, DependencyToVerify dependency) {
     Set<String> algorithms = new TreeSet<>(Set.of("sha256"));

@@ -20,10 +20,10 @@ import org.asaman.proof.result.LoosenedSettingsReport;
 ///
 /// @param loosenedSettings the verification settings that have become less strict since the
 ///   baseline
-/// @param skippableDependencies the baseline's dependencies that may be skipped if unchanged
-/// @param baselineLines all requirements of the baseline
-/// @param skippableUrlLines the baseline's requirements against which Git and URL dependencies are
-///   compared
+/// @param skippableDependencies a dependency from an index is skipped if it matches one of these
+/// @param baselineLines all requirements of the baseline, used to look up a package's previous
+///   version
+/// @param skippableUrlLines a Git or URL dependency is skipped if it matches one of these
 public record LockFileChangeDetector(
     LoosenedSettingsReport loosenedSettings,
     List<DependencyToVerify> skippableDependencies,

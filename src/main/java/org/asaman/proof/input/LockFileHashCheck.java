@@ -23,18 +23,16 @@ import org.asaman.proof.result.VerificationScope;
 ///
 /// @param unavailableFiles the locked files that should be verified but that the index lacks
 /// @param otherPlatformWheels the locked wheels for other platforms that the index lacks
-/// @param surplusHashes the locked hashes that are left over after every installable wheel on the
-///   index was matched
+/// @param surplusHashes the unmatched hashes that only cause a warning, because every installable
+///   wheel on the index has a locked hash
 record LockFileHashCheck(
     List<UnavailableDistributionFile> unavailableFiles,
     List<String> otherPlatformWheels,
     List<Hash> surplusHashes) {
-  /// Compares a dependency's locked hashes with the `indexFiles` on the index. Throws on a
-  /// contradiction, such as a file whose hash differs from the locked one.
+  /// Compares a dependency's locked hashes with the files on the index. Throws if a locked file
+  /// appears to have been replaced or renamed.
   ///
-  /// @param unconfiguredIndex present if the lock file names an index other than the configured
-  ///   ones. A different hash is then no contradiction, because `indexFiles` come from another
-  ///   index.
+  /// @param unconfiguredIndex the index that the lock file names, if the user has not configured it
   static LockFileHashCheck check(
       DependencyToVerify dependency,
       List<DistributionFile> indexFiles,
@@ -54,6 +52,8 @@ record LockFileHashCheck(
         continue;
       }
       boolean isRenamed = indexFiles.stream().anyMatch(file -> file.hasAnyHash(lockedHashes));
+      // If the lock file names an unconfigured index, a different hash is no error, because
+      // `indexFiles` come from another index.
       boolean isReplaced =
           !sameNameFiles.isEmpty()
               && sameNameFiles.stream().noneMatch(file -> file.mayHaveAnyHash(lockedHashes));

@@ -52,8 +52,8 @@ final class OtherPlatformRequirementFinder {
         DependencyToVerify.of(line).map(DependencyToVerify::release));
   }
 
-  /// Returns one copy of the requirement for each version that the file's constraints pin, or the
-  /// original requirement if none is pinned.
+  /// Pins a requirement to each version that the file's constraints give for it, such as `foo==1`
+  /// on Linux and `foo==2` on Windows. Returns the requirement unchanged if no constraint pins it.
   private static Stream<RequirementLine> applyEachConstraint(
       RequirementLine line, RequirementsFile file) {
     List<RequirementLine> pinnedLines = new ArrayList<>();

@@ -41,10 +41,12 @@ final class ProjectSettingsComparer {
   private final Set<ProjectName> packagesWithRevokedAcceptance;
   private final List<LoosenedVerificationSetting> loosenedSettings = new ArrayList<>();
 
-  /// Compares the two configurations and records each setting that became less strict.
+  /// Compares a project's earlier and current settings, and records each setting that became less
+  /// strict.
   ///
-  /// @param toWorkingTreePaths rewrites the paths in `baselineConfig`, which point into a temporary
-  ///   checkout, to paths in the working tree
+  /// @param baselineConfig the earlier settings, read from a temporary Git checkout
+  /// @param toWorkingTreePaths converts paths in that checkout to paths in the working tree, so
+  ///   that they can be compared
   ProjectSettingsComparer(
       ProjectConfig baselineConfig,
       ProjectConfig currentConfig,
@@ -175,8 +177,8 @@ final class ProjectSettingsComparer {
         .forEach(flag -> recordLoosenedSetting(Kind.ofDisabledOption(flag), "", "", ""));
   }
 
-  /// Returns the entries of the `allow` list in `settings` that tolerate a verification failure
-  /// that `otherSettings` does not.
+  /// Returns the exemptions that `settings` grants and `otherSettings` does not. An exemption is an
+  /// entry in the `allow` setting, which tolerates a package's verification failure.
   private static Stream<VerificationConfig.AllowEntry> findExemptionsOnlyIn(
       VerificationConfig settings, VerificationConfig otherSettings) {
     return settings.allow().stream()

@@ -37,7 +37,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
 
   /// Selects which wheels of a release to verify.
   public enum WheelFilter {
-    /// Every wheel that an installer could pick on this platform.
+    /// All wheels, pure or native, that some installer could pick as the best match for this
+    /// platform.
     BEST,
     /// Only pure Python wheels, which run on every platform.
     PURE,
@@ -255,8 +256,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         false);
   }
 
-  /// Returns `file` as a downloadable file, or throws if the index does not list the same name and
-  /// hash.
+  /// Checks that the index lists a file with the same name and hash as `file`, and throws
+  /// otherwise. Returns the name, URL and hash needed to download the file.
   private static DistributionFile requireOnIndex(
       RebuildRecipe.PublishedFile file, List<DistributionFile> indexFiles) {
     // A `.recipe.json` file can name any URL. Only the index shows that a file belongs to the

@@ -56,9 +56,9 @@ public record SkippedRequirementCollector(
                         .noneMatch(RequirementsReader::isGeneratedByResolver));
   }
 
-  /// Returns the user's own projects that the requirements files list, such as `-e .`. Unlike a
-  /// lock file, a requirements file may omit the dependencies of these projects.
+  /// Returns the user's own projects that the requirements files list, such as `-e .`.
   private List<String> listWorkspaceProjects() {
+    // Ignore lock files. Only a requirements file can list a project but omit its dependencies.
     return inputs.stream()
         .filter(input -> !DependencyFileReader.isLock(input.path()))
         .flatMap(input -> input.file().lines().stream())
@@ -68,10 +68,11 @@ public record SkippedRequirementCollector(
         .toList();
   }
 
-  /// Returns a report of everything that was not verified, and warns about skipped groups and
-  /// unlisted dependencies.
+  /// Returns a report of everything that was not verified. Also warns about skipped dependency
+  /// groups, and about dependencies that the requirements files omit.
   ///
-  /// @param skippedFiles the files that were skipped within the verified releases
+  /// @param skippedFiles individual files that were not verified, such as wheels for other
+  ///   platforms
   public VerificationScope reportSkippedItems(
       List<WheelVerificationResult> results, List<VerificationScope.SkippedItem> skippedFiles) {
     List<DistributionFileId> artifacts =

@@ -6,9 +6,9 @@ import org.asaman.proof.result.WheelVerificationResult;
 
 /// The results of inspecting the files that `asaman sync` wrote.
 ///
-/// @param wheels the wheels that were found, which are verified next
+/// @param wheels the wheels that were found and still need to be verified
 /// @param fileFailures a failure for each output file that is missing, outdated or unexpected
-/// @param skippedItems lists the packages and files that were skipped
+/// @param skippedItems the packages and files that will not be verified
 public record SyncCommandFileCheckResults(
     List<WheelsFromSyncCommand> wheels,
     List<WheelVerificationResult> fileFailures,

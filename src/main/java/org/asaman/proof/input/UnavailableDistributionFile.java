@@ -20,7 +20,8 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// the file, or it is a wheel with an invalid name.
 ///
 /// @param filename empty if the lock file lists only hashes, without file names
-/// @param origin the index that the lock file names, if the user has not configured it
+/// @param origin the index that the file comes from according to the lock file; present only if the
+///   user has not configured that index
 public record UnavailableDistributionFile(
     String filename, List<Hash> hashes, Optional<LockedPackageIndex> origin) {
   static boolean isValidName(String filename) {

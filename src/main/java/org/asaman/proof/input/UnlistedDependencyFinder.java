@@ -35,8 +35,9 @@ public record UnlistedDependencyFinder(
 
   private record ProjectWithExtras(ProjectName name, Set<String> extras) {}
 
-  /// Returns a map from each dependency that is missing from `listedRequirements` to one project
-  /// that requires it.
+  /// Finds the packages that the wheels require but the requirements files do not list.
+  ///
+  /// @return a map from each unlisted package to one package that requires it
   SortedMap<ProjectName, ProjectName> find(
       List<RequirementLine> listedRequirements, List<DistributionFileId> wheels) {
     Map<String, List<DistributionFileId>> wheelsByProject =

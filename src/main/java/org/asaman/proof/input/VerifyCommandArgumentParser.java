@@ -220,8 +220,8 @@ public final class VerifyCommandArgumentParser {
     }
   }
 
-  /// Adds a local wheel to one of two lists: `asamanBuiltWheels` if asaman's record of the build is
-  /// next to the wheel, and `otherWheels` otherwise.
+  /// Adds the wheel at `path` to `asamanBuiltWheels` if asaman's `.build.json` file is next to the
+  /// wheel, and to `otherWheels` otherwise.
   ///
   /// @param isExplicitlyNamed true if the user named the wheel file itself rather than its
   ///   directory

@@ -162,15 +162,16 @@ public record VerifyTargets(
         resolvedInputs);
   }
 
-  /// Returns a test for whether a package name may appear in a lock or requirements file that this
-  /// run did not read. [VerifyTargetsResolver] must have run first.
+  /// Returns a predicate that tests whether a package may be listed in one of the project's other
+  /// lock or requirements files, which this run did not read.
   ///
-  /// @param projectFile a file in the project directory, such as `pyproject.toml`
+  /// @param projectFile any file in the project directory, such as `pyproject.toml`
   public Predicate<ProjectName> mayBeListedInUnreadFiles(Path projectFile) {
     if (dependencyFiles.isEmpty() || !pipedFiles.isEmpty()) {
       return _ -> true;
     }
     Path directory = projectFile.resolveSibling("");
+    // VerifyTargetsResolver must have run first, because it records which files were read.
     String unreadFilesText =
         Stream.of(
                 ProjectDependencyFiles.glob(directory, "*.{txt,in,lock}"),

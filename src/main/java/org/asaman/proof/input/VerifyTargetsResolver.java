@@ -74,8 +74,8 @@ public final class VerifyTargetsResolver {
             otherPlatformReleases, noBinaryProjects, requirementsByFile, readFiles, baselineDiff));
   }
 
-  /// Adds the dependencies from the lock and requirements files, and the newest release of each
-  /// project that was named without a version.
+  /// Collects the releases to verify from the lock and requirements files. For a package named on
+  /// the command line without a version, selects the newest release.
   public void resolve(WheelBuildService.RebuildSession session, ProgressListener listener) {
     for (ProjectName name : targets.unversionedProjects()) {
       Release release = NewestReleaseFinder.find(name, session.index(), session.python());
@@ -132,8 +132,8 @@ public final class VerifyTargetsResolver {
     noBinaryProjects.removeAll(projectsUsingWheels);
   }
 
-  /// Returns true if the file uses `--only-binary` or `:none:`. pip merges the options of all its
-  /// input files, so these options can cancel another file's `--no-binary`.
+  /// Returns true if this requirements file may cancel another file's `--no-binary`, through
+  /// `--only-binary` or `--no-binary :none:`. pip merges the options of all its input files.
   private static boolean mayOverrideNoBinary(InterpreterFilteredRequirements input) {
     return input.file().optionLines().stream()
         .flatMap(line -> line.options().stream())
@@ -141,7 +141,7 @@ public final class VerifyTargetsResolver {
             optionUse.option() == PipOption.ONLY_BINARY || optionUse.value().contains(":none:"));
   }
 
-  /// Adds the dependencies whose environment markers select only other platforms or Python
+  /// Extends the verification to dependencies that are installed only on other platforms or Python
   /// versions.
   public void addOtherPlatforms(
       List<InterpreterFilteredRequirements> inputs, GroupAndExtraSelection selection) {

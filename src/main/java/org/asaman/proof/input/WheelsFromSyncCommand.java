@@ -31,8 +31,8 @@ public record WheelsFromSyncCommand(
 
   /// A published wheel that is used instead of a local build because of `only-binary`.
   ///
-  /// @param isNamedInSettings true if the project's settings ask for the published wheel, false if
-  ///   only asaman's lock file does
+  /// @param isNamedInSettings true if `only-binary` is set for this package in the project's
+  ///   settings, and not merely recorded in asaman's lock file
   /// @param canRebuild false if the wheel is compiled for another CPU architecture; its files are
   ///   then only compared with the sdist
   public record OnlyBinaryWheel(

@@ -34,7 +34,8 @@ public record ArchiveDifference(
     }
   }
 
-  /// Returns a key that identifies where the archives differ, regardless of the differing values.
+  /// Returns a key for removing duplicate differences, made of the kind, file and location, such as
+  /// `text a.py line 12`.
   public String locationKey() {
     return kind + " " + member + " " + place;
   }

@@ -55,8 +55,8 @@ public record DependencyToVerify(
         .map(version -> new Release(requirement.name(), version));
   }
 
-  /// Returns a key for removing duplicate dependencies. The key ignores where a dependency is
-  /// listed.
+  /// Returns a key that is equal for duplicates of this dependency, even if they come from
+  /// different requirements files.
   public List<?> deduplicationKey() {
     return List.of(release, Set.copyOf(hashes), files, index);
   }

@@ -11,7 +11,7 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 
 /// Selects the most relevant lines of a differing file, to show as a short preview in reports.
 public final class DiffPreviewSelector {
-  /// The maximum number of preview lines per finding that the JSON report stores for the web page.
+  /// The maximum number of lines in the JSON report's preview of one differing file.
   public static final int MAX_LINES_IN_JSON = 6;
 
   private static final int MAX_LINE_CHARS = 200;

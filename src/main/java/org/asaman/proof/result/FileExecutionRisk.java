@@ -78,8 +78,10 @@ public enum FileExecutionRisk {
   }
 
   /// Returns true if the path might belong to tests or samples, including less common names such as
-  /// `fixtures/`. Use this broad match where overlooking a test file would be unsafe.
+  /// `fixtures/`.
   public static boolean mayBeTestOrSample(String path) {
+    // Match broadly, because an overlooked test file could be accepted as the source of an
+    // installed file.
     return isTestOrSample(path.toLowerCase(Locale.ROOT))
         || BROAD_TEST_OR_SAMPLE_PATTERN.matcher(path).find();
   }

@@ -18,7 +18,8 @@ public enum FindingCategory {
   ENTRY_POINTS,
   /// The published wheel declares different dependencies.
   REQUIREMENTS,
-  /// The published wheel contains a file from the sdist that the rebuild omits or modifies.
+  /// The published wheel has a file copied from the sdist, but the rebuilt wheel has no such copy:
+  /// the build leaves the file out or rewrites it.
   MORE_FILES,
   /// The published wheel lacks a file or some lines that the rebuilt wheel has.
   LESS,
@@ -28,7 +29,7 @@ public enum FindingCategory {
   /// The published machine code differs in bytes from the rebuild, but has the same instructions
   /// and data.
   EQUIVALENT,
-  /// A difference that is classified as harmless and reported as an informational note.
+  /// A harmless difference. It is shown to the user, but by default does not fail verification.
   INERT,
   /// A file differs between the two wheels only by gzip compression.
   COMPRESSED,

@@ -1,11 +1,12 @@
 package org.asaman.proof.result;
 
-/// Identifies a reported difference by file path and content. A difference that the user accepted
-/// is therefore reported again if the file changes.
+/// Identifies a reported difference by file path and content hashes. A difference that the user
+/// accepted is therefore reported again if the file changes.
 ///
-/// @param path the file path, without the version in `.dist-info` and `.data`, so that the path is
-///   stable across releases
-/// @param sha256 the hash of the published content (a file, requirements or entry points); empty if
+/// @param path the file path, with any version removed from `.dist-info` and `.data` directory
+///   names so that it is stable across releases
+/// @param sha256 the hash of the published file (or of its requirements or entry points); empty if
 ///   the file is missing
-/// @param source the SHA-256 of the corresponding source content; empty if there is none
+/// @param source the matching hash from the rebuilt wheel, sdist or commit; empty if the file is
+///   missing there
 public record FindingFingerprint(String path, String sha256, String source) {}

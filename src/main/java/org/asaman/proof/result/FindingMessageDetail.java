@@ -8,22 +8,23 @@ public sealed interface FindingMessageDetail {
   /// The first line that is in the published file but not in the expected file.
   record AddedLine(String text) implements FindingMessageDetail {}
 
-  /// The path of a file related to the reported file: its original in the source, or another file
-  /// that installs to the same location.
+  /// The path of a second file that a finding's message mentions, such as the sdist file that a
+  /// wheel file was copied from.
   record RelatedFilePath(String text) implements FindingMessageDetail {}
 
   /// A requirement, entry point or setting that differs between the published package and its
   /// source.
   record ChangedDeclaration(String text) implements FindingMessageDetail {}
 
-  /// A capability that the published file has but the rebuild or previous release lacks, such as
-  /// loading an additional library.
+  /// Describes something that the published file can do but the rebuilt file or previous release
+  /// cannot, such as loading an additional library.
   record NewCapability(String text) implements FindingMessageDetail {}
 
   /// The name of a trusted builder whose rebuild produced a different file.
   record BuilderName(String text) implements FindingMessageDetail {}
 
-  /// The name of the rule that classifies a file's difference as harmless, such as `version-file`.
+  /// The name of the rule that judged a difference harmless, such as `version-file` for a generated
+  /// `_version.py`.
   record HarmlessDifferenceRuleName(String text) implements FindingMessageDetail {}
 
   /// A free-text explanation, such as the reason why a file could not be checked.

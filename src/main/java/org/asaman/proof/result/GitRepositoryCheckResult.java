@@ -129,14 +129,16 @@ public record GitRepositoryCheckResult(
     private static final String NO_EARLIER_REPOSITORY_SUFFIX =
         " names none; if it is the right one, add it to [tool.asaman.verify.repositories]";
 
-    /// Creates the problem that an earlier version of the package names no repository.
+    /// Creates the problem for a repository URL that cannot be confirmed, because the package's
+    /// `earlierVersion` lists no repository to compare with.
     public static RepositoryProblem ofUnconfirmedRepository(Version earlierVersion) {
       return new RepositoryProblem(
           ProblemReason.NEW_REPOSITORY, earlierVersion + NO_EARLIER_REPOSITORY_SUFFIX);
     }
 
-    /// Returns the problem and its cause. The report adds hints that suit the user's settings file.
+    /// Returns the error message for this problem.
     public Message message() {
+      // Add no hints here. The report adds them, because they depend on the user's settings file.
       Message message = Message.of(reason.description);
       return detail.isEmpty()
           ? message

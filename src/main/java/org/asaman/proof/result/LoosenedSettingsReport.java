@@ -2,8 +2,9 @@ package org.asaman.proof.result;
 
 import java.util.List;
 
-/// The verification settings that became less strict since the baseline given with `--since`.
+/// The verification settings that are less strict now than in the earlier revision given with
+/// `--since`.
 ///
-/// @param reference the baseline as the user typed it: a Git revision or a file
+/// @param reference the value of `--since`: a Git revision such as `origin/main`, or a file
 public record LoosenedSettingsReport(
     String reference, List<LoosenedVerificationSetting> settings) {}

@@ -12,12 +12,13 @@ import org.asaman.proof.compare.machinecode.PublishedOrRebuiltFile;
 ///
 /// @param cause the reason why the proof failed; empty on success
 /// @param where the function, section or field at which the proof failed
-/// @param side the binary that could not be read, if any
-/// @param equal the number of equivalent functions
-/// @param rewritten the number of equivalent functions that use different instructions
-/// @param functions the number of functions in the rebuilt binary, which are the project's own code
+/// @param side which binary could not be read, if any
+/// @param equal the number of functions proven equivalent
+/// @param rewritten how many of the equivalent functions use different instructions
+/// @param functions the total number of functions in the rebuilt binary
 /// @param additional the number of functions found only in the published binary
-/// @param libraries the known libraries found only in the published binary
+/// @param libraries the statically linked libraries, such as libstdc++, detected only in the
+///   published binary
 public record MachineCodeEquivalenceReport(
     Optional<ElfEquivalenceResult.Cause> cause,
     String where,

@@ -4,11 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.config.VerificationResultLabel;
 
-/// The result of comparing a wheel's files with its sdist without building, as `asaman verify
-/// --quick` does.
+/// The result of `verify --quick`, which compares a wheel's files with its sdist without building.
 ///
 /// @param findings the differences between the wheel and the sdist
-/// @param memberSources the source of each file in the wheel
+/// @param memberSources where in the sdist each file of the wheel comes from
 /// @param hasDynamicFileList true if a build script decides which files go into the wheel, so the
 ///   list cannot be predicted exactly
 /// @param buildHook the build script or plugin that may generate files

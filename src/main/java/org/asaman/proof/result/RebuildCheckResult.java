@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.Message;
 
-/// The result of comparing a wheel with the expected wheel, which is usually a rebuild from source.
+/// The result of comparing a wheel with a reference copy, usually one rebuilt from source.
 ///
-/// @param summary a one-line description, which is included in signed results
-/// @param passesWithNotes true if the wheel passes despite harmless differences. This flag cannot
-///   be derived from `findings`, which the server omits when listing results
+/// @param summary a one-line description, which is also written to signed attestations
+/// @param timestampsCopied true if the wheels match except for file timestamps
+/// @param passesWithNotes true if the wheel passes despite harmless differences. Stored separately
+///   because `asaman serve` lists results without their `findings`
 public record RebuildCheckResult(
     WheelMatchLevel matchLevel,
     String summary,

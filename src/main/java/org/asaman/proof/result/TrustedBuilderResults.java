@@ -38,7 +38,9 @@ public record TrustedBuilderResults(
           List<VerificationResultCause> causes,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refused) {}
 
-  /// A file in a builder's attestation directory. The path is relative to that directory.
+  /// A file that a trusted builder published: a signed attestation or a rebuilt wheel.
+  ///
+  /// @param path the path relative to the directory in which the builder publishes its results
   public record AttestationStoreFile(String path, String sha256) {}
 
   /// Returns a copy that includes the result of this machine's rebuild. This machine counts as one
@@ -80,10 +82,10 @@ public record TrustedBuilderResults(
             builderResult.builder().equals(TrustedBuildersConfig.LOCAL_BUILDER_NAME));
   }
 
-  /// Returns a summary such as `confirmed by 1 of 2 builders (alice)`, followed by the reasons of
-  /// builders that disagree. A local mismatch is omitted, because reports show it separately.
+  /// Returns a summary such as `confirmed by 1 of 2 builders (alice); bob: REASON`.
   @Override
   public String toString() {
+    // A mismatch on this machine is omitted, because reports show it separately.
     StringBuilder text = new StringBuilder();
     text.append("confirmed by ").append(confirmingResults().size());
     text.append(" of ").append(quorum).append(" builders");
@@ -98,8 +100,8 @@ public record TrustedBuilderResults(
     return text.toString();
   }
 
-  /// Groups the other builders that did not confirm the wheel by their reason. Each map value is a
-  /// list of names, such as `alice, bob`.
+  /// Maps each reason for not confirming the wheel to the names of the remote builders with that
+  /// reason, such as `alice, bob`.
   public SortedMap<String, String> groupDisagreeingBuildersByReason() {
     return groupDisagreeingBuildersByReason(_ -> true);
   }

@@ -48,8 +48,9 @@ public record VerificationErrorClassification(
         cause, problem instanceof Problem.BadWheel || problem instanceof Problem.HashMismatch);
   }
 
-  /// Converts an exception into a [Problem] of one release, so that the run can continue with other
-  /// releases. Cancellations and machine setup errors are rethrown.
+  /// Converts an exception thrown while verifying `release` into a reportable [Problem], so that
+  /// the run can continue with other releases. Rethrows cancellations and errors in this machine's
+  /// setup.
   public static Problem toReleaseProblem(Release release, Throwable error) {
     return switch (error) {
       case MachineSetupException setupError -> throw setupError;
@@ -71,7 +72,8 @@ public record VerificationErrorClassification(
     };
   }
 
-  /// Describes the classified problem for a report line that already names the release.
+  /// Returns the error message to print after a release's name, such as `has no source distribution
+  /// ...`.
   public Message describe(Problem problem) {
     return cause == VerificationResultCause.NO_SDIST && problem instanceof Problem.NotFound notFound
         ? Message.of("has no source distribution " + notFound.location())
@@ -84,7 +86,8 @@ public record VerificationErrorClassification(
     return createResult(release, message, message.withoutHints().lines());
   }
 
-  /// Creates the result for a release that [#cause] alone explains.
+  /// Creates the result for a release that could not be verified, with the standard description of
+  /// the error's cause as the message.
   public WheelVerificationResult toVerificationResult(Release release) {
     return createResult(release, Message.of(cause.description()), List.of());
   }

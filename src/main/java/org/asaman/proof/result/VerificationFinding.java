@@ -62,7 +62,7 @@ public record VerificationFinding(
         Optional.empty());
   }
 
-  /// Creates a finding for a published file that has no counterpart to compare with.
+  /// Creates a finding for a file that exists only in the published archive.
   public static VerificationFinding of(FindingType type, String path) {
     return new VerificationFinding(type, path, true, false, List.of());
   }
@@ -99,16 +99,17 @@ public record VerificationFinding(
             : fallbackCategory);
   }
 
-  /// Returns a copy that is no longer flagged as a note for the user, if the difference is harmless
-  /// (as in metadata). Use this only to rank rebuild attempts, never for the final result.
+  /// Returns the form of this finding that is used to rank rebuild attempts, never for the final
+  /// result. A harmless finding gets its specific category, such as `METADATA`, instead of the
+  /// general category for notes.
   public VerificationFinding normalizeForRanking() {
     return isNote() && type.category().matchLevel() != WheelMatchLevel.DIFFERS
         ? withTypeAndCategory(type, type.category())
         : this;
   }
 
-  /// Returns a copy with the given type and that type's severity. An informational finding stays
-  /// informational.
+  /// Returns a copy with the given type and that type's default category. If this finding is only
+  /// an informational note, so is the copy.
   public VerificationFinding withType(FindingType newType) {
     return withTypeAndCategory(newType, isNote() ? category : newType.category());
   }
@@ -184,7 +185,6 @@ public record VerificationFinding(
         fingerprint);
   }
 
-  /// Returns a copy with the given differences and without the file excerpt.
   public VerificationFinding withDifferencesAndNoExcerpt(List<ArchiveDifference> newDifferences) {
     return new VerificationFinding(
         type,
@@ -219,8 +219,8 @@ public record VerificationFinding(
         fingerprint);
   }
 
-  /// Returns true if both wheels contain this binary, but the two versions are not proven
-  /// equivalent.
+  /// Returns true if this finding reports a published binary that is not proven equivalent to the
+  /// rebuilt binary.
   public boolean isUnprovenMachineCode() {
     return type == FindingType.MACHINE_CODE || type == FindingType.OTHER_COMPILER;
   }

@@ -2,9 +2,9 @@ package org.asaman.proof.result;
 
 import java.util.Locale;
 
-/// A reason why a published wheel differs from its rebuild or could not be verified.
-///
-/// The constants about file contents come before the constants about the zip format.
+/// A reason why a published wheel differs from its rebuild or could not be verified, such as
+/// different line endings or a missing sdist. Causes that concern only the zip format are listed
+/// after the others.
 public enum VerificationResultCause {
   LINE_ENDINGS("line endings differ: the wheel or the source distribution was made on Windows"),
   VERSION_FILE("a file with the version was generated from the project's repository"),

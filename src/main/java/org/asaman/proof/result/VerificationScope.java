@@ -6,12 +6,15 @@ import java.util.Locale;
 import java.util.Optional;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The scope of a verification run, including the packages and files that were skipped.
+/// Describes what a verification run covered and what it skipped.
 ///
 /// @param pythonVersion the Python version for which the wheels were selected
+/// @param skippedGroups the dependency groups that were not selected
 /// @param hasNoDependencies true if the input is valid but lists no packages
-/// @param wheelDirectory the directory of local wheels, if the run only compared a virtual
-///   environment with those wheels
+/// @param loosenedSettings the settings that are less strict than in the revision given with
+///   `--since`
+/// @param wheelDirectory the `DIR` of `verify .venv --wheels DIR`, which only compares installed
+///   files with local wheels
 /// @param isQuickCheck true if the run compared files without building
 public record VerificationScope(
     Optional<String> pythonVersion,
@@ -77,7 +80,8 @@ public record VerificationScope(
     /// A wheel with a variant label, such as a build for specific hardware. Installers select such
     /// wheels only on request.
     VARIANT,
-    /// A wheel that the `--wheels` option excludes.
+    /// A wheel of a kind that the user excluded, such as a platform-specific wheel under `--wheels
+    /// pure`.
     KIND,
     /// A wheel that is never installed because of the installer's `no-binary` setting.
     NO_BINARY,
@@ -92,15 +96,15 @@ public record VerificationScope(
     EXTRA,
     /// A transitive dependency that the requirements files do not list.
     UNLISTED,
-    /// A package with no new files since the `--since` baseline.
+    /// A package whose locked version and files are the same as in the earlier revision given with
+    /// `--since`.
     UNCHANGED,
-    /// A wheel that is unchanged since the `--since` baseline, although its package has other new
-    /// files.
+    /// A single wheel that was already locked in the earlier revision given with `--since`. Other
+    /// wheels of the package may have changed.
     UNCHANGED_WHEEL,
     /// The user's own project, listed in a requirements file or installed in a virtual environment.
     OWN_PROJECT,
-    /// A second sdist of a release that the lock or requirements file allows. Wheels are compared
-    /// with only one sdist.
+    /// An additional sdist of a release that has several. Wheels are compared with only one sdist.
     SDIST,
     /// A hash in the lock or requirements file that matches no file on the configured indexes.
     HASH,
@@ -113,14 +117,14 @@ public record VerificationScope(
     WINDOWS_LAUNCHER,
     /// A native binary that is built from the user's own project.
     OWN_MACHINE_CODE,
-    /// Bytecode that only pytest loads.
+    /// A `.pyc` file that pytest wrote for its own use, which cannot be compared with its source.
     PYTEST_BYTECODE,
     /// A file created by a desktop file manager, such as `.DS_Store`.
     FILE_MANAGER,
     /// A directory outside the virtual environment that a wheel's `.pth` file adds to `sys.path`.
     OUTSIDE_PATH,
-    /// A file in a virtual environment that is outside the module and script directories, such as a
-    /// C header.
+    /// An installed file that Python does not import, such as a C header outside the virtual
+    /// environment's module and script directories.
     NOT_IMPORTED;
 
     @Override

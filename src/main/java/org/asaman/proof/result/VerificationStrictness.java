@@ -6,13 +6,17 @@ import java.util.List;
 /// results signed by trusted builders.
 public enum VerificationStrictness {
   DEFAULT(0),
-  /// Fails on differences that are normally only noted, as with `--require match`. Requires results
-  /// from version 8 or later of the verification rules, because earlier versions may omit these
-  /// differences.
+  /// Fails on harmless differences, which by default are only reported as notes. Selected by
+  /// options such as `--require match`.
+  ///
+  /// The argument is the oldest [FindingType#RULES_VERSION] whose stored results can be reused.
+  /// Older results may omit the notes.
   NOTES_FAIL(8),
   /// The `--strict` mode, which fails even on differences that look harmless, such as equivalent
-  /// machine code with different instructions. Requires results from version 12 or later of the
-  /// verification rules, because a release could bypass earlier versions.
+  /// machine code with different instructions.
+  ///
+  /// The argument is the oldest [FindingType#RULES_VERSION] whose stored results can be reused. A
+  /// malicious release could evade the older rules.
   STRICT(12);
 
   private final int minRulesVersion;
@@ -21,8 +25,8 @@ public enum VerificationStrictness {
     this.minRulesVersion = minRulesVersion;
   }
 
-  /// Returns `DIFFERS` if the wheel has informational notes and this strictness treats notes as
-  /// failures. Otherwise returns `matchLevel`.
+  /// Returns `matchLevel`, or `DIFFERS` if the wheel has harmless differences and this mode does
+  /// not tolerate them.
   public WheelMatchLevel computeEffectiveMatchLevel(
       WheelMatchLevel matchLevel, boolean hasHarmlessDifferences) {
     return hasHarmlessDifferences && this != DEFAULT ? WheelMatchLevel.DIFFERS : matchLevel;
@@ -65,8 +69,9 @@ public enum VerificationStrictness {
         && comparison.causes().contains(VerificationResultCause.OTHER_INSTRUCTIONS);
   }
 
-  /// Returns true if results from the given version of the verification rules are recent enough to
-  /// reuse in this mode.
+  /// Returns true if a stored verification result is recent enough to reuse at this strictness.
+  ///
+  /// @param rulesVersion the version of asaman's verification rules that produced the result
   public boolean trustsRulesVersion(int rulesVersion) {
     return rulesVersion >= minRulesVersion;
   }

@@ -10,8 +10,8 @@ import org.asaman.formats.requirements.Version;
 /// @param yankReason present if the wheel is yanked; may be an empty string
 /// @param lastVersionWithSdist the latest earlier version with an sdist, if this release has no
 ///   sdist
-/// @param newCapabilities capabilities, such as a new entry point, that the release at the
-///   `--since` baseline lacked
+/// @param newCapabilities additions since the previously locked version that deserve review, such
+///   as a new entry point; only collected with `--since`
 public record WheelPublicationInfo(
     Status status,
     Optional<WheelPublisherIdentity> publisher,

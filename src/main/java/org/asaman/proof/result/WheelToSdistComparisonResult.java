@@ -33,7 +33,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
     return of(matchLevel, summary, List.of(), List.of(), List.of());
   }
 
-  /// Creates a failure that `message` explains. See [#explanation].
+  /// Creates a failed result that has an error message instead of a list of differing files.
   static WheelToSdistComparisonResult ofFailure(
       WheelMatchLevel matchLevel,
       Message message,
@@ -108,8 +108,8 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
     return false;
   }
 
-  /// Returns the failure with its causes and hints, if the findings alone do not describe it. A
-  /// JSON report or signed result has only the one-line form, [#summary].
+  /// Returns the full error message, with causes and hints, if the comparison ended in an error
+  /// such as a failed build. JSON reports and attestations keep only the one-line [#summary].
   default Optional<Message> explanation() {
     return Optional.empty();
   }

@@ -274,8 +274,8 @@ public record WheelVerificationResult(
             .isPresent();
   }
 
-  /// Creates the failure for an output file of `asaman sync` that contradicts the project's lock
-  /// file or settings. The user cannot waive this failure.
+  /// Creates the failed result for a file written by `asaman sync`, such as a wheel, that does not
+  /// match the project's lock file or settings. The user cannot waive this failure.
   public static WheelVerificationResult ofSyncOutputMismatch(
       DistributionFileId file, Message reason) {
     return of(

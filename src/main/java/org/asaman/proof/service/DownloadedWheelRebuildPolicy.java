@@ -51,16 +51,16 @@ final class DownloadedWheelRebuildPolicy {
         : CheckMode.REBUILD;
   }
 
-  /// Returns the result with findings about native binaries made informational, if the user trusts
-  /// those binaries through `only-binary`.
+  /// Returns a copy of the result that tolerates unverified native binaries, if the user chose to
+  /// trust the package's binaries with `only-binary`.
   WheelVerificationResult applyMachineCodeExemption(WheelVerificationResult quickCheckResult) {
     return Optional.ofNullable(exemptionsByFileName.get(quickCheckResult.artifact().filename()))
         .map(exemption -> exemption.downgradeBuildOutputFindings(quickCheckResult))
         .orElse(quickCheckResult);
   }
 
-  /// Returns the result marked as downloaded rather than built, if the package is an `only-binary`
-  /// package. The summary counts such wheels separately.
+  /// Returns the result, marked as "downloaded" if its package is listed in `only-binary`. The
+  /// report counts downloaded and locally built wheels separately.
   WheelVerificationResult markIfDownloaded(
       WheelVerificationResult result,
       List<ReleaseVerificationPlan> plans,

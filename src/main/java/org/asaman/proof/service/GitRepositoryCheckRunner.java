@@ -96,8 +96,8 @@ final class GitRepositoryCheckRunner {
   /// Compares the wheel's sdist, or the wheel itself if there is no sdist, with the release's Git
   /// commit.
   ///
-  /// @param sdistCheckResult the result of the wheel's earlier checks, which determines whether and
-  ///   how the commit is built
+  /// @param sdistCheckResult the result of checking the wheel against its sdist. If that check
+  ///   rebuilt the wheel, the commit is built with the same settings
   GitRepositoryCheckResult checkWheel(WheelToVerify wheel, WheelVerificationResult sdistCheckResult)
       throws InterruptedException {
     try {

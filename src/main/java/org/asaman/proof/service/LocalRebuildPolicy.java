@@ -3,8 +3,8 @@ package org.asaman.proof.service;
 /// Controls when `asaman verify` rebuilds a wheel locally instead of relying on signed results from
 /// trusted builders.
 public enum LocalRebuildPolicy {
-  /// Rebuilds a wheel locally only if too few trusted builders have signed matching results for
-  /// that wheel.
+  /// Rebuilds a wheel locally only if the required number of matching attestations from trusted
+  /// builders is missing.
   MISSING,
   ALWAYS,
   NEVER

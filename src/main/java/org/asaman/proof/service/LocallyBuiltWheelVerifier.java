@@ -177,8 +177,10 @@ record LocallyBuiltWheelVerifier(
                         VerificationResultCause.OTHER_INPUTS)));
   }
 
-  /// Returns true if `asaman sync` manages the project, even if the user named a single wheel.
+  /// Returns true if the wheel belongs to a project that uses `asaman sync`.
   private boolean isInSyncedProject(WheelRebuildRequest request) {
+    // Check the settings too, because `syncedWheels` lacks a wheel that the user passed by its
+    // path.
     return syncedWheels.containsKey(request)
         || !request.expected().installer().config().syncConfigs().isEmpty();
   }

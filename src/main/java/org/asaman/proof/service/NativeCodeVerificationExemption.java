@@ -115,8 +115,8 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
         && (isAdded || NeverLoadedFileDetector.isStubOrCompilerInput(path));
   }
 
-  /// Returns true if a binary outside the wheel's Python packages appears to belong to the project,
-  /// as `numpy.libs/libopenblas.so` does for numpy.
+  /// Returns true if a binary outside the wheel's Python packages belongs to the project, judging
+  /// by its path. An example is `numpy.libs/libopenblas.so` for numpy.
   private boolean isProjectBinaryOutsidePackages(String path, Set<String> packageDirectories) {
     String name = ArchiveMemberPaths.topLevelName(path.replaceFirst("^[^/]+\\.data/scripts/", ""));
     boolean hasProjectName = (ProjectName.normalize(name) + "-").startsWith(project.value() + "-");

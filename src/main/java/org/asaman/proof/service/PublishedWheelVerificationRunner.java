@@ -250,8 +250,8 @@ final class PublishedWheelVerificationRunner {
         : WheelVerificationPipeline.CheckMode.REBUILD;
   }
 
-  /// Returns a listener that shows a passing wheel as `read` or `rebuilt` rather than as verified.
-  /// Used for virtual environments, where the installed files still have to be checked.
+  /// Wraps a listener so that progress messages do not yet call a wheel verified. In a virtual
+  /// environment, the wheel's installed files still have to be checked.
   private ProgressListener withProvisionalSuccessLabels(ProgressListener delegate) {
     return event ->
         delegate.onEvent(

@@ -21,12 +21,12 @@ import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// The verification work for one release of a dependency.
+/// The wheels to verify for one release of a dependency.
 ///
-/// @param wheels the wheels to check; one rebuild may verify several of them
-/// @param rebuildRequest the rebuild to run for a wheel that asaman built, if any
-/// @param knownResults results that need no further checks, such as for a file missing from the
-///   index
+/// @param wheels the published wheels to check
+/// @param rebuildRequest how to rebuild the release's locally built wheel, if it has one
+/// @param knownResults results that are already final, such as the failure for a file missing from
+///   the index
 record ReleaseVerificationPlan(
     DependencyToVerify dependency,
     List<WheelToVerify> wheels,
@@ -104,8 +104,8 @@ record ReleaseVerificationPlan(
         .filter(file -> !lacksWheel || !DistributionFileId.isSdist(file.filename()));
   }
 
-  /// Returns a copy of this plan without the wheels that were already locked at the `--since`
-  /// revision.
+  /// Returns a copy of this plan with only the wheels that were added to the lock file after the
+  /// Git revision given by `--since`.
   ReleaseVerificationPlan withoutUnchangedWheels(Optional<LockFileChangeDetector> lockFileChanges) {
     List<WheelToVerify> changedWheels = new ArrayList<>();
     List<VerificationScope.SkippedItem> allSkippedItems = new ArrayList<>(skippedItems);

@@ -52,8 +52,8 @@ final class TamperedWheelDetector {
         .withFindings(createFindings(wheel, reproducibility));
   }
 
-  /// Describes the most serious file or line that was added to the wheel, compared with two
-  /// identical rebuilds. Returns empty if no addition is evident.
+  /// Describes the most suspicious file or line that the wheel has and its rebuilds lack. Returns
+  /// empty if there is none, or if the rebuilds differ from each other.
   static Optional<String> describeAddedContent(
       WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility) {
     // Report additions even if the wheel's build record names a different Python or compiler,

@@ -51,10 +51,10 @@ record VenvToPublishedWheelsComparer(
     PythonInterpreter python,
     ProgressListener listener,
     Map<Path, InstalledWheelComparer> comparisonCache) {
-  /// Creates a comparer with an empty cache.
+  /// Creates a comparer for one virtual environment.
   ///
-  /// @param fallbackInterpreter an interpreter of the same Python version, used if the
-  ///   environment's base interpreter is unknown
+  /// @param fallbackInterpreter the Python to use if the one that created the environment cannot be
+  ///   found; must have the same version
   VenvToPublishedWheelsComparer(
       VirtualEnvironment environment,
       VenvBaseInterpreter baseInterpreter,
@@ -177,11 +177,11 @@ record VenvToPublishedWheelsComparer(
     return fileVerifier;
   }
 
-  /// Returns the package's result, as a failure if its installed files differ from the published
-  /// wheel.
+  /// Returns a result that says whether an installed package is unchanged, was modified, or seems
+  /// to come from a local build.
   ///
-  /// @param unownedFileFindings the files that belong to no package. If this package seems to be
-  ///   built locally, its build outputs are removed from the list
+  /// @param unownedFileFindings the findings for files that belong to no package; this method
+  ///   removes those that a local build explains
   private WheelVerificationResult classifyInstalledChanges(
       WheelVerificationResult wheelResult,
       List<VerificationFinding> changes,
@@ -225,8 +225,8 @@ record VenvToPublishedWheelsComparer(
         .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 
-  /// Returns the virtual environment's failures outside its dependencies: in the user's own
-  /// projects, in `pyvenv.cfg`, and in files that belong to no package.
+  /// Returns failures for modified files of the user's own projects, for problems in `pyvenv.cfg`,
+  /// and for files that belong to no package.
   List<WheelVerificationResult> collectEnvironmentFailures(
       VenvFileVerifier fileVerifier, List<VerificationFinding> unownedFileFindings) {
     List<WheelVerificationResult> results = new ArrayList<>();

@@ -134,8 +134,8 @@ final class VenvToWheelhouseComparer {
     }
   }
 
-  /// Returns true if asaman built the release from a locked version and the build added a local
-  /// version label, as in `1.0+cpu`.
+  /// Returns true if the installed version is the locked version plus a label that the build added,
+  /// such as `1.0+cpu` for a locked `1.0`.
   private boolean isLockedBuildWithLocalVersion(
       Release release, LockedProjectDependencies lockedPackages) {
     Version publicVersion = release.version().withoutLocal();

@@ -29,8 +29,8 @@ public record VerificationAttestationWriter(
     DiskCacheStore store) {
   private static final int MAX_NOTES = 100;
 
-  /// Writes an attestation for each wheel that was rebuilt locally or by trusted builders. Skips
-  /// `--quick` results, and downloaded wheels that do not match the file on the index.
+  /// Writes an attestation for each wheel that was rebuilt locally or by trusted builders. A
+  /// downloaded wheel gets none if it differs from the index's copy.
   public void writeTo(AttestationDirectory attestationDirectory) {
     results.stream()
         .filter(wheelResult -> !(wheelResult.wheelComparison() instanceof QuickVerificationResult))
@@ -89,8 +89,8 @@ public record VerificationAttestationWriter(
     }
   }
 
-  /// Copies the attestations of the agreeing trusted builders to the output directory, so that
-  /// readers can check what the signed summary is based on.
+  /// Copies the attestations of the trusted builders that reproduced the wheel into
+  /// `attestationDirectory`, so that others can check them too.
   private void copyBuilderAttestations(
       TrustedBuilderResults builderResults, AttestationDirectory attestationDirectory) {
     builderResults.confirmingResults().stream()

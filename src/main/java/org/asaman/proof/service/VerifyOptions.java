@@ -11,13 +11,13 @@ import org.asaman.proof.result.policy.VerificationPolicy;
 /// The options for a [WheelVerificationService].
 ///
 /// @param asamanVersion the program name and version, such as `asaman 1.0.0`
-/// @param buildRequest the input files, indexes, interpreters and sandbox to use
+/// @param buildRequest the lock files, indexes, interpreters and sandbox to use
 /// @param isQuickCheck true to compare wheels with their sdists without rebuilding
 /// @param checksAllPlatforms true to also check wheels for other platforms and Python versions
 /// @param checksMachineCode true to verify native binaries by rebuilding with the publisher's
 ///   compiler
-/// @param hasExplicitRequireOption true if the user set `--require` or the matching setting, even
-///   to its default value
+/// @param hasExplicitRequireOption true if the user specified how closely a rebuild must match,
+///   with `--require` or in the settings
 /// @param maxBuildAttempts the maximum number of build configurations to try per wheel
 public record VerifyOptions(
     String asamanVersion,

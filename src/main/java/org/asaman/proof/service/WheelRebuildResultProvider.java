@@ -115,7 +115,7 @@ record WheelRebuildResultProvider(
             .withBuilderAndLocalResults(builderResults.get());
   }
 
-  /// Returns true if this machine must search for build settings that reproduce the wheel.
+  /// Returns true if the wheel needs a local rebuild whose build settings are not yet known.
   boolean needsBuildSettingsSearch(WheelToVerify wheel) {
     // No search is needed if a `.recipe.json` file supplies the settings, or if trusted builders'
     // results replace the local rebuild.
@@ -123,8 +123,8 @@ record WheelRebuildResultProvider(
         && collectBuilderResults(wheel).filter(this::shouldSkipLocalRebuild).isEmpty();
   }
 
-  /// Returns the result that enough trusted builders agree on. Without such agreement, returns a
-  /// failing result if any builder's rebuild differed, and empty otherwise.
+  /// Returns the rebuild result that trusted builders attest for the wheel, if any. A match needs
+  /// the configured number of builders, but one builder is enough to report a mismatch.
   Optional<WheelVerificationResult> findTrustedBuilderResult(WheelToVerify wheel) {
     return collectBuilderResults(wheel)
         .flatMap(builderResults ->
@@ -136,8 +136,8 @@ record WheelRebuildResultProvider(
                         : findReportedDifference(builderResults).map(result::withWheelComparison)));
   }
 
-  /// Returns the cached result of an earlier local rebuild. Returns empty if none is cached, or if
-  /// enough trusted builders already agree on a result.
+  /// Returns the cached result of an earlier local rebuild, if any. Returns empty if a quorum of
+  /// trusted builders has verified the wheel, because their result takes precedence.
   Optional<WheelVerificationResult> findCachedLocalResult(WheelToVerify wheel) {
     return cache
         .findLatest(wheel)

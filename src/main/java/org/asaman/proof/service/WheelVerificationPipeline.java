@@ -46,17 +46,17 @@ record WheelVerificationPipeline(
 
   /// How a published wheel is checked against its sdist.
   enum CheckMode {
-    /// Compares the wheel's files with the sdist without building. An existing rebuild result,
-    /// cached or from trusted builders, may override the outcome.
+    /// Screens the wheel by comparing its files with the sdist, without a build. The result of an
+    /// earlier rebuild may override the outcome.
     SCREEN,
-    /// Compares the wheel's files with the sdist, and ignores existing rebuild results. Used for
-    /// `only-binary` wheels, whose bundled libraries would fail a rebuild comparison.
+    /// Only screens the wheel by comparing its files with the sdist, and ignores earlier rebuilds.
+    /// Used for `only-binary` wheels, which may bundle libraries that a rebuild lacks.
     SCREEN_ONLY,
     REBUILD,
     /// Rebuilds the wheel even if a rebuild result is cached.
     REBUILD_AGAIN,
-    /// Reports the wheel as `unknown`, because this machine cannot build for the wheel's platform.
-    /// Used by `asaman serve`, which counts only rebuilt wheels as verified.
+    /// Reports the wheel as unverified, because it targets another operating system or CPU and
+    /// cannot be rebuilt here.
     OTHER_SYSTEM;
 
     boolean needsQuickCheck() {
@@ -74,8 +74,8 @@ record WheelVerificationPipeline(
 
   /// Verifies the wheels in `plans` and returns their results.
   ///
-  /// @param adjustQuickResult transforms the result of each wheel-to-sdist file comparison before
-  ///   the result is used or reported
+  /// @param adjustQuickResult adjusts the result of comparing a wheel's files with its sdist, for
+  ///   example to tolerate binaries that the user trusts
   List<WheelVerificationResult> run(
       List<ReleaseVerificationPlan> plans,
       Function<WheelToVerify, CheckMode> checkModeSelector,

@@ -68,7 +68,8 @@ public record WheelVerificationService(
   /// Verifies the requested files and packages, and returns their results with a pass or fail
   /// decision for each.
   ///
-  /// @param syncOutput the output of `asaman sync` to verify as well
+  /// @param syncOutput further wheels to verify, written by `asaman sync`, and the failures already
+  ///   found in its output
   public ResultWithTargets verify(VerifyTargets targets, SyncCommandFileCheckResults syncOutput)
       throws InterruptedException {
     validateOptions(targets, syncOutput);
@@ -361,6 +362,8 @@ public record WheelVerificationService(
       ReleaseVerificationPlan plan =
           ReleaseVerificationPlan.forWheel(
               new WheelToVerify.OnDisk(buildService.store().verifiedPath(wheelDigest), name));
+      // Do not fall back to a file comparison for another platform, because `asaman serve` counts
+      // only rebuilt wheels as verified.
       CheckMode checkMode =
           name.tags().stream().noneMatch(WheelVerificationService::isBuildableOnThisMachine)
               ? CheckMode.OTHER_SYSTEM
@@ -391,8 +394,8 @@ public record WheelVerificationService(
     }
   }
 
-  /// Opens a session that reads the input files and discovers the Python interpreters. The session
-  /// caches index pages until it is closed.
+  /// Opens a session for rebuilding wheels, which reads the user's requirements or lock files and
+  /// finds the Python interpreters. The session caches index pages until it is closed.
   public WheelBuildService.RebuildSession openRebuildSession() throws InterruptedException {
     return openRebuildSession(VerificationPythonFinder.Scope.ALL);
   }

@@ -16,8 +16,8 @@ import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
-/// A wheel in the user's wheelhouse that lacks the record that asaman writes next to each wheel it
-/// builds. Such a wheel is verified as a download from the index.
+/// A wheel in the user's wheelhouse that has no `.build.json` file. asaman writes that file for
+/// every wheel it builds, so this wheel is assumed to come from the index.
 record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs expectedInputs) {
   private static final Hint REBUILD_HINT = Hint.of("delete the wheel, and build it again");
 
@@ -62,8 +62,8 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
                 WheelMatchLevel.UNKNOWN, reason, VerificationResultCause.OTHER_INPUTS)));
   }
 
-  /// Labels this wheel's result as "published" or "not in the lock file", so that the summary lists
-  /// the wheel.
+  /// Returns a copy of this wheel's result that records, for the report, whether the lock file
+  /// lists the package. Results of other wheels are returned unchanged.
   WheelVerificationResult addLockStatus(WheelVerificationResult result) {
     LocalWheelProvenance.LockStatus lockStatus =
         expectedInputs.line().isEmpty()

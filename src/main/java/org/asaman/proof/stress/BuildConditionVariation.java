@@ -43,8 +43,8 @@ public enum BuildConditionVariation {
       "2.6",
       "2.6",
       (variant, name) -> variant.withExecutionProperty(SandboxExecutionSettings.KERNEL, name)),
-  /// Changes the umask, working directory, priority and environment of the process that starts the
-  /// sandbox.
+  /// Varies the umask, working directory, priority and environment of the process that calls the
+  /// sandbox, to check that they do not leak into the build.
   CALLER(
       "other",
       "other",

@@ -131,10 +131,10 @@ final class NondeterminismCauseFinder {
     return findNewDifferences(variationRunner.rebuildWith(variations, round, freezeClock, 0));
   }
 
-  /// Returns the differences that appear when the wheel is rebuilt with an extra, meaningless
-  /// environment variable.
+  /// Returns the differences caused by a build that embeds its environment variables in the wheel.
   ///
-  /// @param findings the causes found so far, which decide whether this rebuild is needed
+  /// @param findings the causes found so far; the check runs only if they include the job count,
+  ///   which is set through environment variables
   Map<String, ArchiveDifference> findEnvironmentLeaks(List<NondeterminismFinding> findings)
       throws InterruptedException {
     // The job count is varied through environment variables. A wheel that seems to depend on the

@@ -137,8 +137,8 @@ public record WheelReproducibilityVerifier(
           : explainMismatch(expectedWheel, fileName);
     }
 
-    /// Returns the reproducibility result for a build whose output is identical to the wheel being
-    /// verified.
+    /// Returns the result for a build that reproduced the wheel being verified. If that build came
+    /// from the cache, first confirms it with a rebuild.
     private WheelReproducibilityResult confirmMatchingBuild() throws InterruptedException {
       // One fresh, matching build is enough. A cached build proves nothing, because it may be the
       // very build that produced the expected wheel.

@@ -42,8 +42,8 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     command.addOption(option.toBuilder().description(description).build());
   }
 
-  /// Returns the input file, such as `uv.lock`, next to which asaman looks for the project's
-  /// settings. Returns empty if this command reads no settings.
+  /// Returns a file, such as `uv.lock`, whose directory is searched for the project's settings.
+  /// Returns empty if this command reads no settings.
   public Optional<Path> settingsLookupPath() {
     return Optional.empty();
   }

@@ -35,8 +35,8 @@ public final class AcceptedFindingsStore {
 
   /// Reads the `asaman-accepted.toml` of each project that is being verified.
   ///
-  /// @param defaultProjectFile a file such as `pyproject.toml` that locates the project when the
-  ///   user named no lock or requirements file
+  /// @param defaultProjectFile the `pyproject.toml` or similar file to use if `targets` has no lock
+  ///   or requirements file
   static AcceptedFindingsStore read(
       VerifyTargets targets, Path defaultProjectFile, VerificationPolicy policy) {
     // Lock and requirements files that share an `asaman-accepted.toml` count as one project.
@@ -58,8 +58,8 @@ public final class AcceptedFindingsStore {
     return new AcceptedFindingsStore(projects, policy);
   }
 
-  /// Returns a verification policy that applies each project's accepted findings only to that
-  /// project's packages.
+  /// Returns the verification policy for all projects. A finding that one project has accepted
+  /// still fails in the other projects.
   MultiProjectVerificationPolicy createProjectPolicies(VerifyTargets targets) {
     // The policy can evaluate results only if `targets` already holds the packages listed in each
     // lock or requirements file.

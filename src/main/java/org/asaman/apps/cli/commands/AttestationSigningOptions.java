@@ -42,8 +42,10 @@ final class AttestationSigningOptions {
         file -> SigningKey.read(file, () -> KeyCommand.readPassphrase(console, file)));
   }
 
-  /// Returns the signer details for an attestation: the key, the asaman version and the current
-  /// time.
+  /// Returns the author details to record in an attestation: the signing key, the asaman version
+  /// and the current time.
+  ///
+  /// @param key the signing key, or empty for an unsigned attestation
   static AttestationAuthor createAuthor(Optional<SigningKey> key) {
     return AttestationAuthor.atCurrentTime(key, AsamanVersion.nameAndVersion());
   }

@@ -30,8 +30,8 @@ public final class BuildInputOptions {
   private static final Pattern SDIST_NAME_PATTERN =
       Pattern.compile(".*\\.(tar\\.gz|tgz|tar\\.bz2|tar\\.xz|zip)");
 
-  /// The command to name in the error about a missing lock file, such as `asaman bundle`. Empty if
-  /// the running command can work without a lock file.
+  /// The name of the running command, such as `asaman bundle`, if that command requires a lock
+  /// file.
   Optional<String> commandRequiringLock = Optional.empty();
 
   final List<Path> projectDirectories = new ArrayList<>();
@@ -97,8 +97,8 @@ public final class BuildInputOptions {
 
   @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
 
-  /// Returns the option or command that makes a lock file mandatory, such as `--locked`, for use in
-  /// error messages. Returns empty if a lock file is optional.
+  /// Returns the argument that makes a lock file mandatory, such as `--locked`, for use in error
+  /// messages. Returns empty if a lock file is optional.
   Optional<String> findArgumentRequiringLock() {
     return commandRequiringLock
         .or(() -> locked ? Optional.of("--locked") : Optional.empty())
@@ -121,8 +121,8 @@ public final class BuildInputOptions {
     return Stream.concat(sdistFiles.stream(), sdistsInDirectories).toList();
   }
 
-  /// Returns the input file, such as `requirements.txt`, next to which asaman looks for the
-  /// project's settings.
+  /// Returns a file, such as `requirements.txt`, whose directory is searched for the project's
+  /// settings.
   private Path findSettingsLookupPath() {
     return Stream.of(requirementsFiles, targets)
         .flatMap(List::stream)
@@ -134,8 +134,8 @@ public final class BuildInputOptions {
 
   /// Returns the project's `[tool.asaman]` settings as command-line arguments.
   ///
-  /// @param defaultToCurrentProject what to build if the user named nothing: true for the current
-  ///   project, false for its lock or requirements file
+  /// @param defaultToCurrentProject true if a command without arguments builds the current project,
+  ///   rather than the project's dependencies
   List<String> readDefaultArguments(boolean defaultToCurrentProject) {
     int targetCount =
         Stream.of(targets, requirementsFiles, sdistFiles, sdistDirectories)
@@ -159,11 +159,11 @@ public final class BuildInputOptions {
         .anyMatch(file -> Files.isRegularFile(directory.resolve(file)));
   }
 
-  /// Classifies each positional argument as a requirements file, sdist or directory, and validates
-  /// the result.
+  /// Classifies each positional argument as a requirements file, sdist or directory, and rejects
+  /// invalid arguments.
   ///
-  /// @param defaultToCurrentProject what to build if the user named nothing: true for the current
-  ///   project, false for its lock or requirements file
+  /// @param defaultToCurrentProject true if a command without arguments builds the current project,
+  ///   rather than the project's dependencies
   void resolveTargets(boolean defaultToCurrentProject) {
     requirementsFiles = new ArrayList<>(requirementsFiles);
     sdistFiles = new ArrayList<>(sdistFiles);

@@ -168,8 +168,6 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
 
   /// Copies `file` into a private directory, where no other user can replace it, and returns the
   /// copy's path.
-  ///
-  /// @param rejectSymlink true if the caller will overwrite `file`
   private static Path copyToWorkDirectory(Path file, Path workDirectory, boolean rejectSymlink)
       throws IOException {
     Path copy = Files.createDirectory(workDirectory.resolve("given")).resolve(file.getFileName());
@@ -213,8 +211,8 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
     }
   }
 
-  /// Replaces the temporary copy's path in `problem`, so that the error message names the user's
-  /// original file.
+  /// Replaces `temporaryPath` with `originalPath` in an error, so that the message names the file
+  /// that the user passed.
   private static Problem withOriginalPath(
       Problem problem, String temporaryPath, String originalPath) {
     return switch (problem) {

@@ -263,8 +263,8 @@ public final class CommonCommandOptions {
     return createRequest(inputOptions, WheelRepairSettings.NONE, servers);
   }
 
-  /// Creates a build request with default output settings, for commands that write no wheels, such
-  /// as `asaman lock`.
+  /// Creates a build request for a command that has no option for a wheel output directory, such as
+  /// `asaman lock`.
   public BuildRequest createRequest(
       BuildInputOptions inputOptions, WheelRepairSettings repair, RemoteServerOptions servers) {
     return createRequest(

@@ -31,6 +31,9 @@ final class GroupAndExtraOptions {
   @Mixin AllGroupsAndExtrasOptions selectAllOptions = new AllGroupsAndExtrasOptions();
 
   /// Returns the dependency groups and extras selected on the command line.
+  ///
+  /// @param forInstall true if the selected packages will be installed, false if they will be built
+  ///   from source
   GroupAndExtraSelection toSelection(List<Path> dependencyFiles, boolean forInstall) {
     GroupAndExtraSelection selection =
         selectAllOptions.toSelection(
@@ -42,8 +45,8 @@ final class GroupAndExtraOptions {
     return selection;
   }
 
-  /// Returns the dependency groups and extras to use, preferring the command line over
-  /// `savedSelection`.
+  /// Returns the dependency groups and extras to use. Command-line options override those saved in
+  /// the project's settings.
   GroupAndExtraSelection overrideSavedSelection(
       GroupAndExtraSelection savedSelection, List<Path> dependencyFiles) {
     GroupAndExtraSelection commandLineSelection = toSelection(dependencyFiles, false);

@@ -80,8 +80,8 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
   private final VerificationPolicy policy;
   private final Set<ProgressEvent> reportedMessages = ConcurrentHashMap.newKeySet();
 
-  /// Gives access to the upstream package index, the Python interpreter and the parsed requirements
-  /// files. Used only for lookups, never for builds.
+  /// The session for looking up index files, the Python interpreter and the parsed requirements.
+  /// Builds use their own sessions.
   private final WheelBuildService.RebuildSession lookupSession;
 
   private final InstallableWheelFinder wheelFinder;

@@ -145,7 +145,8 @@ public final class ServeCommand extends AbstractCliCommand {
     return Optional.of(projectFile());
   }
 
-  /// Returns the first requirements file passed with `-r`, or `pyproject.toml` if there is none.
+  /// Returns the file that identifies the user's project: the first `-r` file, or `pyproject.toml`
+  /// by default.
   Path projectFile() {
     return requirementsFiles.isEmpty() ? Path.of("pyproject.toml") : requirementsFiles.getFirst();
   }

@@ -36,8 +36,8 @@ final class SingleRequirementsFileOption {
     return allFiles().isEmpty();
   }
 
-  /// Returns the input file, such as `requirements.txt`, next to which asaman looks for the
-  /// project's settings.
+  /// Returns a file, such as `requirements.txt`, whose directory is searched for the project's
+  /// settings.
   Path settingsLookupPath() {
     return isEmpty()
         ? findDefaultFile().orElse(Path.of("pyproject.toml"))

@@ -218,10 +218,12 @@ public final class SyncCommand extends AbstractCliCommand {
     return ExitCode.OK;
   }
 
-  /// Prints an edit of the settings at once, so that an interrupted run reports it too. Other
-  /// changes are collected for the summary.
+  /// Reports a change that `asaman sync` made to the project, either immediately or by adding it to
+  /// `summaryChanges`.
   private static void reportChange(
       SyncChange change, ProgressDisplay progress, List<SyncChange> summaryChanges) {
+    // Print edits to the settings file immediately, so that the user sees them even if the run is
+    // interrupted.
     if (change instanceof SyncChange.Chosen settingsChange) {
       SyncChangeFormatter.formatSettingsChange(settingsChange)
           .forEach(line -> progress.onEvent(new ProgressEvent.Overview(line)));
@@ -307,10 +309,11 @@ public final class SyncCommand extends AbstractCliCommand {
     return url;
   }
 
-  /// Forwards an event to the progress display. Without `--verbose`, finished builds are only
-  /// counted, because the final summary and errors list them.
+  /// Forwards an event to the progress display. Finished builds get their own line only with
+  /// `--verbose`.
   private void showProgressEvent(ProgressEvent event, ProgressDisplay progress) {
-    // Successful builds need no line of their own, because the final summary lists them.
+    // Finished builds need no line of their own, because the final summary and the error messages
+    // list them.
     switch (event) {
       case ProgressEvent.Finished finishedEvent
           when commonOptions.verbose && finishedEvent.outcome() != ProgressEvent.Outcome.LOCKED ->

@@ -221,8 +221,8 @@ public class VerifyCommand extends AbstractCliCommand {
     return commandLine;
   }
 
-  /// The directories of locally built wheels that each positional argument refers to. Other
-  /// arguments, such as `uv.lock`, map to an empty list.
+  /// Maps each positional argument to the directories of locally built wheels found at that path.
+  /// The list is empty for an argument such as `uv.lock`.
   private final Supplier<Map<String, List<SyncOutputFolder>>> outputDirectoriesByTarget =
       new Lazy<>(() -> {
         Map<String, List<SyncOutputFolder>> directoriesByTarget = new LinkedHashMap<>();
@@ -245,9 +245,9 @@ public class VerifyCommand extends AbstractCliCommand {
     return listOutputDirectories().stream().filter(SyncOutputFolder::isSynced);
   }
 
-  /// Returns the positional arguments, except for wheel directories written by `asaman sync`. Those
-  /// directories are verified separately.
+  /// Returns the positional arguments, except for wheel directories written by `asaman sync`.
   private List<String> listTargetsExceptSyncOutputs() {
+    // `ProjectVerifier` checks the excluded directories.
     return targets.stream()
         .filter(target ->
             outputDirectoriesByTarget.get().getOrDefault(target, List.of()).stream()
@@ -262,10 +262,12 @@ public class VerifyCommand extends AbstractCliCommand {
         .orElse(Path.of("pyproject.toml"));
   }
 
-  /// Returns the project's settings as arguments. Ignores `[tool.asaman.sync]`, which configures
-  /// local builds and does not apply to published wheels.
+  /// Returns the project's `[tool.asaman]` settings as command-line arguments, such as
+  /// `--python=3.12`.
   @Override
   public List<String> readDefaultArguments() {
+    // Ignore `[tool.asaman.sync]`, which configures local builds and does not apply to published
+    // wheels.
     return UnixFileOwnership.readConfigBeside(settingsLookupPath().orElseThrow()).options();
   }
 
@@ -369,12 +371,11 @@ public class VerifyCommand extends AbstractCliCommand {
     }
   }
 
-  /// The validated inputs of one `asaman verify` run, from the command line and the project's
-  /// settings.
+  /// The validated inputs of one `asaman verify` run.
   ///
   /// @param localWheels the locally built wheels in the `--wheels` directory
-  /// @param projectFile the lock file, requirements file or `pyproject.toml` that locates the
-  ///   project's settings
+  /// @param baseline the git revision or older lock file passed to `--since`
+  /// @param projectFile the project's lock file, requirements file or `pyproject.toml`
   private record VerificationPlan(
       VerifyTargets targets,
       Optional<AvailableWheelInventory> localWheels,
@@ -631,8 +632,8 @@ public class VerifyCommand extends AbstractCliCommand {
                 Path.of(wheelKindOrDirectory).resolve("..").normalize(), "verified-*.txt")));
   }
 
-  /// Writes signed attestations if the user passed `--sign`. Subclasses override this method to
-  /// export the results in another format.
+  /// Exports the verification results as signed attestations, if the user passed `--sign`. `asaman
+  /// evidence` overrides this method to write a zip file instead.
   void exportResults(
       WheelBuildService service,
       ProgressDisplay progress,

@@ -42,8 +42,8 @@ public final class LegacyCommandTranslator {
 
   private LegacyCommandTranslator() {}
 
-  /// Rewrites a command line that may use deprecated syntax, and returns the equivalent command
-  /// lines to run in order.
+  /// Translates a command line from deprecated to current syntax. Returns a list of command lines,
+  /// because one old `asaman verify` call may become `asaman stress` followed by `asaman verify`.
   public static List<List<String>> translate(List<String> arguments, Console console) {
     if (arguments.equals(List.of("completion", "fish"))) {
       return List.of(List.of("debug", "fish"));

@@ -68,12 +68,12 @@ final class LegacyVerifyProjectListCommand extends AbstractLegacyVerifyCommand {
   @Option(names = "--title", paramLabel = "TEXT", description = "The title of the HTML report.")
   String title = "";
 
-  /// The releases that `asaman survey` verifies, saved as `plan.json` so that repeated runs use the
-  /// same versions.
+  /// The content of `plan.json`, which makes repeated runs of `asaman survey` verify the same
+  /// versions.
   ///
-  /// @param list a hash of the requested project names and the project limit, used to detect
-  ///   changed input
-  /// @param wheels the selected releases, as `name==version`
+  /// @param list the hash of the project list and the `--most` limit; the plan is recreated if
+  ///   either changes
+  /// @param wheels the releases whose wheels are verified, such as `six==1.16.0`
   record SurveyPlan(String schema, String list, List<String> wheels, List<SkippedProject> skipped) {
     SurveyPlan {
       wheels = wheels.stream().map(text -> Release.parse(text).toString()).toList();

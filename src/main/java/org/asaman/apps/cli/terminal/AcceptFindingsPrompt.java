@@ -153,10 +153,10 @@ public final class AcceptFindingsPrompt {
         .print(packageFindings.report());
   }
 
-  /// Asks the user for a reason to accept all violations of this package and of `otherPackages`.
-  /// Returns the entries to save, or none if the user gives no reason.
+  /// Asks the user for a reason, then accepts all findings of the package `name` and of
+  /// `otherPackages`. Accepts nothing if the user gives no reason.
   ///
-  /// @param unacceptedViolations this package's violations; cleared if the user accepts them
+  /// @param unacceptedViolations the violations of the package `name`; cleared once accepted
   private List<AcceptedFinding> promptAndAcceptAll(
       ProjectName name,
       List<PolicyViolation> unacceptedViolations,
@@ -192,8 +192,8 @@ public final class AcceptFindingsPrompt {
         .findFirst();
   }
 
-  /// Asks the user for a path pattern to accept and a reason, and returns the entries to save.
-  /// Removes the violations that match the pattern from `unacceptedViolations`.
+  /// Lets the user accept all files that match a glob such as `pkg/data/*.json`. Returns the new
+  /// entries for `asaman-accepted.toml`, and removes the matches from `unacceptedViolations`.
   private List<AcceptedFinding> promptAndAcceptPattern(
       ProjectName name, String suggestedPattern, List<PolicyViolation> unacceptedViolations) {
     console.status("A pattern accepts ANY content at these paths, in every later release too.");

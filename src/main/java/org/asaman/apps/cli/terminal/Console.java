@@ -37,8 +37,7 @@ public final class Console {
 
   private static final Pattern NON_ASCII_CHARACTER = Pattern.compile("[^\\x00-\\x7e]");
 
-  /// The environment variables, for reading display settings such as `NO_COLOR`. Reads from this
-  /// map are not tracked, so changing a display setting does not invalidate cached results.
+  /// The environment variables, for reading display settings such as `NO_COLOR`.
   private final Map<String, String> environment;
 
   private final TrackedEnvironmentVariables trackedEnvironment;
@@ -48,6 +47,8 @@ public final class Console {
   private boolean isSyncedProject;
 
   public Console(Map<String, String> environment, PrintStream out, PrintStream err) {
+    // Read display settings from a plain copy. A change to any variable that is read through
+    // `trackedEnvironment` invalidates cached results.
     this.environment = Map.copyOf(environment);
     this.trackedEnvironment = TrackedEnvironmentVariables.of(environment);
     this.out = out;
@@ -195,7 +196,7 @@ public final class Console {
     resultPrinter().hint(hint);
   }
 
-  /// Returns the destination for a report on the result's stream.
+  /// Returns callbacks that print a text report, normally to standard output.
   public TextReportOutput resultReportOutput() {
     TextReportOutput output = resultPrinter().toReportOutput();
     return isSyncedProject
@@ -226,8 +227,8 @@ public final class Console {
     return isSyncedProject;
   }
 
-  /// Keeps later errors, progress messages and reports from suggesting the commands that `asaman
-  /// sync` replaces.
+  /// Stops later hints from suggesting `asaman build` or `asaman lock`. Call this for a project
+  /// that uses `asaman sync`, which replaces both commands.
   public void useSyncedProjectHints() {
     isSyncedProject = true;
   }
@@ -286,7 +287,7 @@ public final class Console {
     err.flush();
   }
 
-  /// Prints each error that the problem contains.
+  /// Prints `problem` to standard error as one or more `error:` messages.
   public void printProblem(Problem problem) {
     ProblemFormatter.messages(problem).forEach(this::error);
   }

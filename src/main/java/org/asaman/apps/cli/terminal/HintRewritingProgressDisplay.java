@@ -4,7 +4,8 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SyncedProjectHints;
 
-/// Adapts the hints of notes and warnings to a project that uses `asaman sync`.
+/// A progress display for projects that use `asaman sync`. Rewrites hints so that they suggest
+/// `asaman sync` instead of `asaman lock` or `asaman build`.
 record HintRewritingProgressDisplay(ProgressDisplay delegate) implements ProgressDisplay {
   @Override
   public void onEvent(ProgressEvent event) {

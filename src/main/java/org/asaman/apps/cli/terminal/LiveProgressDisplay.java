@@ -40,8 +40,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
   private int plannedTaskCount;
   private String stage = "";
 
-  /// The outcome that names the successful tasks in the progress totals, such as `BUILT` in `3
-  /// built`.
+  /// Selects the word for successful tasks in the totals row, as in `3 built` or `3 locked`.
   private Outcome successOutcome = Outcome.BUILT;
 
   LiveProgressDisplay(Terminal terminal, boolean useColours, boolean verbose) {

@@ -37,7 +37,8 @@ public record MessagePrinter(
 
   private static final int MAX_REPORT_WIDTH = 100;
 
-  /// Returns the destination for a report, whose prose is wrapped even in a file or pipe.
+  /// Returns callbacks that print a text report through this printer. Sentences are wrapped at 100
+  /// columns, or at the terminal's width if that is smaller.
   TextReportOutput toReportOutput() {
     int columns = terminalWidth.getAsInt();
     int width = columns > 0 ? Math.min(columns, MAX_REPORT_WIDTH) : MAX_REPORT_WIDTH;

@@ -12,7 +12,8 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
   @Override
   default void close() {}
 
-  /// Updates the display for an event, without printing a line for a finished task or a download.
+  /// Handles a progress event, but suppresses routine lines such as `built six 1.16.0`. Warnings
+  /// and notes are still printed.
   default void onEventQuietly(ProgressEvent event) {
     if (!(event instanceof ProgressEvent.Finished || event instanceof ProgressEvent.Download)) {
       onEvent(event);

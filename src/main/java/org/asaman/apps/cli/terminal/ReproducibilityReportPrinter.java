@@ -70,7 +70,8 @@ public record ReproducibilityReportPrinter(
     result.causes().forEach(this::printFinding);
   }
 
-  /// Prints each note about a limitation of the check once, followed by the affected packages.
+  /// Prints each distinct note, such as `building at another date was not tested`, with the
+  /// packages that it applies to.
   private void printNotes(List<WheelReproducibilityResult> results) {
     Map<String, List<String>> subjectsByNote = new LinkedHashMap<>();
     for (WheelReproducibilityResult result : results) {

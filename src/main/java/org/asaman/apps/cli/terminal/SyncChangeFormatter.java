@@ -31,7 +31,8 @@ public final class SyncChangeFormatter {
   private static final int MAX_LISTED_PACKAGES = 8;
   private static final int MAX_LISTED_BUILD_DEPENDENCIES = 3;
 
-  /// Explains the settings whose names mean nothing to a new user. The comments are only printed.
+  /// Explanations to show in the terminal next to settings with obscure names. They are not written
+  /// to the settings file.
   private static final Map<String, String> COMMENTS_BY_SETTING =
       Map.of(
           "build-rules", "  # version of asaman's compiler flags and defaults",
@@ -43,9 +44,6 @@ public final class SyncChangeFormatter {
 
   /// Returns the lines that describe what `asaman sync` changed, grouped by file or virtual
   /// environment. Each release is listed only once.
-  ///
-  /// @param listNewlyLockedPackages false to omit newly locked packages, which a later run lists
-  ///   when it installs them
   public static List<String> formatChanges(
       List<SyncChange> changes, boolean listNewlyLockedPackages) {
     Set<Release> alreadyListedReleases = new HashSet<>();
@@ -66,6 +64,8 @@ public final class SyncChangeFormatter {
 
   private static Stream<String> formatChange(
       SyncChange change, Set<Release> alreadyListedReleases, boolean listNewlyLockedPackages) {
+    // A failed sync does not list the newly locked packages, because a later run lists them when it
+    // installs them.
     return switch (change) {
       case SyncChange.Chosen settingsChange -> formatSettingsChange(settingsChange).stream();
       case SyncChange.Locked(Path file, BuildLockDiff lockDiff) ->

@@ -13,8 +13,8 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.Marker.Comparison;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
-/// Decides whether one environment marker logically implies another. For example, `python_version
-/// > = "3.10"` implies `python_version >= "3.8"`.
+/// Decides whether one environment marker logically implies another. For example,
+/// `python_version>="3.10"` implies `python_version>="3.8"`.
 final class EnvironmentMarkerSolver {
   private static final int MAX_STEPS = 200_000;
   private static final Pattern NUMERIC_VERSION_PATTERN =
@@ -150,8 +150,8 @@ final class EnvironmentMarkerSolver {
             : !comparison.operator().equals("==="));
   }
 
-  /// Picks sample Python versions for testing the comparisons, such as versions below, at and above
-  /// 3.9 for `python_version < "3.9"`.
+  /// Picks sample Python versions at which to evaluate environment markers. For
+  /// `python_version<"3.9"`, the samples lie below, at and above 3.9.
   ///
   /// @return for each sample, the values of `python_version` and `python_full_version`
   private List<Map<String, String>> selectRepresentativePythons(Stream<Comparison> comparisons) {

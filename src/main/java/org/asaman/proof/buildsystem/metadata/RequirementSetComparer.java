@@ -39,10 +39,10 @@ public final class RequirementSetComparer {
       requirementsByPackage;
   private long stepCount;
 
-  /// Creates a comparer that checks other requirements against the given requirements of a project.
+  /// Creates a comparer for a project's requirements.
   ///
-  /// @param requiresPython the project's supported Python versions; markers are compared only for
-  ///   these versions
+  /// @param requiresPython the project's supported Python versions; environment markers are
+  ///   compared only for these versions
   public RequirementSetComparer(
       Collection<DeclaredRequirement> requirements,
       ProjectName projectName,
@@ -69,9 +69,9 @@ public final class RequirementSetComparer {
 
   /// Returns the requirements in the published metadata that the project's source does not declare.
   public List<DeclaredRequirement> findUndeclared(List<DeclaredRequirement> publishedRequirements) {
-    // `findUncovered` accepts any requirement whose marker matches no supported Python. Backends
-    // never add such a requirement, so also report every package that the project does not name at
-    // all.
+    // `findWithoutEquivalent` accepts any requirement whose marker matches no supported Python.
+    // Backends never add such a requirement, so also report every package that the project does not
+    // name at all.
     Set<DeclaredRequirement> uncoveredRequirements =
         new HashSet<>(findWithoutEquivalent(publishedRequirements));
     return publishedRequirements.stream()

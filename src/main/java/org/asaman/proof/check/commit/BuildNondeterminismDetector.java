@@ -8,11 +8,11 @@ import java.util.stream.Stream;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Checks whether a released file differs only in lines that also vary between two builds of the
-/// same commit, such as a timestamp.
+/// Checks whether nondeterminism explains why a released file differs from a local build. For
+/// example, a line with a timestamp also differs between two local builds.
 final class BuildNondeterminismDetector {
-  /// The placeholder for consecutive lines that vary between builds. Lines are stored without their
-  /// line breaks, so this value cannot be confused with a real line.
+  /// Replaces the lines that vary between builds, such as timestamps, before two files are
+  /// compared.
   private static final String VARYING_LINES_MARKER = "\n";
 
   private BuildNondeterminismDetector() {}
@@ -56,6 +56,7 @@ final class BuildNondeterminismDetector {
   }
 
   private static List<String> maskVaryingLines(List<String> lines, Set<String> stableLines) {
+    // The lines contain no line breaks, so the marker cannot be confused with a real line.
     return IntStream.range(0, lines.size())
         .filter(i ->
             i == 0 || stableLines.contains(lines.get(i)) || stableLines.contains(lines.get(i - 1)))

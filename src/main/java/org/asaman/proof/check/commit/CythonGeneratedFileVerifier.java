@@ -41,8 +41,8 @@ record CythonGeneratedFileVerifier(
   private static final String BACKEND_FILE_NAME = "cython_backend.py";
 
   private record CythonJob(String outputPath, Version cythonVersion, boolean usesCythonize) {
-    /// Formats this Cython run as the output path followed by the command, such as `a.c cython -3
-    /// a.pyx`.
+    /// Returns the line that tells the sandboxed build script how to generate one file. The line
+    /// holds the output path and then the command, as in `a.c cython -3 a.pyx`.
     String formatJobLine(String languageLevelOption) {
       String compiler = outputPath.endsWith(".cpp") ? "cython --cplus" : "cython";
       return String.join(

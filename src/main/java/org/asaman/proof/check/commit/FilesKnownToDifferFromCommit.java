@@ -6,11 +6,11 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.VerificationFinding;
 
-/// The files already known to differ between a release and its Git commit. The later comparison of
-/// the built wheels uses this record to avoid reporting a file twice.
+/// The files of a release that are already known to differ from its Git commit, so that no file is
+/// reported twice.
 ///
-/// @param reportedFiles the files whose difference was already reported
-/// @param acceptedFiles the files whose difference does not count as a mismatch
+/// @param reportedFiles the files that are already in the report
+/// @param acceptedFiles the files that differ harmlessly or could not be checked
 public record FilesKnownToDifferFromCommit(
     Set<FindingFingerprint> reportedFiles, Set<FindingFingerprint> acceptedFiles) {
   static FindingFingerprint toFileNameKey(FindingFingerprint file) {

@@ -32,9 +32,6 @@ import org.asaman.proof.result.VerificationFinding;
 
 /// Verifies published files that are generated at build time, such as `_version.py`, by building
 /// the Git commit in a sandbox and comparing the output.
-///
-/// The published release is untrusted, so the build takes only the project version and the Cython
-/// version from it.
 record GeneratedSourceFileVerifier(
     Release release,
     ReleaseFilesWithGitBlobIds releaseFiles,
@@ -82,6 +79,8 @@ record GeneratedSourceFileVerifier(
   private ReleaseFilesWithGitBlobIds build(SourcePackage source, Path workDirectory)
       throws InterruptedException {
 
+    // The published release is untrusted. Only its project version and its Cython version may
+    // influence this build.
     PublishedWheelRebuilder.ToolSelection.Resolved buildDependencies =
         new PublishedWheelRebuilder.ToolSelection.Resolved(
             Stream.concat(
@@ -116,12 +115,11 @@ record GeneratedSourceFileVerifier(
         .map(version -> "cython==" + version);
   }
 
-  /// Returns the user's build settings for a package, adapted for building its unmodified Git
-  /// commit.
+  /// Returns the settings for building a package's Git commit: the user's build dependencies and
+  /// environment variables, but not the user's patches.
   static PackageBuildConfig createBuildConfig(
       ProjectConfig config, Release release, String projectDirectory) {
-    // Keep the user's build dependencies and environment variables. Drop patches and extra sources,
-    // which are not part of the commit.
+    // Drop patches and extra sources, which are not part of the commit.
     PackageBuildConfig packageConfig = config.forPackage(release.name(), release.version());
     return packageConfig
         .filterByStage(PackageSettingDefinition.Stage.BUILD)
@@ -169,8 +167,8 @@ record GeneratedSourceFileVerifier(
     return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || VerificationFinding.isDistInfoPath(path);
   }
 
-  /// Parses a metadata file into a value that can be compared with `equals`, ignoring formatting
-  /// where possible. Returns empty if the file is missing or is not metadata.
+  /// Parses a package metadata file, such as `PKG-INFO`, so that two versions can be compared with
+  /// `equals`. Returns empty if the file is missing or is not package metadata.
   private static Optional<Object> readComparableMetadata(FileTree tree, String path) {
     return tree.readBytes(path)
         .filter(_ -> isMetadata(path))

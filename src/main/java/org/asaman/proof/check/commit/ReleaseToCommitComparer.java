@@ -36,8 +36,8 @@ public final class ReleaseToCommitComparer {
   /// @param obstacles the reasons why the comparison is incomplete, such as a submodule that could
   ///   not be fetched
   /// @param uncheckedFindings the files that could not be checked, such as compiled binaries
-  /// @param uncommittedFileDetector checks later that added or changed sdist files that seemed
-  ///   unused do not end up in a wheel
+  /// @param uncommittedFileDetector detects whether a wheel installs any of the sdist's uncommitted
+  ///   files
   public record ComparisonResult(
       List<GitRepositoryCheckResult.RepositoryProblem> obstacles,
       List<VerificationFinding> findings,
@@ -95,10 +95,8 @@ public final class ReleaseToCommitComparer {
     return collector.toResult(releaseFiles.files(), commit);
   }
 
-  /// Analyzes the build settings in a Git commit.
-  ///
-  /// @param publishedFiles the published sdist or wheel; the commit's paths are adjusted to match
-  ///   an sdist's layout
+  /// Analyzes the build settings in a Git commit. If `publishedFiles` is an sdist, first maps the
+  /// commit's files to the paths that they have in that sdist.
   private static StaticallyAnalyzedProject analyzeProject(
       CommitFileTree commit, FileTree publishedFiles, Release release) {
     commit.prefetch(StaticallyAnalyzedProject.FILES_TO_PREFETCH);
@@ -190,8 +188,8 @@ public final class ReleaseToCommitComparer {
             memberSource -> findings.addUncheckedFile(memberSource.path(), "it is machine code"));
   }
 
-  /// Returns true if the differences might be caused by the publisher building with another Python
-  /// version.
+  /// Returns true if the release may differ from its Git commit only because the publisher ran
+  /// `setup.py` with another Python version.
   private static boolean mayDependOnPythonVersion(
       CommitFileTree commit, FindingCollector findings) {
     // A `setup.py` that reads `sys.version_info` may choose its requirements and entry points by
@@ -202,7 +200,7 @@ public final class ReleaseToCommitComparer {
         && commit.readText("setup.py").contains("version_info");
   }
 
-  /// Returns true if all remaining differences are in files that Cython appears to have generated.
+  /// Returns true if every finding is about a file that Cython appears to have generated.
   private static boolean hasOnlyCythonFindings(CommitFileTree commit, FindingCollector findings) {
     // Another Python version may reproduce such files, because Cython compresses strings
     // differently depending on the Python version.

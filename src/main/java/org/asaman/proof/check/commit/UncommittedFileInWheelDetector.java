@@ -13,8 +13,8 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Detects wheels that contain an sdist file whose content is not in the release's Git commit. Such
-/// files are tolerated in the sdist only as long as they are not installed.
+/// Detects files in a wheel that come from the sdist but were never committed to Git. An sdist may
+/// contain such files, but a wheel must not install them.
 ///
 /// @param findingsByContentHash the finding to report for each uncommitted file
 public record UncommittedFileInWheelDetector(

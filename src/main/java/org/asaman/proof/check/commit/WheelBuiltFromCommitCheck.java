@@ -52,15 +52,14 @@ public record WheelBuiltFromCommitCheck(
     FilesKnownToDifferFromCommit knownDifferences,
     List<PublishedWheelRebuilder> rebuilders,
     ProjectConfig config) {
-  /// Reads a Git commit's source code for a later build. A read error is deferred until the
-  /// returned supplier is called.
+  /// Reads a Git commit's source code now, while the repository is still open. The returned
+  /// supplier provides that source code, or throws if reading failed.
   public static Supplier<SourcePackage> readCommitSource(
       GitCommitTree tree,
       String projectDirectory,
       Release release,
       PublishedWheelRebuilder rebuilder,
       ProjectConfig config) {
-    // Read now, because the repository may be closed by the time the supplier is called.
     try {
       SourcePackage source =
           rebuilder.readCommit(
@@ -172,11 +171,10 @@ public record WheelBuiltFromCommitCheck(
     return findings;
   }
 
-  /// Downgrades reported differences to informational notes if an additional build shows that they
-  /// are harmless.
+  /// Turns harmless findings into informational notes.
   ///
-  /// @param harmlessnessCheck runs the build, and returns a predicate that matches the harmless
-  ///   differences
+  /// @param harmlessnessCheck rebuilds the commit, for example to detect timestamps, and returns a
+  ///   predicate that matches the harmless findings
   private static void downgradeHarmlessFindings(
       List<VerificationFinding> findings,
       ValueOrProblem.Step<Predicate<VerificationFinding>> harmlessnessCheck)
@@ -237,10 +235,10 @@ public record WheelBuiltFromCommitCheck(
             GeneratedSourceFileVerifier.createBuildConfig(config, release, ""));
   }
 
-  /// Builds the commit the way most publishers do: first an sdist, then a wheel from that sdist.
+  /// Rechecks the differences from `releaseWheel` by building as most publishers do: from the
+  /// commit to an sdist, and from that sdist to a wheel.
   ///
-  /// @return a predicate that is true for each reported difference that no longer occurs in this
-  ///   wheel
+  /// @return a predicate that matches the differences that disappear with this build
   private Predicate<VerificationFinding> recheckByBuildingViaSdist(
       WheelWithBuildSettings releaseWheel,
       WheelAndSdistBuilder builder,
@@ -326,8 +324,8 @@ public record WheelBuiltFromCommitCheck(
         .toList();
   }
 
-  /// Relabels a difference between two wheels so that the report says the file was not built from
-  /// the Git commit.
+  /// Converts a generic finding, such as "file changed", into a finding that the file was not built
+  /// from the Git commit.
   private VerificationFinding toCommitFinding(VerificationFinding finding) {
     if (finding.type().isAboutArchiveStructure()) {
       return finding;

@@ -17,8 +17,10 @@ import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 /// A wheel, together with a builder configured to match how that wheel was built. The builder is
 /// used to build a comparable wheel from the Git commit.
 record WheelWithBuildSettings(WheelName name, Digest wheelDigest, WheelAndSdistBuilder builder) {
-  /// Creates an instance for a published wheel, pinning the build backend to the version named in
-  /// the wheel's metadata.
+  /// Pairs a published wheel with a copy of `defaultBuilder` that uses the same build backend
+  /// version as the wheel.
+  ///
+  /// @param commit the source code, whose `pyproject.toml` names the backend
   static WheelWithBuildSettings ofPublishedWheel(
       String fileName,
       Digest wheelDigest,

@@ -33,10 +33,10 @@ record BestRebuildAttemptEvaluator(
     RebuildInterpreterSelector interpreters,
     boolean checksMachineCode,
     ProgressListener listener) {
-  /// Returns the verification result for `wheelToVerify`, given the best-matching rebuild.
+  /// Returns the verification result for a wheel, based on the rebuild that matches it best.
   ///
-  /// @param publishedWheel the wheel of the same name on the package index, if there is one
-  /// @param wheelToVerify the wheel to verify: either `publishedWheel` or a local file
+  /// @param publishedWheel the index's copy of the wheel, if any, used to detect a modified local
+  ///   file
   WheelVerificationResult verify(
       Optional<InspectedPublishedWheel> publishedWheel,
       InspectedPublishedWheel wheelToVerify,

@@ -19,7 +19,7 @@ import org.asaman.engine.source.sdist.SdistFileListing;
 record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
   /// Where the estimate of a wheel's build date comes from.
   enum DateSource {
-    /// The build date was supplied directly, for example as the wheel's upload time on the index.
+    /// The build date comes from an explicit source, such as the wheel's upload time on the index.
     STATED,
     /// The build date was guessed from the sdist's upload time or from file timestamps in the wheel
     /// and sdist.
@@ -54,8 +54,8 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
             () -> new EstimatedWheelBuildDate(now.truncatedTo(ChronoUnit.DAYS), DateSource.NONE));
   }
 
-  /// Returns offsets in days before the build date. If a rebuild fails or differs, it is retried
-  /// with the build dependencies that were current at each offset.
+  /// Returns how many days to go back when retrying a rebuild with older build dependencies. For
+  /// example, 30 selects the versions that were current 30 days before the build date.
   List<Integer> lookbackDays() {
     return dateSource == DateSource.NONE
         ? List.of(150, 300, 450, 600, 750, 900, 1200, 1500, 1800)
@@ -78,10 +78,11 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
     };
   }
 
-  /// Returns the release date that `asaman build --release` stores in an sdist's file timestamps,
-  /// or empty if the release appears to be built another way.
+  /// Returns the release date from the sdist's file timestamps, if the release appears to come from
+  /// `asaman build --release`.
   ///
-  /// @param wheelEpochSeconds the timestamp of the files in the wheel
+  /// @param wheelEpochSeconds the timestamp of the wheel's files. That command sets a fixed value,
+  ///   by which its wheels are recognized.
   static Optional<Instant> findAsamanReleaseDate(
       long wheelEpochSeconds, SdistFileListing sdistListing) {
     // That command gives all sdist files one timestamp, and gives the wheel the default timestamp.

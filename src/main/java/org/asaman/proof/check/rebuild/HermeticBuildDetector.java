@@ -19,8 +19,8 @@ import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 final class HermeticBuildDetector {
   private HermeticBuildDetector() {}
 
-  /// Selects the section of a multi-platform lock file that pins compilers for the wheel's Python
-  /// and platform. Returns the first section if none does.
+  /// Returns the section of a multi-platform lock file that pins compilers for the wheel's Python
+  /// and platform, or the first section as a fallback.
   static BuildLock selectTargetLock(MultiTargetBuildLock lock, WheelName wheel) {
     return Stream.of(false, true)
         .flatMap(allowAnyPlatformTag ->
@@ -35,8 +35,8 @@ final class HermeticBuildDetector {
   /// Returns the settings to try when rebuilding a wheel with the compilers pinned in `lock`, most
   /// likely first. Returns an empty list if those compilers are for another Python or platform.
   ///
-  /// @param asamanZipEpochSeconds the timestamp shared by all files in the wheel; present only if
-  ///   the wheel is in asaman's normalized ZIP format
+  /// @param asamanZipEpochSeconds the timestamp of the wheel's files, if asaman appears to have
+  ///   packed the wheel
   static List<HermeticRebuildSettings> findCandidateSettings(
       BuildLock lock,
       WheelName wheel,

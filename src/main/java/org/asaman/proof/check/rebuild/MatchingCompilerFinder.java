@@ -48,11 +48,12 @@ record MatchingCompilerFinder(
   /// @param remark a note for the report on how much of the machine code matched
   record CompilerAttempt(RebuildRecipe recipe, RebuildComparisonResult comparison, String remark) {}
 
-  /// Tries compilers until one reproduces the published machine code. If none does, returns the
-  /// closest result, marked as not proven.
+  /// Rebuilds the wheel with different compilers until one reproduces the published machine code.
+  /// If none does, the result reports the machine code as unverified.
   ///
-  /// @param initialRecipe the settings of the rebuild made before this search
-  /// @param initialComparison the result of comparing that rebuild with the published wheel
+  /// @param initialRecipe the build settings to start from
+  /// @param initialComparison how the wheel built with those settings differs from the published
+  ///   wheel
   CompilerAttempt search(RebuildRecipe initialRecipe, RebuildComparisonResult initialComparison)
       throws InterruptedException {
     PublisherCompilerGuesser compilerGuesser =
@@ -64,8 +65,8 @@ record MatchingCompilerFinder(
           MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE,
           false);
     }
-    // // Use the container image's compiler, unless the build already failed with it and fell back
-    // to a downloaded compiler.
+    // Use the container image's compiler, unless the build already failed with it and fell back to
+    // a downloaded compiler.
     boolean usesImageCompiler =
         initialRecipe.root().isPresent() && initialRecipe.compilation().isEmpty();
 
@@ -334,7 +335,7 @@ record MatchingCompilerFinder(
         .equals(Set.of(ElfEquivalenceResult.Cause.DATA));
   }
 
-  /// Returns true if the differences in `comparison` suggest that the published wheel bundles a
+  /// Returns true if the comparison with a rebuild suggests that the published wheel bundles a
   /// third-party native library.
   private static boolean mayBundleLibrary(RebuildComparisonResult comparison) {
     return comparison.findings().stream()

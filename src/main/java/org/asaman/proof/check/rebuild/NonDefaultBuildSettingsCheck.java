@@ -19,8 +19,9 @@ import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Checks that a rebuild with custom settings installs the same files as a plain `pip wheel` build.
-/// The settings are guessed from the published wheel, so an attacker could otherwise use them to
-/// select different code.
+///
+/// asaman infers the custom settings from the published wheel. An attacker could therefore pick
+/// settings under which the build script includes code that a normal build omits.
 final class NonDefaultBuildSettingsCheck {
   private NonDefaultBuildSettingsCheck() {}
 

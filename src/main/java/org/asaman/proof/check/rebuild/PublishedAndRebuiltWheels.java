@@ -81,8 +81,8 @@ final class PublishedAndRebuiltWheels {
     return AllowExpectedNativeBinaryRule.isInBundledLibraryDirectory(release, directory);
   }
 
-  /// Returns the reason why a file's difference between the published and rebuilt wheels is
-  /// harmless, or empty if no such reason is known.
+  /// Returns a harmless explanation, such as changed line endings, for why a file differs between
+  /// the published and rebuilt wheels. Returns empty if there is none.
   Optional<HarmlessDifferenceRuleRegistry.RuleMatch> findHarmlessExplanation(String pathInWheel) {
     return Optional.ofNullable(installPathsByMember.get(pathInWheel))
         .flatMap(path -> HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path));

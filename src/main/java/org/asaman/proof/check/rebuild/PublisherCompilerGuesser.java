@@ -92,7 +92,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
   }
 
   /// Returns `targetVersion` if available, or else its closest neighbours, preferring the same
-  /// major version. For example, GCC 14.2.1 gives 14.2.0 and 14.3.0.
+  /// major version. For example, the closest to 14.2 among 13.1, 14.1 and 14.3 are 14.1 and 14.3.
   static List<Version> findClosestVersions(Version targetVersion, List<Version> availableVersions) {
     if (availableVersions.contains(targetVersion)) {
       return List.of(targetVersion);
@@ -165,8 +165,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
         .toList();
   }
 
-  /// Returns the compiler settings to try when rebuilding with the compilers preinstalled in a
-  /// container image.
+  /// Returns the compiler settings to try when rebuilding inside a container image, such as
+  /// manylinux, that has its own compilers.
   List<RebuildCompilerSettings> guessSettingsForContainerImage() {
     List<List<RebuildCompilerSettings.CompilerAdjustment>> adjustmentChoices =
         findFirstValue(ElfCompilerInfo::rustVersion).isPresent()
@@ -248,7 +248,9 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
   }
 
   /// Guesses the GCC options, such as `-O3`, that the publisher used for every binary in the wheel.
-  /// Returns only allowlisted options.
+  /// Omits options that [GccOptionAllowlist] rejects.
+  ///
+  /// @param pythonMinor the Python version, such as `3.12`, which determines the default options
   List<String> guessCompilerOptions(String pythonMinor) {
     List<List<String>> recordedOptions =
         modules.stream()

@@ -16,9 +16,8 @@ import org.asaman.proof.result.WheelMatchLevel;
 
 /// The result of comparing one rebuilt wheel with the published wheel.
 ///
-/// @param hasSameFileName whether both wheels have the same file name
-/// @param differsRegardlessOfDependencies whether the wheels would still differ with other versions
-///   of the build dependencies, as when a file was added
+/// @param differsRegardlessOfDependencies true if trying other build dependency versions cannot
+///   help, as when the published wheel has a file that the sdist lacks
 record RebuildComparisonResult(
     RebuildSimilarityLevel similarity,
     ByteForByteMatchStatus byteMatchStatus,
@@ -38,7 +37,8 @@ record RebuildComparisonResult(
     return WheelMatchLevel.ofRebuild(byteMatchStatus, findings);
   }
 
-  /// Selects the findings that count when deciding which rebuild is closest to the published wheel.
+  /// Returns the findings used to decide which rebuild is closest to the published wheel. Omits
+  /// findings about the archive's structure, such as empty directories.
   static List<VerificationFinding> selectFindingsForRanking(List<VerificationFinding> findings) {
     // Skip permissions and directories, which a general finding about the ZIP archive already
     // covers.
@@ -103,11 +103,8 @@ record RebuildComparisonResult(
             });
   }
 
-  /// Returns true if the rebuild differs only in `pathsNotFromSdist`, and different build settings
-  /// would not change that.
-  ///
-  /// @param pathsNotFromSdist the wheel's files that are already known to have no match in the
-  ///   sdist
+  /// Returns true if rebuilding with other settings cannot help, because the only mismatches are
+  /// files that are already known not to come from the sdist.
   boolean isRetryPointless(Set<String> pathsNotFromSdist) {
     return hasSameFileName
         && differsRegardlessOfDependencies
@@ -124,8 +121,8 @@ record RebuildComparisonResult(
         || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
   }
 
-  /// Returns a copy in which differing machine code is a failure. Use this when a different
-  /// compiler cannot be the cause, as when the project pins its compiler.
+  /// Returns a copy that reports differing machine code as a failure, instead of attributing it to
+  /// a different compiler. Use this when the project pins its compiler, for example.
   RebuildComparisonResult rejectUnverifiedMachineCode() {
     return withFindings(
         findings.stream()

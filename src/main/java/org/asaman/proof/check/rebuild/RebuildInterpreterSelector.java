@@ -21,11 +21,10 @@ public final class RebuildInterpreterSelector {
   private final SortedMap<Version, PublishedWheelRebuilder> rebuildersByVersion = new TreeMap<>();
   private final String preferredVersion;
 
-  /// Creates a selector over the installed interpreters.
-  ///
-  /// @param rebuilders one per interpreter, in order of preference; only the first for each minor
-  ///   Python version is used
+  /// Creates a selector that chooses among the Python interpreters that `rebuilders` use. Earlier
+  /// entries are preferred.
   public RebuildInterpreterSelector(List<PublishedWheelRebuilder> rebuilders) {
+    // Keep only the first interpreter of each minor Python version.
     rebuilders.forEach(rebuilder ->
         rebuildersByVersion.putIfAbsent(
             Version.parse(rebuilder.interpreter().minorVersion()), rebuilder));
@@ -123,8 +122,8 @@ public final class RebuildInterpreterSelector {
     return candidates;
   }
 
-  /// Returns the Python version that was current at `buildTime`, if all installed interpreters are
-  /// newer than that version.
+  /// Returns an older Python version to suggest after a failed rebuild: the one that was current at
+  /// `buildTime`. Returns empty if a Python at least that old is already installed.
   Optional<String> suggestOlderPython(Instant buildTime) {
     return Optional.of(PythonReleaseDates.newestVersionAt(buildTime))
         .filter(minorVersion ->

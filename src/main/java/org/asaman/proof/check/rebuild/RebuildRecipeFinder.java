@@ -102,8 +102,8 @@ record RebuildRecipeFinder(
             wheel.file(), wheel.file().resolveSibling("canonical"));
     NativeDependencyScanner sourceScanner =
         new NativeDependencyScanner(context.source(), context.comparer().cache());
-    // // Use only the lock's cutoff date and version constraints for Python packages, so that a
-    // lock inside the sdist cannot add a build dependency.
+    // Use only the lock's cutoff date and version constraints for Python packages, so that a lock
+    // inside the sdist cannot add a build dependency.
     Optional<BuildLock> lock =
         sourceScanner
             .readProjectLock()
@@ -204,8 +204,8 @@ record RebuildRecipeFinder(
     return pythonVersions;
   }
 
-  /// Returns the rebuild closest to the published wheel, built with this machine's compiler. With
-  /// `--machine-code`, falls back to the publisher's compiler version if the build fails.
+  /// Returns the rebuild closest to the published wheel. If building with this machine's compiler
+  /// fails and machine code verification is enabled, retries with the publisher's compiler version.
   private WheelRebuildAttempt searchWithCompilerFallback(
       InspectedPublishedWheel wheel, RebuildRecipeGuesser guesser, List<String> pythonVersions)
       throws InterruptedException {
@@ -237,8 +237,10 @@ record RebuildRecipeFinder(
     }
   }
 
-  /// Rebuilds the wheel with each of the candidate settings, and returns the rebuild closest to the
-  /// published wheel. Stops early on an exact match.
+  /// Builds the wheel with the project's pinned compilers, trying each candidate's settings until
+  /// one matches exactly. Returns the build closest to the published wheel.
+  ///
+  /// @param dependencyCutoff build dependencies released after this time are ignored
   private WheelRebuildAttempt searchWithPinnedCompilers(
       List<HermeticRebuildSettings> candidates, SourcePackage source, Instant dependencyCutoff)
       throws InterruptedException {
@@ -280,8 +282,9 @@ record RebuildRecipeFinder(
             WheelRebuildAttempt::comparison, RebuildComparisonResult.CLOSEST_FIRST));
   }
 
-  /// Rebuilds the wheel with the publisher's Cython version, because each version generates
-  /// different C code. Returns `closestRebuild` unchanged if the new build is unnecessary or fails.
+  /// Repeats `closestRebuild` with the publisher's Cython version, because each version generates
+  /// different C code. Returns the original rebuild if no Cython version needs changing or the new
+  /// build fails.
   private WheelRebuildAttempt rebuildWithPublisherCython(WheelRebuildAttempt closestRebuild)
       throws InterruptedException {
     RebuildRecipe recipe = closestRebuild.recipe();
@@ -344,10 +347,11 @@ record RebuildRecipeFinder(
         context.publishedFiles().wheel().flatMap(file -> PackageIndexClient.publicUrl(file.url())));
   }
 
-  /// Builds with guessed settings and returns the closest rebuild. Each time a rebuild comes closer
-  /// to the published wheel, new guesses are derived from the remaining differences.
+  /// Rebuilds the wheel with one guess of its build settings after another, and returns the rebuild
+  /// closest to the published wheel.
   ///
-  /// @throws AsamanException the initial build failure, if no guess produces a wheel
+  /// @param compilerSettings the compiler to use, or empty for the default compiler
+  /// @throws AsamanException if no guess produces a wheel
   private WheelRebuildAttempt searchGuesses(
       RebuildRecipeGuesser guesser, Optional<RebuildCompilerSettings> compilerSettings)
       throws InterruptedException {
@@ -380,6 +384,8 @@ record RebuildRecipeFinder(
             || RebuildComparisonResult.CLOSEST_FIRST.compare(
                     comparison, bestRebuild.get().comparison())
                 < 0) {
+          // This rebuild is the closest so far, so derive new guesses from its remaining
+          // differences.
           RebuildRecipe recipe = createRecipe(guess, comparison.rebuiltWheel(), compilerSettings);
           bestRebuild =
               Optional.of(

@@ -33,8 +33,8 @@ import org.asaman.proof.result.recipe.PublisherBuildSettings.FrontEnd;
 /// @param extensionFlags the environment variables that make the project build optional extension
 ///   modules
 /// @param mypycSources the `.py` files that the publisher compiled with mypyc
-/// @param asamanZipEpochSeconds the timestamp shared by all files in the wheel; present only if the
-///   wheel is in asaman's normalized ZIP format
+/// @param asamanZipEpochSeconds the timestamp of the wheel's files, if asaman appears to have
+///   packed the wheel
 record RebuildRecipeGuesser(
     WheelName wheelName,
     WheelArchiveProperties wheel,
@@ -49,9 +49,8 @@ record RebuildRecipeGuesser(
     Optional<Long> asamanZipEpochSeconds,
     Function<Instant, Optional<Version>> newestSetuptoolsAt) {
 
-  /// The old versions of the `wheel` package to try when a rebuilt `METADATA` file differs. Some
-  /// setuptools versions let the installed `wheel` write that file, and each of these formats it
-  /// differently.
+  /// Old versions of the `wheel` package, each of which formats `METADATA` differently. They are
+  /// tried when a rebuild differs from the published wheel.
   private static final List<String> OLD_WHEEL_PACKAGE_REQUIREMENTS =
       List.of("wheel==0.37.1", "wheel==0.34.2", "wheel==0.30.0", "wheel==0.43.0");
 
@@ -190,8 +189,7 @@ record RebuildRecipeGuesser(
     if (guess.publisherSettings().platform().isPresent()) {
       nextGuesses.add(guess.withSettings(guess.publisherSettings().withoutRepair()));
     }
-    // // Build dependencies released before this Python version may not run on it, so try newer
-    // ones.
+    // Build dependencies released before this Python version may not run on it, so try newer ones.
     PythonReleaseDates.releaseDate(guess.pythonVersion())
         .filter(guess.buildDependencies().cutoff()::isBefore)
         .map(guess::withDependencyCutoff)
@@ -236,7 +234,8 @@ record RebuildRecipeGuesser(
         .map(guess::withPython);
   }
 
-  /// Returns a copy of `guess` that uses the setuptools release from `daysBack` days earlier.
+  /// Returns a copy of `guess` with an older setuptools: the version that was current `daysBack`
+  /// days before the guessed build date.
   private RecipeGuess withOlderSetuptools(RecipeGuess guess, int daysBack) {
     List<String> requirements = new ArrayList<>(guess.buildDependencies().pins());
     requirements.removeIf(requirement -> requirement.startsWith("setuptools"));
@@ -320,6 +319,7 @@ record RebuildRecipeGuesser(
     List<String> requirements = guess.buildDependencies().pins();
     if (wheel.generator().filter(BuildBackendNameAndVersion::usesInstalledWheelPackage).isPresent()
         && requirements.stream().anyMatch(requirement -> requirement.startsWith("setuptools=="))) {
+      // This setuptools version lets the installed `wheel` package write `METADATA`.
       OLD_WHEEL_PACKAGE_REQUIREMENTS.forEach(wheelRequirement ->
           nextGuesses.add(
               guess.withBuildRequirements(List.of(requirements.getFirst(), wheelRequirement))));

@@ -18,8 +18,8 @@ import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// Validates the build settings in an untrusted file before they are used to rebuild a wheel.
-/// Rejects build dependencies and options that asaman would never choose for the sdist.
+/// Validates a `.recipe.json` file, which holds the settings for rebuilding a wheel. The file is
+/// untrusted, so it may list only build dependencies and options that asaman itself could choose.
 record RebuildSettingsFileValidator(
     SourcePackage source, SdistFileListing sdistListing, InspectedPublishedWheel wheel) {
   void validate(WheelToVerify.ByRecipe request, PublishedWheelRebuilder rebuilder)

@@ -5,15 +5,16 @@ package org.asaman.proof.check.rebuild;
 public enum RebuildSimilarityLevel {
   /// The rebuilt and published wheels are identical byte for byte.
   IDENTICAL,
-  /// The rebuilt and published wheels are identical except for their ZIP timestamps.
+  /// The wheels are identical once the published wheel's clock times (ZIP timestamps) are copied to
+  /// the rebuilt wheel.
   IDENTICAL_WITH_CLOCK,
   /// The archives differ, but every file has the same content in both wheels.
   SAME_CONTENT,
   /// Only `.dist-info` metadata differs between the wheels. Dependencies and entry points are the
   /// same.
   METADATA_ONLY,
-  /// Both wheels have the same file paths, but a few files differ in content. None of the differing
-  /// files is a native library.
+  /// The wheels differ only in the content of a few source or data files. All paths and native
+  /// libraries are the same.
   SOURCE_ONLY_DIFFERS_IN,
   /// The wheels differ in installed files, dependencies or entry points.
   DIFFERENT,

@@ -32,8 +32,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 
 /// Verifies a published wheel by rebuilding it from source and comparing the two wheels.
 ///
-/// @param maxAttempts the number of build configurations to try per wheel; 0 only looks the wheel
-///   up on the index
+/// @param maxAttempts the number of build configurations to try per wheel; 0 disables rebuilding
 /// @param checksMachineCode whether to also verify machine code, using the publisher's compiler
 ///   version
 public record RebuildingWheelVerifier(
@@ -44,14 +43,16 @@ public record RebuildingWheelVerifier(
     boolean checksMachineCode,
     ProgressListener listener) {
 
-  /// Returns a verifier that only looks wheels up on the index, and never rebuilds them.
+  /// Returns a verifier for `--no-rebuild`, which looks each wheel up on the index and reports it
+  /// as not rebuilt.
   public RebuildingWheelVerifier withoutBuilds() {
     return new RebuildingWheelVerifier(cache, fetcher, interpreters, 0, false, listener);
   }
 
   /// Rebuilds a wheel from its sdist, and compares the rebuild with the original wheel.
   ///
-  /// @param pathsNotInSdist the wheel's files that are already known to have no match in the sdist
+  /// @param pathsNotInSdist the wheel's files that match no sdist file; used to give up early if a
+  ///   rebuild does not produce them either
   public WheelVerificationResult rebuildAndCompare(
       WheelToVerify wheelToVerify, PerReleaseRebuildCache releaseCache, Set<String> pathsNotInSdist)
       throws InterruptedException {

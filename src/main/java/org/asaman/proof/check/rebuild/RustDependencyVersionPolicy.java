@@ -16,12 +16,11 @@ import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Chooses Rust crate versions by date for a project without a `Cargo.lock`. The versions named in
-/// the published binary are not trusted, because the publisher could have picked an old, malicious
-/// release.
+/// Limits a rebuild without a `Cargo.lock` to the Rust crate versions that existed when the wheel
+/// was uploaded. Reusing the publisher's versions would be unsafe, because the publisher could pick
+/// an old, malicious one.
 ///
-/// @param uploadTime the time after which crate releases are ignored, usually the wheel's upload
-///   time; empty for no limit
+/// @param uploadTime the time after which crate releases are ignored; empty for no limit
 record RustDependencyVersionPolicy(CargoFilePaths cargoFiles, Optional<Instant> uploadTime) {
   private static final int MAX_REPORTED_CRATES = 5;
 
@@ -55,8 +54,10 @@ record RustDependencyVersionPolicy(CargoFilePaths cargoFiles, Optional<Instant> 
     return crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1");
   }
 
-  /// Returns a copy of `comparison` that reports a wrong crate version for each differing binary
-  /// that contains one of `mismatchedCrates`.
+  /// Returns a copy of `comparison` that blames differing binaries on their Rust crate versions.
+  ///
+  /// @param mismatchedCrates the crates for which the publisher and the rebuild used different
+  ///   versions
   static RebuildComparisonResult flagMismatchedCrates(
       RebuildComparisonResult comparison,
       List<String> mismatchedCrates,

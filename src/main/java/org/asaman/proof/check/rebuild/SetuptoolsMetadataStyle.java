@@ -7,19 +7,20 @@ import java.util.Set;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 
 /// A formatting style of `METADATA` that reveals which version of setuptools or the `wheel` package
-/// wrote the file. A rebuild needs both versions, but a wheel records only one of them.
+/// wrote the file. A rebuild needs the versions of both tools, but the `WHEEL` file names only one
+/// tool.
 enum SetuptoolsMetadataStyle {
   /// The style of setuptools before 57: the wheel has a licence file, but `METADATA` has no
   /// `License-File` field.
   NO_LICENSE_FIELD("setuptools<57"),
-  /// The style of setuptools before 62.2: `UNKNOWN` for missing fields, or two blank lines after
-  /// the description.
+  /// The `METADATA` style of setuptools before 62.2, which writes the placeholder `UNKNOWN` for
+  /// missing fields and ends the description with two blank lines.
   PLACEHOLDERS("setuptools<62.2"),
   /// The `METADATA` style of `wheel` 0.37.1, with version specifiers in parentheses:
   /// `Requires-Dist: a (>=1)`.
   PARENTHESES("wheel==0.37.1"),
   /// The `METADATA` style of `wheel` 0.44.0, with no space before a version specifier:
-  /// `Requires-Dist: a>=1`. The copy of `wheel` vendored in setuptools writes a space.
+  /// `Requires-Dist: a>=1`.
   COMPACT("wheel==0.44.0");
 
   /// The build requirement that reproduces this `METADATA` style, such as `setuptools<57`.
@@ -36,6 +37,8 @@ enum SetuptoolsMetadataStyle {
     PackageMetadataHeaders headers =
         PackageMetadataHeaders.parse(metadata.getBytes(StandardCharsets.UTF_8));
     if (generator.usesInstalledWheelPackage()) {
+      // The copy of `wheel` vendored in setuptools writes `a >=1`, so any other format points to a
+      // separately installed `wheel`.
       List<String> requirements = headers.values("Requires-Dist");
       if (requirements.stream().anyMatch(text -> text.matches("[^ ;]++ \\(.*"))) {
         return Optional.of(PARENTHESES);

@@ -26,12 +26,12 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 
-/// A wheel's file hashes, and the archive details that reveal how the wheel was built. The wheel is
-/// not validated, so inconsistent wheels can be compared too.
+/// A wheel's file hashes, and the ZIP details that reveal how the wheel was built.
 ///
 /// @param generator the build backend named in the `WHEEL` file
 /// @param timestamps the files' modification times in epoch seconds, read as UTC
-/// @param zipSystem the ZIP "version made by" system: 3 for Unix, 0 for FAT
+/// @param zipSystem the operating system recorded in the ZIP headers: 3 for Unix, 0 for DOS or
+///   Windows
 /// @param machineCodePaths all ELF files, and all files named like a shared library
 record WheelArchiveProperties(
     Optional<BuildBackendNameAndVersion> generator,
@@ -54,6 +54,8 @@ record WheelArchiveProperties(
   }
 
   static WheelArchiveProperties read(Path wheel) {
+    // Do not validate the wheel, so that one with a wrong `RECORD`, for example, can still be
+    // compared.
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
       List<ZipMember> members =
           archive.members().stream().filter(entry -> !entry.isDirectory()).toList();

@@ -21,8 +21,8 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
 
-/// Scores how closely a Git commit matches a release's files, using only paths and Git object IDs.
-/// The score selects the commit to compare in full, and proves nothing by itself.
+/// Estimates how closely a Git commit matches a release, by comparing file paths and Git blob IDs.
+/// A high score is not proof of a match, so the best commit is compared in full afterwards.
 final class CommitSimilarityScorer {
   /// The score for a file with the same path and content in the commit and the release. A matching
   /// path alone scores 1.
@@ -43,8 +43,7 @@ final class CommitSimilarityScorer {
     }
   }
 
-  /// A directory in the release archive, with its cached similarity to each Git tree object. Most
-  /// directories are unchanged between commits, so scores are often reused.
+  /// A directory in the release's sdist or wheel.
   private static final class ReleaseDirectory {
     final Map<String, List<String>> blobIdsByName = new HashMap<>();
     final Map<String, ReleaseDirectory> subdirectories = new HashMap<>();
@@ -129,7 +128,8 @@ final class CommitSimilarityScorer {
     return Collections.max(pointsByDirectory.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 
-  /// Returns true if the commit may contain the source code of the released project.
+  /// Returns true if the commit may contain the released project, judging by its build
+  /// configuration and the paths of its `.py` files.
   boolean mayContainProject(GitCommit commit) {
     GitCommitTree tree = gitClone.openTree(commit, Optional.empty());
     String directory = ArchiveMemberPaths.toDirectoryPath(findReleaseRoot(commit));
@@ -199,6 +199,7 @@ final class CommitSimilarityScorer {
   }
 
   private Score score(ReleaseDirectory directory, String treeId) {
+    // Cache the score of each Git tree, because most directories are unchanged between commits.
     Score score = directory.scoresByTreeId.get(treeId);
     if (score == null) {
       score = Score.NONE;

@@ -77,8 +77,8 @@ public final class GitRepositoryCheck {
 
   /// The result of checking a release against one repository that it claims to come from.
   ///
-  /// @param attestedRepositoryLacksProject true if an attestation names the repository, but the
-  ///   repository does not contain the project
+  /// @param attestedRepositoryLacksProject true if the release's attestation names a repository
+  ///   without the project's source, such as one that holds only a CI workflow
   private record ClaimCheckResult(
       GitRepositoryCheckResult result, boolean attestedRepositoryLacksProject) {}
 
@@ -150,7 +150,8 @@ public final class GitRepositoryCheck {
     return result;
   }
 
-  /// Issues one warning for all attestations that were ignored since the last call.
+  /// Warns about the publisher attestations that could not be used to find a repository, such as
+  /// those naming an unknown Git host. Each attestation is reported only once.
   public void warnOfIgnoredAttestations() {
     List<String> details =
         List.copyOf(ignoredAttestations).stream().filter(ignoredAttestations::remove).toList();
@@ -326,16 +327,15 @@ public final class GitRepositoryCheck {
         request.uploadTime());
   }
 
-  /// Compares the release with the commit that its attestation names. Returns empty if there is no
-  /// such commit.
-  ///
-  /// @param taggedCommit a commit to skip, because the caller compares it separately
+  /// Compares the release with the commit that its attestation names. Returns empty if that commit
+  /// is not found, or is the same as `taggedCommit`.
   private static Optional<ComparedCommit> compareWithAttestedCommit(
       ClaimedGitRepository claim,
       CheckRequest request,
       ReleaseCommitFinder commitFinder,
       Optional<CandidateCommit> taggedCommit)
       throws InterruptedException {
+    // Skip the tagged commit, because the caller compares it separately.
     return compare(
         request,
         commitFinder,
@@ -346,8 +346,8 @@ public final class GitRepositoryCheck {
             .flatMap(commitFinder::findAttestedCommit));
   }
 
-  /// Returns notes for the report on whether the chosen commit is the one that the release's
-  /// attestation and tag point to.
+  /// Returns notes for the report about the commit that best matches the release, such as "the tag
+  /// v1.2 points to another commit".
   private static List<String> describeBestMatchingCommit(
       ClaimedGitRepository claim,
       SourceRevision source,

@@ -28,8 +28,8 @@ record ReleaseCommitFinder(
     ReleaseGitTagMatcher tagMatcher,
     CommitSimilarityScorer scorer,
     Optional<Instant> uploadTime) {
-  /// The number of commits to search on the main branches, going back from the release's upload
-  /// time.
+  /// The number of commits to search on branches such as `main` and `master`, going back from the
+  /// release's upload time.
   private static final int MAX_COMMITS_ON_MAIN = 100;
 
   static final int MAX_COMMITS_ON_ALL_BRANCHES = 2000;
@@ -40,9 +40,8 @@ record ReleaseCommitFinder(
 
   /// A commit that a release may have been built from.
   ///
-  /// @param branch a branch that contains this commit, or a commit with identical files
-  /// @param releaseRoot the directory in the commit that corresponds to the root of the release
-  ///   archive
+  /// @param branch a branch whose history includes this commit or an identical file tree
+  /// @param releaseRoot the repository directory that corresponds to the root of the sdist or wheel
   record CandidateCommit(
       GitCommit commit,
       Optional<String> tag,
@@ -194,8 +193,8 @@ record ReleaseCommitFinder(
     return Optional.ofNullable(matches.firstEntry());
   }
 
-  /// Searches the main branches around the time of the upload, and returns the commit most similar
-  /// to the release.
+  /// Returns the commit most similar to the release, searching branches such as `main` and `master`
+  /// around the time of the upload.
   Optional<CandidateCommit> findClosestOnMainBranches() {
     return findClosest(refs.mainBranches(), MAX_COMMITS_ON_MAIN).map(this::clampToPreviousRelease);
   }
@@ -255,10 +254,11 @@ record ReleaseCommitFinder(
                     .or(() -> Optional.ofNullable(branchesByCommit.get(best.commit())))));
   }
 
-  /// Returns the previous release's commit if `candidate` is older than that commit, or else
-  /// `candidate`. This stops a release that secretly reverts fixes from passing as a match for an
-  /// old commit.
+  /// Replaces `candidate` with the previous release's commit if `candidate` is the older of the
+  /// two.
   private CandidateCommit clampToPreviousRelease(CandidateCommit candidate) {
+    // If older commits were allowed, a release that secretly reverts a fix could pass by matching a
+    // commit from before that fix.
     Optional<Ref> previousReleaseTag =
         tagMatcher.findPreviousReleaseTag(refs.tags(), findProjectDirectory(candidate).isEmpty());
     gitClone.fetchHistory(previousReleaseTag.stream().toList());

@@ -112,8 +112,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
     return unconfirmedProblem;
   }
 
-  /// Returns true if the branch points to the same commit in both remotes. Allows for commits
-  /// pushed since `branch` was read.
+  /// Returns true if the branch points to the same commit in both remotes, as it does after a
+  /// repository is renamed.
   static boolean haveSameBranch(
       GitCloneCache cloneCache, GitRemote oldRemote, GitRemote claimedRemote, Ref branch) {
     try (CachedGitClone oldClone = cloneCache.open(oldRemote);
@@ -121,6 +121,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
       if (oldClone.refs().branches().contains(branch)) {
         return true;
       }
+      // Someone may have pushed since `branch` was read, so compare the current branch tips.
       List<Ref> sharedTips =
           claimedClone.fetchRefs().branches().stream()
               .filter(ref -> ref.name().equals(branch.name()))

@@ -31,8 +31,8 @@ final class AllowCompiledTranslationsRule implements HarmlessDifferenceRule {
   private static final int DEFAULT_PLURAL_COUNT = 2;
   private static final Pattern ESCAPE_PATTERN = Pattern.compile("\\\\(.)");
 
-  /// Matches the catalog header fields that gettext compilers add or rewrite. The `Plural-Forms`
-  /// expression may contain only arithmetic.
+  /// Matches the header fields that gettext compilers write to a `.mo` file. `Plural-Forms` is
+  /// limited to arithmetic, because gettext evaluates that field at run time.
   private static final Pattern GENERATED_HEADER_FIELD_PATTERN =
       Pattern.compile(
           "(?di)(Project-Id-Version|Report-Msgid-Bugs-To|POT-Creation-Date|PO-Revision-Date|Last-Translator|Language|Language-Team|MIME-Version|Content-Transfer-Encoding|Generated-By):.{0,200}|Content-Type: text/plain; charset=utf-8|Plural-Forms: nplurals=\\d; plural=[n\\d ()<>=!&|?:%]+;?");

@@ -62,15 +62,15 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
             && FilenameUtils.getExtension(sourcePath).equals(FilenameUtils.getExtension(path));
   }
 
-  /// Returns true if a source file is a plausible original for an installed file. Tests, examples
-  /// and packaging files such as `PKG-INFO` are not.
+  /// Returns true unless the path is a test, an example or a packaging file such as `PKG-INFO`.
   static boolean isProductionSourceFile(String sourcePath) {
     // Packaging files are excluded because the publisher may have generated them.
     return !FileExecutionRisk.mayBeTestOrSample(sourcePath)
         && !PACKAGING_FILE_PATTERN.matcher(sourcePath).find();
   }
 
-  /// Returns true if a build script could plausibly copy the source file into the wheel.
+  /// Returns true unless the source file is a test, an example, a packaging file, or a file that
+  /// the build configuration excludes from its package.
   private static boolean isInstallableSourceFile(
       PublishedAndExpectedFileTrees trees, String sourcePath) {
     // If the build configuration leaves out a file that is inside a package, assume that this is
@@ -96,10 +96,10 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
             && buildScripts.referencesPathSegment(path.split("/", 2)[0]));
   }
 
-  /// Checks that the other modules of a package were copied into the wheel unchanged along with
-  /// `sourcePath`. Returns true if they were, or if no package was copied.
+  /// Returns false if the wheel contains only a partial or modified copy of the Python package that
+  /// `sourcePath` belongs to.
   ///
-  /// @param wheelPath the location of the copy in the wheel
+  /// @param wheelPath where `sourcePath` was copied to in the wheel
   private static boolean isCompletePackageCopy(
       PublishedAndExpectedFileTrees trees, String sourcePath, String wheelPath) {
     // A partial copy is unsafe: if a module is missing, a failed import may make the package fall

@@ -77,8 +77,8 @@ final class AllowDelvewheelPatchRule implements HarmlessDifferenceRule {
             path, moduleContent -> isSourceWithKnownPatch(moduleContent, new byte[0], projectName));
   }
 
-  /// Returns true if the module equals its source plus a known delvewheel patch that loads DLLs
-  /// from `<project>.libs`.
+  /// Returns true if a wheel's module differs from its source only by the DLL-loading code that
+  /// delvewheel inserts.
   static boolean isSourceWithKnownPatch(
       byte[] moduleContent, byte[] sourceContent, ProjectName projectName) {
     String moduleText = FileContentClassifier.decodeLatin1WithLf(moduleContent);
@@ -112,8 +112,8 @@ final class AllowDelvewheelPatchRule implements HarmlessDifferenceRule {
         && sourceAfterPreamble.strip().equals(textAfterPatch);
   }
 
-  /// Removes the parts of a delvewheel patch that vary between wheels: the delvewheel version, the
-  /// relative path to the DLLs, and the project's name and version.
+  /// Normalizes the DLL-loading code that delvewheel inserts into a module, by removing the version
+  /// numbers, project name and DLL path.
   private static String normalizePatch(String patch, ProjectName projectName) {
     String projectNameRegex = "(?i:" + projectName.value().replace("-", "[_.]") + ")";
     return patch

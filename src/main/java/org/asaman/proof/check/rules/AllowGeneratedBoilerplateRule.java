@@ -9,9 +9,8 @@ import java.util.stream.Stream;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Accepts a generated file whose text can be predicted from the build configuration. Examples are
-/// maturin's `__init__.py`, setuptools' `*-nspkg.pth`, and a `.pth` file whose text is a literal in
-/// `setup.py`.
+/// Accepts a boilerplate file that the build generates, such as setuptools' `*-nspkg.pth` or
+/// maturin's `__init__.py`. The file must have the text that the build configuration would produce.
 final class AllowGeneratedBoilerplateRule implements HarmlessDifferenceRule {
   private static final String NAMESPACE_PTH_FILE_REGEX = "[^/]+-nspkg\\.pth";
 

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import org.asaman.formats.python.IniFile;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// Accepts the `setup.cfg` that setuptools writes into an sdist. The file must contain the options
-/// from the Git commit, plus version options such as `tag_build` in `[egg_info]`.
+/// Accepts the `setup.cfg` that setuptools writes into an sdist, if it differs from the committed
+/// file only in formatting and version options such as `tag_build`.
 final class AllowGeneratedSetupCfgRule implements HarmlessDifferenceRule {
   private static final Set<String> VERSION_TAG_OPTIONS =
       Set.of("tag_build", "tag_date", "tag_svn_revision");

@@ -9,8 +9,8 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Recognizes native binaries that differ from a rebuild for an ordinary reason: the publisher used
-/// another compiler, or published a pure-Python wheel.
+/// Accepts two ordinary differences between a published wheel and its rebuild: binaries built with
+/// another compiler, and binaries that a pure-Python wheel leaves out.
 public final class AllowRebuiltBinaryDifferenceRules {
   public static final int MAX_BINARY_BYTES = 256 << 20;
 

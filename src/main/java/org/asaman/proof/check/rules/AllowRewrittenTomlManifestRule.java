@@ -141,8 +141,8 @@ final class AllowRewrittenTomlManifestRule implements HarmlessDifferenceRule {
           && AllowVersionFromGitTagRule.tagOverridesVersion(trees.project(), committedVersion);
     }
 
-    /// Returns true if `publishedPath` is the path from the committed manifest, rewritten to be
-    /// relative to the sdist root.
+    /// Returns true if a path setting in `pyproject.toml`, such as `readme`, was only rewritten to
+    /// be relative to the sdist root.
     private boolean isPathRebasedToSdistRoot(
         String publishedPath, @Nullable Object committedValue) {
       return committedValue instanceof String committedPath

@@ -16,8 +16,8 @@ final class AllowUnusedSdistFileRule implements HarmlessDifferenceRule {
   private static final Pattern DEV_TOOL_DIRECTORY_PATTERN =
       Pattern.compile("\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
 
-  /// Matches paths that some version of an installer or build backend may read, such as top-level
-  /// `.toml` and `.cfg` files.
+  /// Matches files that could influence a build or an installation, such as top-level `.toml` and
+  /// `.cfg` files.
   private static final Pattern BUILD_CONFIG_PATH_PATTERN =
       Pattern.compile(
           "(?is)[^/]*\\.(toml|cfg|conf|ini|in)(\\..*)?|(.*/)?(\\.(git|hg).*|PKG-INFO|\\.\\w*ignore)|build/.*");

@@ -134,8 +134,7 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
             .noneMatch(collectImportableNames(expectedModule.get())::contains);
   }
 
-  /// Returns the names that a module assigns, imports or defines, plus `*` to match wildcard
-  /// imports.
+  /// Returns every name that can follow `from module import`, including `*`.
   private static Set<String> collectImportableNames(PythonAstNode module) {
     Set<String> boundNames = new HashSet<>(Set.of("*"));
     for (PythonAstNode node : module.walk()) {

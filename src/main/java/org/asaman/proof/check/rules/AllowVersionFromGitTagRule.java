@@ -139,16 +139,15 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
         && isReplaceableVersion(trees, path, oldVersion, isDunderVersion);
   }
 
-  /// Returns true if `oldVersion` is the project's committed version or a placeholder, which a
-  /// release workflow may overwrite.
-  ///
-  /// @param isDunderVersionOrVersionFile true if the variable or file can only hold a project
-  ///   version, as with `__version__`
+  /// Returns true if a release workflow may overwrite `oldVersion`, because it is the project's own
+  /// version or a placeholder such as `0.0.0`.
   private static boolean isReplaceableVersion(
       PublishedAndExpectedFileTrees trees,
       String path,
       String oldVersion,
       boolean isDunderVersionOrVersionFile) {
+    // `__version__` and a `VERSION` file can only hold a project version, so they count even if the
+    // build configuration declares no version.
     Optional<String> declaredVersion = trees.project().metadata().version();
     return tagOverridesVersion(trees.project(), oldVersion)
         && (declaredVersion.equals(Optional.of(oldVersion))

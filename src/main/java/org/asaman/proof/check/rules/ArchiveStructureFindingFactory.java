@@ -38,11 +38,8 @@ public final class ArchiveStructureFindingFactory {
         .asNote();
   }
 
-  /// Creates a finding for an added or missing empty directory. The finding is informational unless
-  /// the directory introduces a new top-level package, which Python could import.
-  ///
-  /// @param isKnownTopLevelDirectory tests whether the source also produces a given top-level
-  ///   directory
+  /// Creates a finding for an added or missing empty directory. The finding is only informational,
+  /// unless Python could import the directory as a new top-level package.
   public static VerificationFinding createEmptyDirectoryFinding(
       String directory, boolean isAdded, Predicate<String> isKnownTopLevelDirectory) {
     VerificationFinding finding =

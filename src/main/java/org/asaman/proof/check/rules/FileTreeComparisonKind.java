@@ -4,10 +4,10 @@ import java.util.Set;
 
 /// Identifies which two file trees are compared, such as an sdist and its Git commit.
 public enum FileTreeComparisonKind {
-  /// Compares an sdist with its Git commit.
+  /// Compares an sdist with the source code in its Git commit.
   SOURCE,
-  /// Compares a published wheel with the contents predicted from its source, without running a
-  /// build.
+  /// Compares a published wheel's contents with the files that its source should produce, without
+  /// running a build.
   CONTENTS,
   /// Compares a published wheel with a wheel rebuilt from source.
   REBUILD;

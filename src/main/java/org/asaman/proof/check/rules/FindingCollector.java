@@ -97,10 +97,8 @@ public final class FindingCollector {
         (_, finding) -> finding.fingerprint().isPresent() ? finding : fingerprinter.apply(finding));
   }
 
-  /// Returns a copy of the finding with the hashes of the published file and its source file. The
-  /// hashes let a user accept exactly this difference.
-  ///
-  /// @param path the file path to store with the hashes
+  /// Returns a copy of the finding with the hashes of the published file and its source file.
+  /// `verify --accept` saves these hashes, so that a reviewed file is reported again if it changes.
   public static VerificationFinding attachFingerprint(
       VerificationFinding finding,
       FileTree publishedFiles,

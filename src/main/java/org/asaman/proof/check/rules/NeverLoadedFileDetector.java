@@ -112,8 +112,8 @@ public final class NeverLoadedFileDetector {
             && Stream.of(path.split("[/.]")).anyMatch(trees::isProjectName));
   }
 
-  /// Returns true if the file is an empty `__init__.py` in an added directory that contains C
-  /// headers.
+  /// Returns true if the file is an empty `__init__.py` in a directory of C headers that only the
+  /// published wheel has.
   private static boolean isEmptyInitInHeaderDirectory(
       PublishedAndExpectedFileTrees trees, String path) {
     String directory = ArchiveMemberPaths.parentDirectory(path);

@@ -61,8 +61,8 @@ public final class PublishedAndExpectedFileTrees {
   final Supplier<PythonImportScanner> expectedImports;
   final Supplier<PythonImportScanner> publishedImports;
 
-  /// Caches whether every module in a source directory was copied to a wheel directory. The key is
-  /// `[sourceDirectory, wheelDirectory]`.
+  /// Caches whether a Python package was copied into the wheel in full, to avoid repeating the
+  /// check for each of its files. The key is `[sourceDirectory, wheelDirectory]`.
   final Map<List<String>, Boolean> completePackageCopyCache = new HashMap<>();
 
   private final Map<String, Map<String, List<String>>> sourcePathsByNameAndHash = new HashMap<>();
@@ -248,9 +248,7 @@ public final class PublishedAndExpectedFileTrees {
   }
 
   /// Returns a copy of the finding with the hashes of the published and expected content at `path`.
-  /// The hashes let a user accept exactly this difference.
-  ///
-  /// @param publishedArchive the wheel or sdist that the finding is about
+  /// `verify --accept` saves these hashes, so that a reviewed file is reported again if it changes.
   public VerificationFinding attachFingerprint(
       VerificationFinding finding, FileTree publishedArchive, String path) {
     FileTree sourceFiles = project().files();
@@ -349,8 +347,8 @@ public final class PublishedAndExpectedFileTrees {
     return moduleIndex;
   }
 
-  /// Returns a copy of an "added file" finding that names the sdist file with the matching path,
-  /// such as `src/pkg/a.py` for `pkg/a.py`. Returns the finding unchanged if there is no such file.
+  /// Returns the finding for an unexpected wheel file, with the file's path in the sdist added if
+  /// there is one. For example, adds `src/pkg/a.py` to a finding about `pkg/a.py`.
   public VerificationFinding attachMatchingSdistPath(VerificationFinding finding, String path) {
     // Without the sdist path, the report would wrongly say that the sdist has no such file.
     if (finding.type() != FindingType.ADDED_FILE || !(project().files() instanceof SdistFileTree)) {

@@ -86,8 +86,8 @@ final class PythonImportScanner {
     return importedNames;
   }
 
-  /// Returns true if another file is known to import the module at `path`. Files that could not be
-  /// scanned do not count.
+  /// Returns true if another Python file imports the module at `path`. Files that could not be
+  /// scanned are ignored.
   boolean isImportedByAnotherFile(String path) {
     String moduleName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
     return findImportsOfOtherFiles(moduleName, path).stream()
@@ -140,8 +140,10 @@ final class PythonImportScanner {
     return importers;
   }
 
-  /// Returns the dotted names that a module imports, plus every attribute access of the form
-  /// `<searchTerm>.attribute`.
+  /// Returns the names that Python code imports, such as `a.b` for `from a import b`.
+  ///
+  /// @param searchTerm the module name being searched for; for `a`, an attribute access such as
+  ///   `a.c` also counts as an import
   private static List<String> extractImportedNames(List<PythonToken> tokens, String searchTerm) {
     List<String> importedNames = new ArrayList<>();
     StringBuilder dottedName = new StringBuilder();

@@ -30,10 +30,10 @@ final class RequirementAndEntryPointComparer {
   private RequirementAndEntryPointComparer() {}
 
   /// The requirements or entry points that a published metadata file adds or omits, compared with
-  /// the expected metadata.
+  /// the project's source or the rebuilt wheel.
   ///
-  /// @param mayBeDynamic true if the project computes metadata at build time, so that a build might
-  ///   produce the unexpected entries
+  /// @param mayBeDynamic true if the project computes metadata at build time, so the unexpected
+  ///   entries may be legitimate
   record MetadataMismatch(
       List<String> unexpectedEntries, List<String> missingEntries, boolean mayBeDynamic) {
     boolean isEmpty() {
@@ -49,9 +49,9 @@ final class RequirementAndEntryPointComparer {
     return compareEntryPoints(trees, path).filter(MetadataMismatch::isEmpty).isPresent();
   }
 
-  /// Returns a hash of the unexpected and missing requirements or entry points in a metadata file,
-  /// or empty if there are none to hash. The rest of the file is left out, so the same mismatch has
-  /// the same hash in every release.
+  /// Hashes the requirements or entry points that a published metadata file wrongly adds or omits,
+  /// so that the same mismatch can be recognized in later releases. Returns empty if there is no
+  /// mismatch, or if the file cannot be parsed reliably.
   static Optional<String> hashMismatch(PublishedAndExpectedFileTrees trees, String path) {
     // Return no hash for a file that installers may parse in different ways.
     Optional<byte[]> content =
@@ -253,8 +253,8 @@ final class RequirementAndEntryPointComparer {
     return requirements.stream().map(DeclaredRequirement::text).distinct().toList();
   }
 
-  /// Compares the published entry points with the expected ones. Returns empty if `path` is not
-  /// `entry_points.txt`.
+  /// Compares a published `entry_points.txt` with the entry points of the project's source or the
+  /// rebuilt wheel. Returns empty if `path` is any other file.
   static Optional<MetadataMismatch> compareEntryPoints(
       PublishedAndExpectedFileTrees trees, String path) {
     if (!AllowGeneratedMetadataRules.toMetadataFileName(trees, path).equals("entry_points.txt")) {

@@ -13,7 +13,8 @@ import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Checks a version file by rendering the project's custom template the way setuptools-scm does.
+/// Checks that a generated file such as `_version.py` matches the template in the project's
+/// setuptools-scm settings.
 final class SetuptoolsScmTemplateMatcher {
   private static final int MAX_TEMPLATE_CHARS = 8192;
   private static final Pattern FORMAT_FIELD_PATTERN = Pattern.compile("\\{\\{|}}|\\{[^{}]*}|[{}]");
@@ -22,8 +23,8 @@ final class SetuptoolsScmTemplateMatcher {
 
   private SetuptoolsScmTemplateMatcher() {}
 
-  /// Returns true if the published file equals the project's setuptools-scm template, rendered with
-  /// the release version.
+  /// Returns true if the published file at `path`, such as `_version.py`, equals the project's
+  /// setuptools-scm template with the version filled in.
   static boolean matchesRenderedTemplate(PublishedAndExpectedFileTrees trees, String path) {
     PredictedWheelContents predictedContents = trees.project().predictedContents();
     Optional<String> template =

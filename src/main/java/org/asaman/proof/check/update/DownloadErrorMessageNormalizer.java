@@ -7,12 +7,13 @@ import java.util.Map;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Translates a failure to fetch a wheel into the fixed wording that its finding's fingerprint
-/// hashes. Users never see this wording, but `asaman-accepted.toml` stores the hash.
-///
-/// When you reword an index error, update its pattern here. Never change a replacement.
+/// Rewrites download error messages into a fixed wording that is hashed but never shown. When a
+/// user accepts such an error, `asaman-accepted.toml` stores that hash, so the fixed wording must
+/// never change.
 final class DownloadErrorMessageNormalizer {
-  /// Regular expressions and their replacements, which apply in this order.
+  /// Pairs of a regex for a current error message and the fixed wording that replaces it, applied
+  /// in order. When you reword an error, update only the regex: users have saved hashes of the
+  /// fixed wording.
   private static final List<Map.Entry<String, String>> REPLACEMENTS =
       List.of(
           // Missing releases

@@ -87,7 +87,10 @@ public record NewRiskyBehaviorDetector(PublishedDistributionFetcher fetcher) {
         .toList();
   }
 
-  /// Creates a finding that displays `description` and is identified by a hash of `capability`.
+  /// Creates a finding for a risky capability that a package update adds.
+  ///
+  /// @param description the text shown to the user
+  /// @param capability hashed to recognize the same finding in later runs
   private static VerificationFinding createFinding(
       Release release,
       String pathInWheel,

@@ -21,8 +21,8 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// The risky capabilities of a wheel that static inspection can find, such as entry points and
-/// native network calls. A careful attacker can evade this inspection.
+/// The risky things that a wheel can do, such as running code at Python startup or opening sockets
+/// from native code. They are found without running the wheel, so a careful attacker can hide them.
 ///
 /// @param pathByCapability maps each capability to the file in which it was found
 record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
@@ -30,12 +30,13 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
   private static final Pattern BUNDLED_LIBRARY_PATH =
       Pattern.compile("(?s)(.*/)?[^/]*\\.(dy)?libs/[^/]+");
 
-  /// One risky capability of a wheel, such as running code at startup. Users' settings store a hash
-  /// of `toString()`, so do not rename this record or its components.
+  /// One risky thing that a wheel can do, such as running code at startup.
+  ///
+  /// Do not rename this record or its components: when a user accepts the risk,
+  /// `asaman-accepted.toml` stores a hash of `toString()`.
   ///
   /// @param words the description shown to the user
-  /// @param key a value, such as a file hash, that distinguishes capabilities with the same
-  ///   description
+  /// @param key a value, such as a file hash, that distinguishes risks with the same description
   record Ability(String words, String key) {}
 
   static RiskyWheelCapabilities of(WheelName name, WheelFileTree wheel) {

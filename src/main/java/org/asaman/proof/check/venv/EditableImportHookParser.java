@@ -41,8 +41,9 @@ final class EditableImportHookParser {
       compileWithStringLiterals(
           "from editables\\.redirector import RedirectingFinder as F\nF\\.install\\(\\)(?:\nF\\.map_module\\(@, @\\))*+\n?");
 
-  /// Matches the string literals in an editable install's import hook. Group 1 is set for a file
-  /// path, but not for a module name.
+  /// Captures each path in an editable install's import hook as group 1, such as `'/src/pkg'` in
+  /// `{'pkg': '/src/pkg'}`. The first two alternatives skip module names; `@` stands for a string
+  /// literal.
   private static final Pattern TARGET_PATH_PATTERN = compileWithStringLiterals("\\(@|@:|(@)");
 
   private EditableImportHookParser() {}

@@ -18,8 +18,8 @@ record EntryPointScript(String name, String module, String function) {
   private static final Pattern ENTRY_POINT_PATTERN =
       Pattern.compile("(?U)\\[(?:console|gui)_scripts] (.+?) = ([\\w.-]+):([\\w.]+)(?:\\[.*])?");
 
-  /// The script bodies that known installers write after the shebang. The three placeholders are
-  /// the module, the imported name and the function to call.
+  /// The entry point scripts that known installers write, without the shebang. For
+  /// `pkg.cli:App.run`, the three `%s` placeholders become `pkg.cli`, `App` and `App.run`.
   private static final List<String> SCRIPT_TEMPLATES =
       List.of(
           // Written by pip up to 25.1. Poetry, PDM and early uv write the same script with double

@@ -134,8 +134,10 @@ public record InstalledFirstPartyProject(
                     || wheelhouse.map(PathCanonicalizer::of).equals(Optional.of(ancestor)));
   }
 
-  /// Returns true if the project's build configuration may produce the given entry point, such as
-  /// `[console_scripts] tool = pkg.cli:main`.
+  /// Returns true if the project declares the entry point, or if its build script could generate
+  /// it.
+  ///
+  /// @param entryPoint a line such as `[console_scripts] tool = pkg.cli:main`
   boolean mayDefineEntryPoint(String entryPoint) {
     PartiallyKnownList<String> declaredEntryPoints = analyzedProject.metadata().entryPoints();
     // If a build script computes the entry points, accept any that refers to one of the project's
@@ -149,7 +151,8 @@ public record InstalledFirstPartyProject(
                 .anyMatch(analyzedProject.files()::hasFile));
   }
 
-  /// Returns the project files that a build might copy to `pathInWheel` in the wheel.
+  /// Returns the source files that a file in the wheel may have been copied from, such as
+  /// `src/pkg/a.py` for `pkg/a.py`.
   Stream<String> findCandidateSources(String pathInWheel) {
     String pathSuffix = "/" + pathInWheel.replaceFirst("^\\.data/\\w+/", "");
     Optional<String> predictedSource =

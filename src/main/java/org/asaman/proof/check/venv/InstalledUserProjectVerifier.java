@@ -38,10 +38,10 @@ final class InstalledUserProjectVerifier {
   private final Optional<Path> wheelhouse;
   private final PublishedAndExpectedFileTrees fileTrees;
 
-  /// Creates a check for one installed project.
+  /// Creates a verifier for the installed copy of the user's project.
   ///
-  /// @param wheelhouse the directory of locally built wheels, which is excluded from the project's
-  ///   source files
+  /// @param wheelhouse the directory of built dependency wheels; its files never count as the
+  ///   project's source, even if it is inside the project
   InstalledUserProjectVerifier(
       VirtualEnvironment environment,
       InstalledFirstPartyProject project,
@@ -128,11 +128,11 @@ final class InstalledUserProjectVerifier {
         && classifyBuildOutput(path).equals(Optional.of(FindingType.BUILT_CODE));
   }
 
-  /// Returns a finding if the file at `path` lists an entry point or import path that fails
-  /// `isAllowed`.
+  /// Checks each entry of an installed file, such as each line of a `.pth` file or
+  /// `entry_points.txt`. Returns a finding if an entry is not allowed or the file could not be
+  /// parsed.
   ///
-  /// @param entries the parsed content of the file; empty if parsing failed, which also gives a
-  ///   finding
+  /// @param entries the file's entries, or empty if parsing failed
   private Optional<VerificationFinding> checkEntries(
       String path, Optional<List<String>> entries, Predicate<String> isAllowed) {
     Optional<String> offendingLine =
@@ -171,8 +171,9 @@ final class InstalledUserProjectVerifier {
                             .isPresent()));
   }
 
-  /// Returns the kind of build output that an installed file is, such as a generated version
-  /// module. Returns empty if the file is not recognized.
+  /// Recognizes an installed file that the project's build generates, such as `_version.py` or an
+  /// extension module. Returns the [FindingType] that describes such a file, or empty for any other
+  /// file.
   private Optional<FindingType> classifyBuildOutput(String path) {
     // Exclude scripts. The rules accept `#!python`, which is a placeholder in a wheel but a
     // relative path once installed.
@@ -196,11 +197,11 @@ final class InstalledUserProjectVerifier {
         : Optional.empty();
   }
 
-  /// Returns true if a path to which an editable install redirects imports is within the project
-  /// directory.
+  /// Returns true if `importTarget`, the path from which an editable install loads a module, is
+  /// inside the project directory.
   private boolean isImportTargetInProject(Path importTarget) {
-    // Check the parent directory too. `path` could be a symlink into the project, while setuptools
-    // loads `<path>.py` from outside the project.
+    // Check the parent directory too. `importTarget` could be a symlink into the project, while
+    // setuptools loads `<importTarget>.py` from outside the project.
     return importTarget.equals(project.directory())
         || (isInProject(importTarget) && isInProject(importTarget.resolveSibling("")));
   }

@@ -115,7 +115,8 @@ public record LockedProjectDependencies(
         .toList();
   }
 
-  /// Returns true if the lock files may install the package from a local directory.
+  /// Returns true if the lock files have a local directory entry, such as `-e libs/tool`, that
+  /// could provide the named package.
   boolean mayInstallFromDirectory(ProjectName name) {
     // An entry such as `-e libs/tool` has no package name, so assume that it can provide any
     // package that is not listed by name.

@@ -89,8 +89,11 @@ public final class VenvBaseInterpreter {
             || resolvesToOwnStdlib(home, homeAndAncestors, python));
   }
 
-  /// Returns true if `python` would load its own standard library when `pyvenv.cfg` contains the
-  /// given `home` directory.
+  /// Returns true if the `home` setting in `pyvenv.cfg` leads `python` to the standard library that
+  /// it shipped with, rather than to a substitute.
+  ///
+  /// @param homeAndAncestors the directories that Python searches: `home`, then each parent
+  ///   directory
   private static boolean resolvesToOwnStdlib(
       Path home, List<Path> homeAndAncestors, PythonInterpreter python) {
     // Python loads the standard library from the nearest ancestor of `home` that contains a file
@@ -135,8 +138,8 @@ public final class VenvBaseInterpreter {
         .isPresent();
   }
 
-  /// Returns true if the symlink at `path` points straight to the base Python installation, or to a
-  /// neighbouring executable such as `python3`.
+  /// Returns true if a symlink such as `bin/python` has a safe target: either the base Python
+  /// installation, or another Python executable in the same `bin` directory.
   private boolean hasSafeSymlinkTarget(String path, PythonInterpreter python) {
     // Python searches for its standard library near the link's target. A link through another
     // directory could make it load a fake standard library from there.

@@ -17,13 +17,16 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// The differences between a virtual environment and the wheels that should be installed in it.
-/// Additional packages are allowed, but are not checked.
+/// The differences between a virtual environment and the wheels that should be installed in it. Any
+/// other installed package is not checked.
 ///
 /// @param strayFiles the files that belong to no package
 /// @param strayDataFiles the stray files that Python would not run, such as caches
 /// @param staleBytecode the `.pyc` files whose `.py` source has changed or was deleted
 /// @param configProblem an error message if `pyvenv.cfg` is invalid or unsafe
+/// @param hasKnownInterpreter true if `pyvenv.cfg` points to the expected Python installation
+/// @param uncheckedStartupFiles the files of unchecked packages that run at Python startup, such as
+///   `.pth` files
 public record VenvDifferences(
     Map<Release, List<VerificationFinding>> findingsByRelease,
     List<VerificationFinding> strayFiles,

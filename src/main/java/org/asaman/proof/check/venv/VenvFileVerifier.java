@@ -21,7 +21,8 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationScope;
 
 /// Checks that every file in a virtual environment comes from a wheel, an installer, the user's own
-/// project or Python itself. Any other file is reported as a finding or listed as unchecked.
+/// project or Python itself. Files that cannot be verified, such as activation scripts, are listed
+/// as unchecked.
 public final class VenvFileVerifier {
   private final VirtualEnvironment environment;
   private final DiskFileTree files;
@@ -37,15 +38,16 @@ public final class VenvFileVerifier {
   private final Set<String> uncomparedPaths = new HashSet<>();
   private final Set<VerificationScope.SkippedItem> uncheckedFiles = new LinkedHashSet<>();
 
-  /// The installed scripts that match the script of at least one package. If two packages provide
-  /// the same script name, only the last one installed can match.
+  /// The scripts in `bin/` that passed verification for at least one package. One is enough,
+  /// because packages that ship the same script name overwrite each other's script.
   private final Set<String> intactScripts = new HashSet<>();
 
   /// The wheels that should be installed in a virtual environment.
   ///
+  /// @param wheels the comparison of each wheel with its installed files
   /// @param wheelhouse the directory that holds the wheels, if they were built locally
-  /// @param allowsOtherPackages true to skip the files of any other installed package; the caller
-  ///   must then report those packages as unchecked
+  /// @param allowsOtherPackages true to skip installed packages that are not in `wheels`; the
+  ///   caller must then report them as unchecked
   public record ExpectedPackages(
       Map<Release, InstalledWheelComparer> wheels,
       Optional<Path> wheelhouse,
@@ -92,8 +94,8 @@ public final class VenvFileVerifier {
     checkBytecode(python, expected.allowsOtherPackages() ? uncomparedPaths : Set.of());
   }
 
-  /// Returns the findings for a package. If `release` is empty, returns the findings for files that
-  /// belong to no package.
+  /// Returns the problems found in the files of `release`. Pass an empty `Optional` to get the
+  /// problems in files that belong to no package.
   public List<VerificationFinding> listFindings(Optional<Release> release) {
     return fileFindings.stream()
         .filter(fileFinding -> fileFinding.owner().equals(release))
@@ -135,8 +137,8 @@ public final class VenvFileVerifier {
     }
   }
 
-  /// Excludes a package's files from the comparison, because there is no wheel to compare them
-  /// with. The caller reports the whole package instead.
+  /// Skips the files of an installed package that has no wheel to compare them with. The package is
+  /// reported once elsewhere, rather than once per file.
   private void skipPackageWithoutWheel(InstalledDistInfo distInfo) {
     for (String path : listClaimedFiles(distInfo)) {
       // Still report files that run at Python startup, unless the package was installed from a

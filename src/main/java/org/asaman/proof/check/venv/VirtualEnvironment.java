@@ -151,8 +151,8 @@ public final class VirtualEnvironment {
     return Objects.requireNonNull(packages.get(release));
   }
 
-  /// Returns a release's installed files, or empty if any file no longer matches its hash in
-  /// `RECORD`. This does not rule out tampering, because an attacker can rewrite `RECORD` too.
+  /// Returns a package's installed files if they all match their hashes in `RECORD`, and empty
+  /// otherwise. This detects only accidental changes, because an attacker can rewrite `RECORD` too.
   public Optional<Set<String>> listFilesIfUnmodified(Release release) {
     return distInfo(release)
         .listFilesIfUnmodified()

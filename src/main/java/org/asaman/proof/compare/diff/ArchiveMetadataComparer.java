@@ -20,9 +20,10 @@ record ArchiveMetadataComparer(
     BoundedDifferenceCollector collector) {
   private static final int MAX_LISTED_MEMBERS = 20;
 
-  /// The values of one property, such as a timestamp, in the two compared archives.
+  /// A value in the left archive and its counterpart in the right archive, such as the two
+  /// timestamps of one file.
   ///
-  /// @param label the item that has the property, such as a member's path
+  /// @param label the name shown before the values in the report, usually the file's path
   private record ValuePair(String label, String left, String right) {
     boolean isDifferent() {
       return !left.equals(right);
@@ -61,8 +62,8 @@ record ArchiveMetadataComparer(
         .mapToObj(i -> new ValuePair("place " + (i + 1), leftValues.get(i), rightValues.get(i)));
   }
 
-  /// Returns one pair per directory, saying whether each archive has an explicit entry for that
-  /// directory.
+  /// Returns, for each directory entry such as `pkg/`, whether it is present in the left archive
+  /// and in the right archive.
   private Stream<ValuePair> compareDirectoryEntries() {
     return Stream.of(left, right)
         .flatMap(archive -> archive.members.entrySet().stream())
@@ -97,7 +98,8 @@ record ArchiveMetadataComparer(
                 : mode);
   }
 
-  /// Describes how each of the two archives compresses the files whose content is the same in both.
+  /// Returns each file's compression method and compressed size in the left and right archives.
+  /// Skips files whose content differs.
   private Stream<ValuePair> compareCompression(List<String> commonPaths) {
     List<String> equalContentPaths =
         commonPaths.stream()

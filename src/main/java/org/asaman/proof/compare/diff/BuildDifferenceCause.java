@@ -30,8 +30,8 @@ public enum BuildDifferenceCause {
   SYSTEM_PACKAGE,
   /// The builds differ in a build dependency: a Python package or a Rust crate.
   BUILD_REQUIREMENT,
-  /// The builds used a different sdist, different build settings, or different values for variables
-  /// such as `SOURCE_DATE_EPOCH`.
+  /// The builds differ in their source (the sdist) or in its build configuration, such as
+  /// `--config-settings` or `SOURCE_DATE_EPOCH`.
   SOURCE;
 
   /// Returns the name used in reports, such as `hash-seed`.

@@ -52,8 +52,8 @@ abstract sealed class DiffableArchive implements AutoCloseable
 
   abstract byte[] readMemberBytes(String path) throws IOException;
 
-  /// Returns the hash of a member's compressed bytes. Tar members are not compressed individually,
-  /// so the default is the content hash.
+  /// Returns the hash of a zip member's compressed bytes. For a tar member, which is not compressed
+  /// individually, returns the hash of its content.
   Digest hashCompressedContent(String path) {
     return member(path).digest();
   }

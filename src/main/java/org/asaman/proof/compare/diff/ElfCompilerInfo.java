@@ -27,7 +27,8 @@ import org.asaman.formats.requirements.Version;
 /// @param cargoRegistryDirectory the directory into which Cargo unpacked crates
 /// @param cargoGitCheckouts the directories into which Cargo checked out Git dependencies
 /// @param crateVersions the crates named in the file's strings, such as `memchr-2.7.5`
-/// @param mypycModules the C names of the modules that mypyc compiled, in order
+/// @param mypycModules the Python modules that mypyc compiled, spelled as C identifiers, in order
+///   of appearance in the file
 /// @param sourceFileStems the source file names without extensions, in link order
 /// @param buildMarkers the byte patterns found in the file that reveal build options
 public record ElfCompilerInfo(
@@ -88,20 +89,20 @@ public record ElfCompilerInfo(
     RED_HAT(".comment", " (Red Hat "),
     THREADS(".dynstr", "libpthread.so.0\0"),
     ASSERTIONS(".dynstr", "__assert_fail\0"),
-    /// The file uses the pre-C++11 ABI of `std::string`.
+    /// The binary uses the old (pre-C++11) `std::string`, whose symbol names start with `_ZNSs`.
     OLD_STRINGS(".dynstr", "\0_ZNSs"),
     /// The file contains a copy of the inline function `Py_TYPE`, which happens only in unoptimized
     /// builds.
     NOT_INLINED(".strtab", "\0Py_TYPE\0"),
 
-    /// The file contains the non-vectorized variant of GCC's popcount helper function. The pattern
-    /// is the instruction that loads the constant `0x5555555555555555`.
+    /// The binary contains GCC's bit-counting helper function in its plain form, without SIMD
+    /// instructions. The bytes encode that function's load of the mask `0x5555555555555555`.
     PLAIN_BIT_COUNT(".text", "H\272UUUUUUUU"),
-    /// The file's C runtime startup code has alignment padding, as produced by the GCC of Linux
-    /// distributions. The pattern encodes `ret; nop; jmp`.
+    /// The startup code that GCC adds to every binary is aligned with padding, which indicates a
+    /// Linux distribution's GCC. The bytes encode `ret; nop; jmp`.
     ALIGNED_START_UP(".text", "\303\017\037\200\0\0\0\0\351\173\377\377\377"),
-    /// The file's C runtime startup code was compiled with `-fcf-protection`. The pattern encodes
-    /// `endbr64; jmp`.
+    /// The startup code that GCC adds to every binary is longer than usual, because
+    /// `-fcf-protection` inserted `endbr64` instructions. The bytes encode `endbr64; jmp`.
     LONG_START_UP(".text", "\363\017\036\372\351\167\377\377\377");
 
     private final String sectionName;
@@ -112,9 +113,6 @@ public record ElfCompilerInfo(
       this.bytePattern = bytePattern;
     }
 
-    /// Returns true if the ELF file contains this marker's byte pattern.
-    ///
-    /// @param sectionContentByName returns the content of an ELF section, given its name
     private boolean isPresentIn(Function<String, String> sectionContentByName) {
       // Newer Python versions export `Py_TYPE`, so importing that symbol is no sign of an
       // unoptimized build.

@@ -35,8 +35,8 @@ public final class ElfSymbolAndStringComparer {
   private static final int SHF_ALLOC = 2;
   private static final int SHF_EXECINSTR = 4;
 
-  /// The minimum length of a compared string. Shorter strings occur by chance in binary data, or
-  /// are inlined into instructions.
+  /// The minimum length of a word that is extracted from a binary for comparison. Shorter words are
+  /// unreliable: random bytes can spell them, and compilers embed them in instructions.
   private static final int MIN_WORD_CHARS = 6;
 
   private static final int NGRAM_CHARS = 4;
@@ -50,8 +50,8 @@ public final class ElfSymbolAndStringComparer {
       Pattern.compile(
           "\\.(dynamic|dynstr|dynsym|hash|interp|gcc_except_table|(gnu|rela?|eh_frame|note|got|plt|init|fini|ctors|dtors)\\b.*)");
 
-  /// Limits how many known strings may be concatenated to explain one string in a binary: one
-  /// concatenation per this many characters.
+  /// Compilers may join several string literals into one. The comparison tolerates one such join
+  /// per this many characters, so an 18-character string may consist of three literals.
   private static final int MIN_CHARS_PER_JOIN = 9;
 
   /// Matches the C and C++ runtime libraries, which comparisons ignore. Their names vary by system;
@@ -59,8 +59,8 @@ public final class ElfSymbolAndStringComparer {
   private static final Pattern SYSTEM_LIBRARY =
       Pattern.compile("lib(c|m|dl|rt|util|pthread|gcc_s|stdc\\+\\+)\\.so\\.\\d+|ld-linux.*");
 
-  /// Patterns that detect a statically linked library in a binary, keyed by library name. Group 1
-  /// captures the library's version, or an empty string if the pattern has none.
+  /// Maps a library's name to text that reveals a statically linked copy of it in a binary. Regex
+  /// group 1 is the library's version, and may be empty.
   private static final Map<String, Pattern> LIBRARY_SIGNATURES =
       Map.of(
           "OpenSSL",
@@ -107,7 +107,8 @@ public final class ElfSymbolAndStringComparer {
   private static final Pattern CARGO_PATH_PREFIX =
       Pattern.compile("(/root|/home/[^/]+)?/\\.cargo/(registry/src|git/checkouts)/[^/]+/");
 
-  /// Matches the system files that Rust's standard library reads.
+  /// Matches system paths that Rust's standard library embeds in binaries, and that are therefore
+  /// not suspicious.
   private static final Pattern RUST_STDLIB_SYSTEM_PATH =
       Pattern.compile("/proc/self/(maps|exe|cgroup|mountinfo)|/etc/localtime");
 
@@ -212,8 +213,12 @@ public final class ElfSymbolAndStringComparer {
   /// The security-relevant properties of an ELF file, which rarely change between legitimate
   /// releases.
   ///
+  /// @param readable false if the file could not be parsed
   /// @param riskyImports the imported functions that start processes, open sockets, or load or run
   ///   other code
+  /// @param hosts the host names of the URLs in the file
+  /// @param libraries the shared libraries that the file loads
+  /// @param constructorCount the number of functions that run automatically when the file is loaded
   public record RiskIndicators(
       boolean readable,
       Set<String> riskyImports,
@@ -317,9 +322,10 @@ public final class ElfSymbolAndStringComparer {
         .forEach(name -> additions.add(messagePrefix + name));
   }
 
-  /// Returns true if `word` could have been assembled from strings in the reference binary.
+  /// Returns true if `word`, taken from one binary, also seems to occur in the other binary, either
+  /// whole or in a few pieces.
   ///
-  /// @param knownNgrams all 4-character sequences that occur in the reference binary
+  /// @param knownNgrams all 4-character substrings of the text in the other binary
   private static boolean isMostlyKnownText(String word, BitSet knownNgrams) {
     // Some compilers concatenate strings in any order without separators. Sequences that span such
     // a join are unknown, so tolerate a few short runs of misses.
@@ -344,8 +350,8 @@ public final class ElfSymbolAndStringComparer {
         | text.charAt(index + 3);
   }
 
-  /// Returns the set of all printable 4-character sequences in the data and code sections, indexed
-  /// by [#encodeNgram].
+  /// Returns every sequence of 4 printable characters (n-gram) in the binary's data and code. Each
+  /// sequence is packed into an `int`, which is its index in the bit set.
   private BitSet collectNgrams() {
     BitSet ngrams = new BitSet(1 << 28);
     Matcher matcher = PRINTABLE_STRING.matcher(concatenateDataSections(".text"));

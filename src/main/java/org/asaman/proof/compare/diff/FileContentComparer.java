@@ -16,6 +16,8 @@ import org.asaman.proof.result.ArchiveDifference;
 
 /// Compares the contents of two files. Tries a format-specific comparison (archive, metadata, JSON
 /// or ELF), then a text diff, then raw bytes.
+///
+/// @param comparesFunctions whether to also compare ELF files function by function
 record FileContentComparer(BoundedDifferenceCollector collector, boolean comparesFunctions) {
   private static final int MAX_NESTING_DEPTH = 4;
 
@@ -25,10 +27,10 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
     List<ArchiveDifference> findDifferences() throws IOException;
   }
 
-  /// Reports the differences between two files that are known to be unequal.
+  /// Reports the differences between two versions of a file that are known to be unequal.
   ///
-  /// @param displayPath the path shown in the report
-  /// @param pathInArchive the file's path in the innermost archive
+  /// @param displayPath the path including any nested archives, such as `pkg/data.zip!/a.txt`
+  /// @param pathInArchive the path in the innermost archive, such as `a.txt`
   void reportDifferences(
       String displayPath,
       String pathInArchive,

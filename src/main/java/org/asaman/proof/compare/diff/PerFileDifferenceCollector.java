@@ -36,8 +36,10 @@ final class PerFileDifferenceCollector {
     }
   }
 
-  /// Adds one difference that lists the values found only on the left (`-`) and only on the right
-  /// (`+`).
+  /// Adds one difference that lists the values found only in the left file (`-`) and only in the
+  /// right file (`+`).
+  ///
+  /// @param location the part of the file that differs, such as `field Requires-Dist`
   void add(String location, List<String> onlyLeft, List<String> onlyRight) {
     List<String> lines = new ArrayList<>();
     onlyLeft.stream().limit(MAX_VALUES_PER_SIDE).forEach(text -> lines.add("-" + text));

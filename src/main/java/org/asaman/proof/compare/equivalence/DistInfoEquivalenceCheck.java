@@ -57,8 +57,10 @@ record DistInfoEquivalenceCheck(
     };
   }
 
-  /// Returns true if `parser` gives equal results for the file in both wheels. A missing file is
-  /// parsed as empty, and an unreadable file never matches.
+  /// Returns true if the file at `path` parses to the same value in both wheels. A missing file
+  /// counts as an empty file, and an unreadable file never matches.
+  ///
+  /// @param parser takes a wheel and the file's bytes, and returns empty if they are malformed
   private boolean isEqualAfterParsing(
       String path, BiFunction<WheelFileTree, byte[], Optional<?>> parser) {
     Optional<?> publishedValue =
@@ -68,8 +70,9 @@ record DistInfoEquivalenceCheck(
             rebuilt.readMetadataFile(path).flatMap(bytes -> parser.apply(rebuilt, bytes)));
   }
 
-  /// Returns true if the published wheel lacks the file, or the content passes `isWellFormed`. This
-  /// check is sufficient only for files that installers ignore.
+  /// Returns true if the file is absent from the published wheel or is well-formed. The content is
+  /// not compared with the rebuilt wheel, so use this only for files that installers ignore, such
+  /// as `top_level.txt`.
   private boolean isAbsentOrWellFormed(String path, Predicate<byte[]> isWellFormed) {
     return !published.hasFile(path)
         || published.readMetadataFile(path).filter(isWellFormed).isPresent();

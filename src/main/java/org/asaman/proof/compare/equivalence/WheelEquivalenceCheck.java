@@ -23,7 +23,9 @@ public final class WheelEquivalenceCheck {
   public enum MismatchKind {
     /// The file has different bytes, or exists in only one wheel.
     CONTENT,
+    /// The path is a symlink in only one of the two wheels.
     LINK,
+    /// The file's executable permission differs between the two wheels.
     EXECUTABLE_BIT,
     /// An empty directory exists in only one wheel. This matters because uv installs empty
     /// directories, and Python can import them as namespace packages.

@@ -108,10 +108,11 @@ public final class CommitFileTree implements FileTree {
         });
   }
 
-  /// Extends this tree to cover `newRoot`, an ancestor of the project directory. maturin lays out
-  /// the sdist of a Cargo workspace this way.
+  /// Moves this tree's root up to the directory `newRoot`, so that `Cargo.toml` becomes, for
+  /// example, `bindings/Cargo.toml`. This matches the sdist that maturin builds for a project
+  /// inside a Cargo workspace.
   ///
-  /// @param keepsOldPath selects the files whose paths must not change, such as the top-level
+  /// @param keepsOldPath selects the files that also stay at their old paths, such as
   ///   `pyproject.toml`
   public void moveRootTo(String newRoot, Predicate<String> keepsOldPath) {
     Map<String, Entry> projectEntries = new TreeMap<>(entriesByPath);
@@ -131,8 +132,8 @@ public final class CommitFileTree implements FileTree {
     });
   }
 
-  /// Returns true if `path` exists in this tree only because the tree was extended to the enclosing
-  /// Cargo workspace (see [#moveRootTo]).
+  /// Returns true if `path` was added when [#moveRootTo] moved this tree's root up from the project
+  /// directory, as happens to a sibling crate in a Cargo workspace.
   public boolean isAddedByRootMove(String path) {
     return pathsAddedByRootMove.contains(path);
   }
@@ -146,6 +147,7 @@ public final class CommitFileTree implements FileTree {
   }
 
   /// Converts a path relative to the project directory into a path relative to this tree's root.
+  /// For a project in the subdirectory `bindings`, `Cargo.toml` becomes `bindings/Cargo.toml`.
   public String toRootRelativePath(String path) {
     return ArchiveMemberPaths.join(projectDirectory.substring(rootDirectory.length()), path);
   }
@@ -162,8 +164,8 @@ public final class CommitFileTree implements FileTree {
     return Objects.requireNonNull(entriesByPath.get(path), path).id();
   }
 
-  /// Returns true if the published archive contains this commit's file at the same path and with
-  /// the same content.
+  /// Returns true if the file at `path` is identical in this commit and in the published sdist or
+  /// wheel.
   public boolean isPublishedUnchanged(String path) {
     return hasFile(path)
         && blobId(path).equals(publishedArchive.blobIds(gitTree.commit()).get(path));
@@ -282,8 +284,8 @@ public final class CommitFileTree implements FileTree {
         .filter(submodule -> submodule.unavailableReason().isPresent());
   }
 
-  /// Returns a tree for each ancestor of the project directory that contains one of `fileNames`,
-  /// nearest first.
+  /// Searches upward from the project directory for directories that contain one of `fileNames`.
+  /// Returns the file tree of each such directory, nearest first.
   public List<CommitFileTree> findAncestorTreesContaining(Collection<String> fileNames) {
     return ArchiveMemberPaths.ancestorDirectories(projectDirectory).stream()
         .filter(ancestorDirectory ->

@@ -28,10 +28,10 @@ public interface FileTree {
   /// and Git commits, `maxBytes` is capped at [#MAX_CONTENT_BYTES].
   Optional<byte[]> readBytes(String path, int maxBytes);
 
-  /// Reads a metadata file, such as `METADATA` or `RECORD`, and treats a missing file as zero bytes
-  /// long.
+  /// Reads a metadata file, such as `METADATA` or `RECORD`.
   ///
-  /// @return the content, or `Optional.empty()` if the file exceeds [#MAX_METADATA_BYTES]
+  /// @return the file's bytes, a zero-length array if the file is missing, or `Optional.empty()` if
+  ///   the file exceeds [#MAX_METADATA_BYTES]
   default Optional<byte[]> readMetadataFile(String path) {
     return hasFile(path) ? readBytes(path, MAX_METADATA_BYTES) : Optional.of(new byte[0]);
   }

@@ -16,8 +16,8 @@ public record AuditwheelBundledLibraries(String searchPathEntry, Set<String> fil
   public static final AuditwheelBundledLibraries NONE =
       new AuditwheelBundledLibraries("", Set.of());
 
-  /// Returns the bundled libraries that the extension module at `modulePath` may load, or [#NONE]
-  /// if the wheel has no directory that holds only these libraries.
+  /// Returns the bundled libraries that the extension module at `modulePath` may load. Returns
+  /// [#NONE] if their directory also holds other files, which the module could load unnoticed.
   ///
   /// @param libraryPaths the paths of the libraries that auditwheel added to the wheel
   /// @param installedPaths the paths of all the wheel's files after installation

@@ -27,8 +27,9 @@ final class DwarfCallFrameRules {
   private static final Map<Long, Integer> CALLEE_SAVED_BY_DWARF_NUMBER =
       Map.of(3L, 3, 6L, 5, 12L, 12, 13L, 13, 14L, 14, 15L, 15);
 
-  /// Matches the unwind settings that x86-64 compilers normally put in a DWARF Common Information
-  /// Entry (CIE), written in hex. Group 1 captures any extra unwind rules after the standard ones.
+  /// Matches the standard x86-64 stack unwinding header (DWARF CIE): a format name such as `zR`,
+  /// the alignment factors and return address register (`017810`), and the initial unwind rules
+  /// (`0c07089001`). Group 1 captures any further rules.
   private static final Pattern STANDARD_CIE_PATTERN =
       Pattern.compile("\\w+ 017810 0c07089001(\\w*)");
 
@@ -46,8 +47,6 @@ final class DwarfCallFrameRules {
 
   /// Parses the stack unwinding rules and the exception handlers of one function.
   ///
-  /// @param functionName a label for the function's exception table, such as the function's name;
-  ///   two tables with the same label are treated as the same table
   /// @throws X86FunctionNotProvenException if a rule is unsupported, such as a DWARF expression
   DwarfCallFrameRules(ElfMemoryImage image, UnwindEntry unwindEntry, String functionName) {
     this.unwindEntry = unwindEntry;
@@ -188,8 +187,9 @@ final class DwarfCallFrameRules {
         Optional.ofNullable(callSitesByStart.floorEntry(address))
             .map(Map.Entry::getValue)
             .filter(callSite -> address < callSite.end);
-    // A call site's action is an offset into the function's exception table, so include the table's
-    // name to identify the action.
+    // A call site's action is an offset into the function's exception table, so include the
+    // function's name to identify the table. Tables of functions with the same name count as the
+    // same table.
     return new X86Function.UnwindInfo(
         row
             + site.map(callSite ->

@@ -123,8 +123,8 @@ final class ElfCodeAndDataLocator {
     }
   }
 
-  /// Locates the rebuilt functions in the published file by position: the nth rebuilt function is
-  /// assumed to be the nth function that the published unwind table or symbol table lists.
+  /// Guesses each function's address in the published ELF file, by pairing the nth rebuilt function
+  /// with the nth published function.
   private void locateByListPosition(List<RebuiltX86FunctionLayout> functions) {
     List<Long> publishedStarts =
         publishedFunctionSizes.keySet().stream()

@@ -75,8 +75,8 @@ final class ElfDataSectionComparer {
   /// Checks that each 32-bit relative offset in a data section, such as a jump table entry, points
   /// to the same code or data in the published and the rebuilt file.
   ///
-  /// @param shift the section's published address minus its rebuilt address
-  /// @param checkedBytes receives the positions of the checked bytes within the section
+  /// @param shift how many bytes the section moved from the rebuilt to the published file
+  /// @param checkedBytes receives one bit for each byte of the section that this method checks
   private void checkRelativeOffsets(Block section, long shift, BitSet checkedBytes) {
     // Entries are relative to the table's start, which is inferred from the addresses that code
     // refers to. But an expression such as `nextArray - 1` can point into the middle of a table. So

@@ -132,11 +132,11 @@ final class ElfDynamicLinkingComparer {
         "needed libraries: " + String.join(", ", publishedSection.neededLibraries));
   }
 
-  /// Returns the glibc libraries that are loaded before one of the project's libraries and could
-  /// therefore override its symbols.
+  /// Returns the glibc libraries that are loaded before a third-party library and could therefore
+  /// override its symbols.
   ///
-  /// @return the library names, keyed by position in DT_NEEDED, counting backwards from the
-  ///   project's last library
+  /// @return the names, keyed by distance from the last third-party library; the load order
+  ///   `libm.so.6, libfoo.so` gives `{1: libm.so.6}`
   private static Map<Integer, String> findShadowingGlibcLibraries(
       ElfDynamicSection dynamicSection) {
     List<String> precedingLibraries =

@@ -139,11 +139,10 @@ final class ElfDynamicSection {
     return text;
   }
 
-  /// Throws if the dynamic string table has too many unreferenced bytes, which could hide content.
-  ///
-  /// @param maxUnusedBytes the limit for a table in non-executable memory; in executable memory,
-  ///   the limit is zero
+  /// Throws if the dynamic string table has too many unreferenced bytes, which could hide malicious
+  /// content.
   void checkUnusedStringBytes(int maxUnusedBytes) {
+    // A table in executable memory may have no unused bytes at all, because they could be code.
     long unusedBytes = get(Tag.STRSZ) - usedStringBytes.cardinality();
     require(
         unusedBytes

@@ -128,10 +128,11 @@ public final class ElfEquivalenceProver {
             findPublishedOnlyFunctions(publishedSymbols));
   }
 
-  /// Returns the address after which patchelf may have appended segments to the published ELF file.
-  /// auditwheel runs patchelf when it bundles libraries, so the result is empty if none are
-  /// bundled.
+  /// Returns the address where the published ELF file's original code and data end, and where
+  /// segments added by patchelf may begin. Returns empty if the file is not expected to have been
+  /// patched.
   private OptionalLong findPatchelfRegionStart() {
+    // auditwheel runs patchelf when it bundles libraries.
     return bundledLibraries.isEmpty()
         ? OptionalLong.empty()
         : addressMap.addressShifts.entrySet().stream()

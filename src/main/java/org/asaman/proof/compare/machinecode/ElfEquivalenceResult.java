@@ -26,8 +26,8 @@ public record ElfEquivalenceResult(
     List<FunctionDiff> differingFunctions,
     List<String> publishedOnlyFunctions) {
 
-  /// The reason why two ELF files were not proven equivalent. If several apply, the one declared
-  /// first is reported.
+  /// The reasons why two ELF files may fail to be proven equivalent, from highest to lowest
+  /// priority. Only the highest-priority reason is reported.
   public enum Cause {
     NOT_X86_64,
     MALFORMED,

@@ -32,8 +32,8 @@ final class ElfFunctionBehaviorComparer {
 
   private static final int MAX_FUNCTION_BYTES = 1 << 20;
 
-  /// The extra bytes in the size limit for a published function, which is `2 * rebuiltSize +
-  /// SIZE_SLACK_BYTES`. Larger functions are rejected, so that the analysis cannot take too long.
+  /// A published function is analyzed only if it is at most twice the size of its rebuild, plus
+  /// this many bytes. The limit keeps the analysis from taking too long.
   private static final int SIZE_SLACK_BYTES = 256;
 
   /// Matches mangled Rust symbol names, in both the `_R` and the older `_ZN` format.
@@ -211,11 +211,8 @@ final class ElfFunctionBehaviorComparer {
             .isMapped(publishedEntry.start(), publishedEntry.size(), ElfMemoryImage.EXECUTE);
   }
 
-  /// Translates an address in the published file to the matching function or data in the rebuilt
-  /// file. Returns null if no candidate matches.
-  ///
-  /// @param rebuiltOperandsByTarget the candidates: each function or data item that the rebuilt
-  ///   function uses, with the operand that refers to it
+  /// Returns the function or data in the rebuilt file that corresponds to `publishedAddress`, or
+  /// null if there is none. Searches only the keys of `rebuiltOperandsByTarget`.
   private X86Function.@Nullable ExternalTarget findRebuiltTarget(
       Map<X86Function.ExternalTarget, Reference> rebuiltOperandsByTarget, long publishedAddress) {
     return rebuiltOperandsByTarget.entrySet().stream()
@@ -242,7 +239,8 @@ final class ElfFunctionBehaviorComparer {
     jumpTables.forEach((start, entries) -> requireJumpTableEndsAt(start + 4L * entries.size()));
   }
 
-  /// Throws if a jump table might have more entries beyond the address `assumedEndAddress`.
+  /// Throws if a `switch` jump table might continue past its assumed end, because the analysis
+  /// would then miss some jump targets.
   private void requireJumpTableEndsAt(long assumedEndAddress) {
     // A table is assumed to end at the next address that code refers to. If more entries follow
     // there, they must belong to another known `switch`.
@@ -266,9 +264,10 @@ final class ElfFunctionBehaviorComparer {
         reference.target(), block == null ? 0 : block.start(), isConstant);
   }
 
-  /// Returns `target`, or throws if it is null or points into the middle of a function.
+  /// Validates and returns the code or data that an instruction refers to. Throws if `target` is
+  /// null or lies in the middle of a function.
   ///
-  /// @param referringFunction the function that refers to `target`; used in the error message
+  /// @param referringFunction the function to name in the error message
   private X86Function.ExternalTarget requireValidTarget(
       X86Function.@Nullable ExternalTarget target, Block referringFunction) {
     // The target function may have different instructions too. In that case, only its start address

@@ -29,12 +29,11 @@ final class ElfFunctionsAndDataSections {
     }
   }
 
-  /// A record of an address that the linker filled in. The linker option `--emit-relocs` keeps
-  /// these records in the ELF file.
+  /// A reference to the symbol `target` that the linker resolved. The ELF file lists these
+  /// references if it was linked with `--emit-relocs`.
   ///
   /// @param isRelative true for a 32-bit relative offset, false for an absolute pointer
-  /// @param isDirect true if the address leads straight to `target`, false if it may go through a
-  ///   dynamic linking table (PLT or GOT)
+  /// @param isDirect false if the reference may go through a dynamic linking table (PLT or GOT)
   record LinkTimeRelocation(
       boolean isRelative, boolean isDirect, ElfSectionsAndSymbols.SymbolEntry target) {}
 
@@ -57,9 +56,11 @@ final class ElfFunctionsAndDataSections {
   final NavigableMap<Long, Block> dataBlocks = new TreeMap<>();
   final NavigableMap<Long, LinkTimeRelocation> linkTimeRelocations = new TreeMap<>();
 
-  /// Maps the address of each end-of-section symbol, such as `__stop_hooks`, to the data section
-  /// that ends there. The next section may start at the same address, so a pointer to it could mean
-  /// either section.
+  /// The data sections whose end is marked by a symbol, such as the linker's `__stop_<section>`,
+  /// keyed by end address.
+  ///
+  /// A pointer to such an address is ambiguous: it can mean the end of this section or the start of
+  /// the next one.
   final Map<Long, Block> dataBlocksByEndSymbolAddress = new HashMap<>();
 
   final ElfSectionsAndSymbols sections;
@@ -229,8 +230,8 @@ final class ElfFunctionsAndDataSections {
     return !library.relocations().overlaps(from, to - from);
   }
 
-  /// Returns true if the address is in the alignment padding between the C runtime's `__dso_handle`
-  /// and the section's next variable.
+  /// Returns true if the address is in the alignment padding after `__dso_handle`, a variable that
+  /// the C runtime adds to shared libraries.
   boolean isPaddingAfterDsoHandle(long address) {
     return containsAddress(startupPaddingAddresses, address);
   }

@@ -98,8 +98,8 @@ final class ElfPaddingValidator {
   /// Throws if a gap between the known functions, tables and data sections contains anything but
   /// padding.
   ///
-  /// @param patchelfRegionStart the address after which patchelf may have appended segments, or
-  ///   empty if patchelf did not modify the file
+  /// @param patchelfRegionStart if patchelf modified the file, the address where its additions may
+  ///   begin; writable segments after it are skipped, because patchelf leaves unused data there
   static void checkUnaccountedBytes(ElfMemoryImage image, OptionalLong patchelfRegionStart) {
     for (Segment segment : image.loadSegments) {
       // Skip the writable segments that patchelf appended, because it leaves unused section headers

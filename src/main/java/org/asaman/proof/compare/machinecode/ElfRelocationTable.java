@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import org.asaman.proof.compare.machinecode.ElfDynamicSymbolReader.DynamicSymbol;
 
 /// The dynamic relocations of an ELF file, which tell the loader which 8-byte words to fill in.
-/// Tracks which relocations the comparison has matched, so that extra ones are detected.
+/// Tracks which relocations have been checked, so that an extra one in a published file is
+/// detected.
 final class ElfRelocationTable {
   static final int R_X86_64_64 = 1;
   static final int R_X86_64_GLOB_DAT = 6;

@@ -74,10 +74,8 @@ final class FunctionPointerArithmeticDetector {
         || detector.tracePointersForArithmetic();
   }
 
-  /// Scans a function's instructions and adds each function pointer that they load to the worklist.
-  ///
-  /// @return true if the scan itself finds an instruction that reads code as data or computes a
-  ///   code address
+  /// Returns true if the function directly computes a code address or reads code as data. Also
+  /// queues the function pointers that it loads, so that their later uses can be checked.
   private boolean scanForPointerArithmetic(Block function) {
     List<Instruction> instructions =
         RebuiltX86FunctionLayout.decodeInstructions(
@@ -168,10 +166,9 @@ final class FunctionPointerArithmeticDetector {
         && isCode(relocation.symbol().value() + relocation.addend());
   }
 
-  /// Follows each function pointer in the worklist through the code that uses it.
-  ///
-  /// @return true if a pointer is used in arithmetic or to read code bytes; also true, to be safe,
-  ///   if the search exceeds [#MAX_STEPS]
+  /// Follows the function pointers found so far through the code, and returns true if one is used
+  /// in arithmetic or to read code bytes. To be safe, also returns true if the search exceeds
+  /// [#MAX_STEPS].
   private boolean tracePointersForArithmetic() {
     Set<TrackedPointer> visitedPointers = new HashSet<>();
     while (!worklist.isEmpty()) {

@@ -28,8 +28,9 @@ final class PublishedToRebuiltAddressMap {
   final List<RebuiltX86FunctionLayout> functions;
   private final BitSet addressesInsideNopRuns = new BitSet();
 
-  /// The published address minus the rebuilt address of each function and data section. The values
-  /// are guesses until the contents have been compared.
+  /// How many bytes each function and data section moved from the rebuilt to the published file
+  /// (`publishedAddress - rebuiltAddress`). The values are guesses until the contents have been
+  /// compared.
   final Map<Block, Long> addressShifts = new HashMap<>();
 
   /// Maps each rewritten function to its size in bytes in the published file. A function is
@@ -165,11 +166,10 @@ final class PublishedToRebuiltAddressMap {
     return rewrittenFunctionSizes.getOrDefault(function, function.size());
   }
 
-  /// Returns the address that an instruction's operand refers to in the published file.
+  /// Returns the address that the published counterpart of `rebuiltOperand` points to.
   ///
-  /// @param rebuiltOperand the operand in the rebuilt file
-  /// @param shift the published address minus the rebuilt address of the function that contains the
-  ///   operand
+  /// @param shift how many bytes the operand's function moved from the rebuilt to the published
+  ///   file
   long readPublishedTarget(Reference rebuiltOperand, long shift) {
     return rebuiltOperand.target()
         + shift
@@ -181,10 +181,11 @@ final class PublishedToRebuiltAddressMap {
             .readSigned(rebuiltOperand.operandAddress(), rebuiltOperand.widthBytes());
   }
 
-  /// Returns the function or data section that `rebuiltAddress` points to. Returns null for other
-  /// targets, such as the PLT, the GOT or C runtime startup code.
+  /// Returns the function or data section that a pointer in the rebuilt file refers to. Returns
+  /// null for other targets, such as dynamic linking tables or C runtime startup code.
   ///
-  /// @param pointerLocation the location of the pointer or operand that refers to `rebuiltAddress`
+  /// @param pointerLocation where the pointer is stored
+  /// @param rebuiltAddress the pointer's value
   @Nullable Block findTargetBlock(long pointerLocation, long rebuiltAddress) {
     Block symbolBlock =
         rebuiltBlocks.findTargetDataBlock(rebuiltBlocks.linkTimeRelocations.get(pointerLocation));
@@ -200,8 +201,8 @@ final class PublishedToRebuiltAddressMap {
 
   /// Returns true if `rebuiltAddress` and `publishedAddress` refer to the same code or data.
   ///
-  /// @param pointerLocation the location of the pointer or operand that refers to `rebuiltAddress`,
-  ///   or 0 if the address comes from ELF metadata
+  /// @param pointerLocation where the rebuilt file stores the pointer to `rebuiltAddress`, used to
+  ///   look up the symbol that it refers to; 0 if there is no such pointer
   boolean addressesCorrespond(long pointerLocation, long rebuiltAddress, long publishedAddress) {
     Block blockEndingAtAddress = rebuiltBlocks.dataBlocksByEndSymbolAddress.get(rebuiltAddress);
     if (blockEndingAtAddress != null
@@ -237,8 +238,8 @@ final class PublishedToRebuiltAddressMap {
         && role == publishedLibrary.startupCode().rolesByAddress.get(publishedAddress);
   }
 
-  /// Compares the padding that an address points to in the rebuilt and the published file. Returns
-  /// true if the padding is equivalent, or if the address does not point to padding.
+  /// Returns true unless the two addresses point to padding that differs between the rebuilt and
+  /// the published function.
   private boolean paddingMatches(Block function, long rebuiltAddress, long publishedAddress) {
     // Bytes that look like padding may really be a constant if code refers to them, so they must
     // match.
@@ -248,9 +249,8 @@ final class PublishedToRebuiltAddressMap {
         : remainingNopsMatch(rebuiltAddress, publishedAddress);
   }
 
-  /// Returns true if the NOP instructions from the given addresses onward are identical in the
-  /// rebuilt and the published file. Also returns true if `rebuiltAddress` is not in the middle of
-  /// a NOP sequence.
+  /// Returns true unless the two addresses point into the middle of a NOP sequence whose remaining
+  /// bytes differ between the rebuilt and the published file.
   private boolean remainingNopsMatch(long rebuiltAddress, long publishedAddress) {
     // NOPs of different lengths may normally be reordered. But a jump into reordered NOPs could
     // land in the middle of an instruction.

@@ -57,8 +57,8 @@ record RebuiltX86FunctionLayout(
     }
   }
 
-  /// A sequence of NOP instructions that a function uses as padding and never jumps into the middle
-  /// of. NOPs come in several lengths, and assemblers differ in how they order them.
+  /// The address range of consecutive NOP instructions that pad a function. Assemblers order long
+  /// and short NOPs differently, so comparisons ignore their order.
   record NopRun(long start, long end) {
     boolean matchesIgnoringOrder(
         ElfMemoryImage rebuiltImage, ElfMemoryImage publishedImage, long shift) {
@@ -144,6 +144,7 @@ record RebuiltX86FunctionLayout(
 
   private static List<NopRun> findNopRuns(Block block, BitSet nopBytes, BitSet internalTargets) {
     List<NopRun> nopRuns = new ArrayList<>();
+    // Split a run at each jump target, so that the function never jumps into the middle of a run.
     for (int from = nopBytes.nextSetBit(0); from >= 0; ) {
       int to = from + 1;
       while (nopBytes.get(to) && !internalTargets.get(to)) {

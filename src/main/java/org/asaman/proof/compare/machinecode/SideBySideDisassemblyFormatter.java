@@ -24,9 +24,9 @@ final class SideBySideDisassemblyFormatter {
 
   /// One disassembled instruction.
   ///
-  /// @param comparisonKey the instruction's bytes in hex, leaving out any embedded address so that
-  ///   moved code still compares equal
-  /// @param operandAddress where the embedded address is stored, or 0 if the instruction has none
+  /// @param comparisonKey the instruction's bytes in hex, without any relative operand (such as a
+  ///   jump distance), so that moved code still compares equal
+  /// @param operandAddress the location of that operand, or 0 if there is none
   private record InstructionLine(String text, String comparisonKey, int operandAddress) {}
 
   private SideBySideDisassemblyFormatter() {}

@@ -82,9 +82,8 @@ final class X86RegisterUsageAnalyzer {
 
   private final Map<String, Long> exportAddresses = new HashMap<>();
 
-  /// Maps each function to the places in other functions that call it or jump to it. A positive
-  /// value is the return address of a call. A negative value marks a jump, and its absolute value
-  /// is an address in the jumping function.
+  /// Maps each function to the calls and jumps that lead to it. The sign tells them apart: a call
+  /// is stored as `returnAddress`, and a jump as `-addressOfJump`.
   private final Map<Block, List<Long>> incomingCallsAndJumps = new HashMap<>();
 
   X86RegisterUsageAnalyzer(PublishedToRebuiltAddressMap addressMap) {
@@ -233,6 +232,8 @@ final class X86RegisterUsageAnalyzer {
 
   /// Returns a bit mask of the caller-saved registers that the exported function at `exportAddress`
   /// may leave unchanged.
+  ///
+  /// @param usage the result of analyzing that function's instructions
   private long computePreservedMask(long exportAddress, RegisterUsage usage) {
     // With `-fPIE`, GCC keeps values in these registers across a call, even if the call goes
     // through the PLT.
@@ -287,8 +288,8 @@ final class X86RegisterUsageAnalyzer {
   /// Finds the registers that the code at `startAddresses` may read before writing, and those that
   /// it may leave unchanged.
   ///
-  /// @param startsAtEntry true to analyze a called function from its entry to its return; false to
-  ///   analyze the callers' code that runs after a call returns
+  /// @param startsAtEntry true if the addresses are function entry points; false if they are return
+  ///   addresses, where callers resume after a call
   private RegisterUsage analyzeUsage(List<Long> startAddresses, boolean startsAtEntry) {
     long readMask = 0;
     long unchangedMask = 0;

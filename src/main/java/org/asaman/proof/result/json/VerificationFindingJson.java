@@ -17,8 +17,14 @@ import org.asaman.proof.result.VerificationMessageFormatter;
 
 /// The JSON representation of a [VerificationFinding].
 ///
-/// @param hosted whether the published archive contains the file
-/// @param made whether the rebuilt wheel, sdist or commit used for comparison contains the file
+/// @param member the path of the differing file
+/// @param grave true if the difference may add behavior that is not in the source
+/// @param what a one-line description of the difference
+/// @param fact the detail that the description quotes, such as an added line
+/// @param namesake for an added file, the path of a corresponding source file that the build does
+///   not install
+/// @param hosted true if the published archive contains the file
+/// @param made true if the rebuilt wheel, sdist or commit contains the file
 public record VerificationFindingJson(
     String member,
     FindingCategory concern,

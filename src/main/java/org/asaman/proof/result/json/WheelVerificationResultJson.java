@@ -217,7 +217,6 @@ public record WheelVerificationResultJson(
         listedAt);
   }
 
-  /// Returns true if the summary text says that the wheel passed despite harmless differences.
   private boolean summaryMentionsHarmlessDifferences() {
     // Results stored by version 10 or earlier of the verification rules lack the `noted` field.
     return summary.startsWith("passes with notes; otherwise ")

@@ -20,11 +20,11 @@ import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// Determines which entries `--accept` adds to and removes from a project's file of accepted
-/// findings.
+/// Determines how `--accept` updates `asaman-accepted.toml`, the file of findings that the user has
+/// reviewed: which entries to add and which to remove.
 public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, VerificationRunResult run) {
-  /// Returns the run's results, plus any failures that `verify --quick` would report on a machine
-  /// with an empty cache.
+  /// Returns the run's results, plus any `verify --quick` failures that were hidden by a cached
+  /// rebuild. The user needs to accept those too, or a machine with an empty cache would fail.
   public VerificationRunResult evaluateAsIfUncached() {
     // A cached rebuild can replace a failed file comparison, so add the replaced comparisons back.
     return policy.evaluate(
@@ -55,16 +55,17 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
         .toList();
   }
 
-  /// Returns the findings that the user accepted earlier and that no longer occur. Omits a finding
-  /// if this run skipped a wheel that could still have it.
+  /// Returns the entries of `asaman-accepted.toml` that can be removed because the accepted
+  /// difference no longer occurs.
   ///
-  /// @param mayBeRequiredElsewhere tests whether a lock or requirements file outside this run may
-  ///   install a package
+  /// @param mayBeRequiredElsewhere tests whether a package may be listed in a lock or requirements
+  ///   file that this run did not read; its entries are then kept
   public Set<AcceptedFinding> findObsoleteAcceptedFindings(
       Predicate<ProjectName> mayBeRequiredElsewhere) {
     Map<String, List<WheelVerificationResult>> wheelsByPackage =
         run.results().stream()
             .collect(Collectors.groupingBy(wheel -> wheel.artifact().normalizedName()));
+    // Keep the entries of packages with a skipped wheel, which could still have the finding.
     Set<String> skippedPackages =
         run.coverage().skippedItems().stream()
             .map(VerificationScope.SkippedItem::normalizedName)

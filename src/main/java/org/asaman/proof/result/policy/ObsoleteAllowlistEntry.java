@@ -14,7 +14,8 @@ import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// An entry in the `allow` setting that tolerates a verification failure that no longer occurs.
+/// An entry that the user can remove from the `allow` setting, because the verification failure it
+/// waives no longer occurs.
 public record ObsoleteAllowlistEntry(
     VerificationConfig.AllowEntry allowEntry, ObsoleteReason reason) {
   /// The reason why an entry in the `allow` setting is no longer needed.

@@ -29,8 +29,11 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// A reason why a wheel fails the policy. The user can accept a violation with `--accept`.
+/// A reason why a wheel fails verification. The user can waive a violation with `--accept`.
 ///
+/// @param check the check that failed, such as `REBUILD`
+/// @param subject the key that `--accept` saves to recognize the violation later, such as a file's
+///   path and hashes
 /// @param distributionFilename the wheel or sdist in which the violation was found
 /// @param finding the differing file; empty for a general problem, such as a missing sdist
 public record PolicyViolation(
@@ -49,7 +52,7 @@ public record PolicyViolation(
           ProblemReason.GENERATED);
 
   /// Returns the reasons why the wheel does not match its source as closely as `requiredLevel`
-  /// demands. May include violations that the user cannot accept.
+  /// demands. The caller must check whether `--accept` may waive them.
   static List<PolicyViolation> findWheelViolations(
       WheelVerificationResult wheel,
       WheelMatchLevel requiredLevel,
@@ -94,7 +97,8 @@ public record PolicyViolation(
     return violations;
   }
 
-  /// Returns the match level that the wheel would have if all mismatching files were accepted.
+  /// Returns how closely the wheel would match its source if the files that fail verification were
+  /// ignored.
   private static WheelMatchLevel computeLevelIgnoringMismatches(
       WheelToSdistComparisonResult comparison) {
     if (comparison instanceof QuickVerificationResult quickCheck) {
@@ -109,8 +113,8 @@ public record PolicyViolation(
             .reduce(WheelMatchLevel.REPACKED, BinaryOperator.maxBy(Comparator.naturalOrder()));
   }
 
-  /// Returns a violation for each capability, such as a new entry point, that the package gained in
-  /// an update.
+  /// Returns a violation for each risky addition since the package's previously locked version,
+  /// such as a new entry point.
   static List<PolicyViolation> findUpdateViolations(WheelVerificationResult wheel) {
     return wheel.publication().newCapabilities().stream()
         .map(finding ->

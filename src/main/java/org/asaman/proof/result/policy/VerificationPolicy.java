@@ -90,6 +90,9 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
 
   /// Decides whether the comparison of the wheel with its sdist passes, taking into account the
   /// failures that the user has waived.
+  ///
+  /// @param isRepositoryVerified true if the release matches its Git commit, which can let a wheel
+  ///   without an sdist pass
   private VerificationPolicyDecision<WheelToSdistComparisonResult> evaluateWheelComparison(
       WheelVerificationResult wheel, boolean isRepositoryVerified) {
     PolicyDecisionStatus status = determineInitialStatus(wheel, isRepositoryVerified);

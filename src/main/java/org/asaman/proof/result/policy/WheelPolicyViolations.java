@@ -75,7 +75,8 @@ public record WheelPolicyViolations(
         : subject;
   }
 
-  /// Returns true if the user accepted the finding after a rebuild of this wheel's release.
+  /// Returns true if `acceptedFinding` was originally reported by a rebuild of the same package
+  /// version as `wheel`.
   private static boolean comesFromRebuildOfSameRelease(
       WheelVerificationResult wheel, AcceptedFinding acceptedFinding) {
     return acceptedFinding.check() == AcceptedFinding.Check.REBUILD
@@ -84,8 +85,8 @@ public record WheelPolicyViolations(
             .equals(wheel.artifact().release());
   }
 
-  /// Returns true if the user accepted a missing sdist, but the package has published an sdist
-  /// since then. The old acceptance must not cover a release that drops the sdist again.
+  /// Returns true if the user's waiver for a missing sdist has expired. For example, a waiver for
+  /// 1.0 expires once 1.1 ships an sdist, so a missing sdist in 1.2 is reported again.
   private static boolean isExpiredNoSdistWaiver(
       WheelVerificationResult wheel, AcceptedFinding acceptedFinding) {
     Optional<Version> acceptedVersion =

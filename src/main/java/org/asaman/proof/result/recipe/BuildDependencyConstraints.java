@@ -27,10 +27,12 @@ public final class BuildDependencyConstraints {
         : source;
   }
 
-  /// Returns the build dependencies to install in addition to those that the source declares.
+  /// Returns the packages to install for a rebuild in addition to the source's
+  /// `build-system.requires`.
   ///
-  /// @param allowedExtraNames the packages in `originalDependencies` that may be installed without
-  ///   being declared
+  /// @param originalDependencies the build dependencies of the original build
+  /// @param allowedExtraNames which of those may be installed even if the source does not require
+  ///   them, such as `wheel`
   static PublishedWheelRebuilder.ToolSelection selectExtraDependencies(
       SourcePackage source,
       PublishedWheelRebuilder.ToolSelection originalDependencies,

@@ -5,14 +5,15 @@ import java.util.Locale;
 import java.util.Optional;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// Records which inputs were used to verify a wheel in the user's wheelhouse.
+/// Describes where a wheel in the user's wheelhouse comes from: a local build or a download.
 ///
-/// @param lockStatus how completely the project's lock files cover the wheel
-/// @param file the user's file that supplied the inputs; empty for a published wheel
-/// @param options the `asaman build` options that appear only in the wheel's build record
-/// @param rebuildRecord the build record of a rebuild that reproduced the wheel. Attestations use
-///   this record, never the one that came with the wheel
-/// @param sdist the sdist that a published wheel was compared with
+/// @param lockStatus whether the project's lock files pin the wheel and its build dependencies
+/// @param file the lock or requirements file that specifies the build; empty for a download
+/// @param options the build options, such as `--strip`, that were used but are not pinned in the
+///   project's files
+/// @param rebuildRecord the details of the rebuild that reproduced the wheel. Attestations use
+///   these, never the untrusted `.build.json` file next to the wheel
+/// @param sdist the sdist that a downloaded wheel was compared with
 public record LocalWheelProvenance(
     LockStatus lockStatus,
     String file,
@@ -31,15 +32,17 @@ public record LocalWheelProvenance(
 
   /// How completely the project's lock files specify a wheel and its build inputs.
   public enum LockStatus {
-    /// The wheel is listed in asaman's own lock file.
+    /// The wheel's source and build dependencies are both pinned, in the `.build.toml` lock file
+    /// that asaman writes.
     LOCK,
     /// The user's lock file pins the wheel's source but not its build dependencies. The rebuild
-    /// uses the versions recorded with the wheel, which must satisfy the source's build
-    /// requirements.
+    /// takes those from the wheel's `.build.json` file, provided that they satisfy the source's
+    /// build requirements.
     SOURCE_ONLY,
     /// The wheel is a published wheel that the user's lock file lists.
     PUBLISHED,
-    /// The wheel is an `only-binary` download without an sdist, so only its hash is checked.
+    /// The wheel was downloaded because of `--only-binary`. It has no sdist to compare with, so
+    /// only its hash is checked.
     HASH_ONLY,
     /// The project has a lock file, but the wheel is not listed there.
     NOT_IN_LOCK,

@@ -173,8 +173,8 @@ public record PublisherBuildSettings(
         .orElse(rebuiltWheel);
   }
 
-  /// Throws if `buildDependencies` includes a package that neither the source nor these settings
-  /// require.
+  /// Throws if `buildDependencies` includes a package that the build does not need. The list is
+  /// untrusted, and an extra package could inject code into the build.
   public void validateBuildDependencies(
       PublishedWheelRebuilder rebuilder,
       SourcePackage source,
@@ -327,7 +327,8 @@ public record PublisherBuildSettings(
     });
   }
 
-  /// Returns a copy that invokes the build as pip or uv would.
+  /// Returns a copy that builds as pip or uv does by default: through PEP 517, with umask 022 and
+  /// none of the publisher's custom options.
   public PublisherBuildSettings withInstallerDefaults() {
     // Keep post-build steps such as wheel repair. Also keep `SOURCE_DATE_EPOCH`, because legitimate
     // builds embed that time in files.

@@ -19,16 +19,19 @@ import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 
-/// The settings with which a rebuild emulates the publisher's compiler.
+/// The settings with which a rebuild emulates the publisher's compiler. The directories are paths
+/// on the publisher's machine, which the rebuilt binary must embed just as the published binary
+/// does.
 ///
-/// @param toolchain a `--toolchain` value, or `image` for the build image's compilers
-/// @param packages the toolchain's packages, with hashes
-/// @param source the path of the publisher's source directory, as recorded in the published binary
-/// @param headers the recorded path of the Python headers
-/// @param crates the recorded path of the Rust crates
-/// @param checkouts the recorded paths of Cargo's Git checkouts
-/// @param crateVersions the crates that Cargo resolved for a source without `Cargo.lock`, as
-///   `NAME-VERSION`
+/// @param toolchain the compilers, as a `--toolchain` value, or `image` for those of the container
+///   image
+/// @param packages the toolchain's conda-forge packages, with hashes
+/// @param options the GCC options, such as `-O2`
+/// @param source the source directory
+/// @param headers the directory of the Python headers
+/// @param crates the directory of the Rust crates
+/// @param checkouts the directories of Cargo's Git checkouts
+/// @param crateVersions the crates to use if the source has no `Cargo.lock`, as `NAME-VERSION`
 /// @param python the version of the Python headers
 /// @param linked the file names in link order, for each module built from several files
 public record RebuildCompilerSettings(
@@ -51,17 +54,20 @@ public record RebuildCompilerSettings(
   public enum CompilerAdjustment {
     /// Sets `CARGO_BUILD_TARGET` explicitly, which changes the order of functions in the binary.
     CARGO_TARGET,
-    /// Places the data of the C runtime startup code where Red Hat's GCC places it.
+    /// Moves the C runtime's `__dso_handle` variable to read-only data, as Red Hat's GCC does. This
+    /// reproduces the data layout of binaries built on Red Hat systems.
     RED_HAT_START_UP,
     /// Lets the compiler also use the headers and libraries installed on this machine.
     SYSTEM_LIBRARIES,
 
-    /// Uses GCC's bit-counting (popcount) helper function in the form that Linux distributions
-    /// ship.
+    /// Replaces libgcc's popcount function with the implementation that Linux distributions ship,
+    /// to match binaries built with a distribution's GCC.
     PLAIN_HELPERS,
-    /// Pads the C runtime startup code to the length that a Linux distribution's GCC produces.
+    /// Inserts 5 bytes after the C runtime's startup code, so that the next functions are aligned
+    /// as in binaries built with a Linux distribution's GCC.
     PADDED_START_UP,
-    /// Pads the C runtime startup code to the length that GCC produces with `-fcf-protection`.
+    /// Inserts 9 bytes after the C runtime's startup code, to match binaries whose startup code is
+    /// longer because of `-fcf-protection`.
     LONG_START_UP;
 
     @Override
@@ -74,8 +80,8 @@ public record RebuildCompilerSettings(
   /// `__FILE__` and debug information; asaman never opens the directory.
   public static final String DIRECTORY_REGEX = "/[\\w./+-]{1,200}";
 
-  /// The `toolchain` value that selects the compilers installed in the build image (`--root`). The
-  /// compiler flags then come from that image's Python.
+  /// The toolchain name that means: use the compilers installed in the build's container image,
+  /// with the compiler flags of that image's Python.
   public static final String IMAGE_TOOLCHAIN = "image";
 
   public RebuildCompilerSettings {
@@ -151,8 +157,7 @@ public record RebuildCompilerSettings(
         newAdjustments);
   }
 
-  /// Returns a copy of the build configuration `buildConfiguration` with these compiler settings
-  /// added.
+  /// Returns a copy of `buildConfiguration` with these compiler settings added.
   ///
   /// @param publisherBuildTime the time at which the published wheel was built; used to resolve
   ///   Rust crates if there is no `Cargo.lock`

@@ -217,18 +217,18 @@ public record RebuildRecipe(
         : imitation.build(rebuilder, source, listing, buildDependencies, asOf, compilation);
   }
 
-  /// Returns the recorded build dependencies, each pinned by version and hash.
+  /// Returns the original build's dependencies, each pinned by version and hash.
   ///
-  /// @param recipeFile the path to show in error messages
+  /// @param recipeFile the `.recipe.json` file that lists them, for error messages
   public PublishedWheelRebuilder.ToolSelection.Exact pinBuildDependenciesByHash(Path recipeFile) {
     return new PublishedWheelRebuilder.ToolSelection.Exact(
         tools.stream().map(BuildDependencyWheel::toPinnedRequirement).toList(), recipeFile);
   }
 
-  /// Returns the recorded build dependencies as `name==version` pins, for a build that may need to
-  /// resolve additional packages.
+  /// Returns the original build's dependencies as `name==version` pins without hashes, so that the
+  /// resolver can still add packages.
   ///
-  /// @param defaultCutoff the latest upload time to consider, if the original build recorded none
+  /// @param defaultCutoff the `--exclude-newer` time to use if the original build had none
   public PublishedWheelRebuilder.ToolSelection.Resolved pinBuildDependenciesByVersion(
       Instant defaultCutoff) {
     return new PublishedWheelRebuilder.ToolSelection.Resolved(

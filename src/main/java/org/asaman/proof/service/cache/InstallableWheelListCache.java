@@ -27,8 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Caches the list of installable wheels that the package index offers for each dependency.
 public final class InstallableWheelListCache {
-  /// How long to cache a list of wheels that a new upload could change. Matches the HTTP cache
-  /// lifetime of PyPI's project pages.
+  /// How long to cache the wheel list of a dependency that is not pinned by hash or has no sdist.
+  /// Matches the HTTP cache lifetime of PyPI's project pages.
   private static final Duration UNPINNED_ENTRY_TTL = Duration.ofMinutes(10);
 
   private final DiskCacheStore store;
@@ -36,15 +36,16 @@ public final class InstallableWheelListCache {
   private final InstallableWheelFinder wheelFinder;
   private final String settingsCacheKey;
 
-  /// The dates of the expired cache entries that were used while the index was unreachable, in days
-  /// since 1970, keyed by release.
+  /// The releases served from expired cache entries because the index was unreachable. Each maps to
+  /// the day its entry was last refreshed, in days since 1970.
   private final Map<String, Long> staleEpochDayByRelease = new ConcurrentSkipListMap<>();
 
   /// The cached wheel list for one dependency.
   ///
-  /// @param second when the index last confirmed the list, in Unix seconds
-  /// @param validators the conditional request headers, such as `If-None-Match`, for revalidating
-  ///   the index page
+  /// @param second the Unix time, in seconds, at which this entry was last refreshed
+  /// @param validators HTTP headers, such as `If-None-Match`, for asking the index whether the list
+  ///   has changed
+  /// @param selected the dependency's installable wheels
   private record CacheEntry(
       long second, Map<String, String> validators, InstallableWheelFinder.WheelSelection selected) {
     long epochDay() {

@@ -16,9 +16,9 @@ import org.asaman.proof.result.json.WheelVerificationResultJson;
 
 /// Caches the results of verifying published wheels by rebuilding them.
 ///
-/// @param buildSettingsKey a cache key for all settings that affect a rebuild
-/// @param latestResultSettingsKey a cache key for only the general settings, such as index URLs,
-///   which lets runs that build nothing look up results
+/// @param buildSettingsKey identifies all settings that affect a rebuild
+/// @param latestResultSettingsKey a looser key that omits settings such as the Python version, so
+///   that `verify --quick` can find a wheel's latest result
 /// @param toolchainFingerprint identifies the compilers, so that a failed rebuild is retried when
 ///   they change
 public record WheelRebuildResultCache(

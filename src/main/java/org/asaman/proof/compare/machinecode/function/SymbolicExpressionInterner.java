@@ -9,8 +9,8 @@ import java.util.Map;
 /// Assigns an integer ID to each symbolic expression ("term"), such as `rax + 8`. Expressions are
 /// simplified first, so that `x + y` and `y + x` get the same ID.
 final class SymbolicExpressionInterner {
-  /// The size limit for flattening a nested sum such as `a + (b + c)`. The inner sum must have
-  /// fewer summands than this, so that simplification stays fast.
+  /// Limits the flattening of `a + (b + c)` to `a + b + c`, to keep simplification fast. An inner
+  /// sum with this many summands or more stays nested.
   private static final int MAX_SUMMANDS = 8;
 
   private static final int MAX_TERMS = 1_000_000;
@@ -44,8 +44,8 @@ final class SymbolicExpressionInterner {
 
   record JoinedHalves(int low, int high) implements Term {}
 
-  /// The 32-bit expression `oldValueId` with its lowest `widthBytes` bytes replaced by
-  /// `writtenValueId`, such as `eax` after a write to `al`.
+  /// The value of a 32-bit register after a write to only its lowest `widthBytes` bytes, such as
+  /// `eax` after a write to `al`. Both IDs refer to symbolic expressions.
   record PartialWrite(int oldValueId, int writtenValueId, int widthBytes) implements Term {}
 
   private final Map<Term, Integer> idsByTerm = new HashMap<>();

@@ -11,8 +11,8 @@ public interface X86Function {
   /// Code or data that an instruction refers to outside its own function.
   ///
   /// @param address the target's address in the rebuilt binary
-  /// @param regionStart the start address of the function or section that the target belongs to.
-  ///   `address` alone is ambiguous where one section ends and the next begins.
+  /// @param regionStart the start of the function or section that contains the target. It
+  ///   distinguishes a pointer to the end of one section from a pointer to the start of the next.
   /// @param isConstant true if the target's bytes never change and are always readable
   record ExternalTarget(long address, long regionStart, boolean isConstant) {}
 
@@ -29,10 +29,11 @@ public interface X86Function {
   /// Returns the function's instructions, keyed by address.
   Map<Long, Instruction> instructions();
 
-  /// Returns the code or data outside this function that the instruction refers to, identified by
-  /// its address in the rebuilt binary.
+  /// Returns the code or data outside this function that the instruction refers to. An address in
+  /// the published binary is translated to the rebuilt binary's address, so that targets can be
+  /// compared.
   ///
-  /// @throws X86FunctionNotProvenException if the target has no counterpart in the rebuilt function
+  /// @throws X86EquivalenceNotProvenException if the address cannot be translated
   ExternalTarget resolveTarget(long instructionAddress);
 
   /// Returns a map from the address of each jump table to the destination addresses of its entries.
@@ -40,7 +41,8 @@ public interface X86Function {
 
   /// Returns the stack unwinding information that applies at `address`.
   ///
-  /// @param isCall true to also look up the exception handler of a call; `address` must then be the
-  ///   last byte of the call instruction
+  /// @param address for a call, the return address minus 1, which is the address that the unwinder
+  ///   looks up
+  /// @param isCall true to also look up the call's exception handler
   UnwindInfo unwindInfoAt(long address, boolean isCall);
 }

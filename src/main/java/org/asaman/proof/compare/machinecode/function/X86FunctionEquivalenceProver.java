@@ -29,11 +29,9 @@ public final class X86FunctionEquivalenceProver {
   private final SymbolicExpressionInterner terms = new SymbolicExpressionInterner();
   private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
 
-  /// The register values on entry to each pair of a rebuilt and a published basic block. Each array
-  /// lists the rebuilt function's registers, and then the published function's.
-  ///
-  /// An element of 0 or more is the ID of a known constant. A negative element labels an unknown
-  /// value, and registers with the same label are equal.
+  /// The register values on entry to each pair of corresponding basic blocks. Each array holds
+  /// value IDs for the rebuilt function's registers, followed by the published function's.
+  /// Registers with the same ID are known to be equal.
   private final Map<BlockPair, int[]> entryValuesByBlockPair = new HashMap<>();
 
   private final NavigableSet<BlockPair> worklist =
@@ -56,7 +54,7 @@ public final class X86FunctionEquivalenceProver {
 
   /// Proves that the two functions behave the same.
   ///
-  /// @throws X86FunctionProofFailedException if the functions differ, or their equivalence cannot
+  /// @throws X86EquivalenceNotProvenException if the functions differ, or their equivalence cannot
   ///   be proved
   public static void prove(
       X86Function rebuiltFunction,
@@ -145,11 +143,11 @@ public final class X86FunctionEquivalenceProver {
         + rebuiltBlock.successors.size();
   }
 
-  /// Creates the register state with which the rebuilt or the published function enters its basic
-  /// block in `pair`.
+  /// Returns the register state on entry to one of the two basic blocks in `pair`.
   ///
-  /// @param arrayOffset selects the function: 0 for the rebuilt one,
-  ///   [X86SymbolicRegisterState#SLOT_COUNT] for the published one
+  /// @param arrayOffset where the block's registers start in the array that holds the registers of
+  ///   both blocks: 0 for the rebuilt block, [X86SymbolicRegisterState#SLOT_COUNT] for the
+  ///   published block
   private X86SymbolicRegisterState createEntryState(BlockPair pair, int arrayOffset) {
     int[] registerValueIds = Objects.requireNonNull(entryValuesByBlockPair.get(pair));
     // An unknown value that fits into one half of a register has at most 32 bits, so truncate it
@@ -165,6 +163,7 @@ public final class X86FunctionEquivalenceProver {
     Arrays.setAll(
         slots,
         slot -> {
+          // An ID of 0 or more stands for a known constant, and a negative ID for an unknown value.
           int valueClass = registerValueIds[arrayOffset + slot];
           return valueClass >= 0
               ? valueClass
@@ -178,9 +177,6 @@ public final class X86FunctionEquivalenceProver {
   /// Records that execution can reach the two basic blocks in `pair` with the given register
   /// values. If that changes what is known about the registers, schedules the blocks to be compared
   /// again.
-  ///
-  /// @param registerValueIds the register values of both functions; equal numbers stand for equal
-  ///   values
   private void mergeIncomingState(BlockPair pair, int[] registerValueIds) {
     int[] previousClasses = entryValuesByBlockPair.getOrDefault(pair, registerValueIds);
     Map<List<Integer>, Integer> classIds = new HashMap<>();

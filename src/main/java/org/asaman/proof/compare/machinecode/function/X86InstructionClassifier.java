@@ -102,7 +102,7 @@ final class X86InstructionClassifier {
   /// Returns true if the instruction has side effects whose order matters, as a division or an
   /// atomic operation does.
   ///
-  /// @throws X86FunctionProofFailedException if the instruction is not supported
+  /// @throws X86EquivalenceNotProvenException if the instruction is not supported
   static boolean hasSideEffects(Instruction instruction) {
     int mnemonic = instruction.getMnemonic();
     boolean hasMemoryDestination = instruction.getOp0Kind() == OpKind.MEMORY;

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Symbolically executes x86-64 instructions other than jumps, calls and returns. Updates the
-/// register state and records side effects, such as stores, in [#sideEffects].
+/// register state and records side effects, such as stores.
 final class X86InstructionInterpreter {
   private static final Set<Integer> SHIFT_MNEMONICS =
       Set.of(
@@ -40,8 +40,9 @@ final class X86InstructionInterpreter {
   private final SymbolicExpressionInterner terms;
   private final InstructionInfoFactory infoFactory;
 
-  /// The reads from the stack since the last write to memory, as IDs of symbolic expressions. They
-  /// are collected separately because a compiler may reorder them without changing behaviour.
+  /// The reads from the stack since the last write to memory, as IDs of symbolic expressions. Their
+  /// order is ignored when functions are compared, because a compiler may safely reorder such
+  /// reads.
   private final List<Integer> stackReads = new ArrayList<>();
 
   /// The ID of the symbolic expression that represents the current contents of all memory.
@@ -165,8 +166,8 @@ final class X86InstructionInterpreter {
     }
   }
 
-  /// Executes an instruction without modelling what it computes. Two results count as equal only if
-  /// the opcode, operand kinds, prefixes and inputs are all equal.
+  /// Symbolically executes an instruction as a black box. The only thing known about the result is
+  /// that the same instruction with the same inputs gives the same value.
   private void executeAsOpaqueOperation(Instruction instruction) {
     InstructionInfo info = infoFactory.getInfo(instruction);
     List<Integer> inputs = new ArrayList<>();

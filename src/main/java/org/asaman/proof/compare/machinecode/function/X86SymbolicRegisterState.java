@@ -13,8 +13,8 @@ final class X86SymbolicRegisterState {
   /// before it, with one slot for each 32-bit half.
   private static final int FIRST_VECTOR_SLOT = 2 * X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
-  /// The index in [#slots] of the instruction that last set the CPU flags. The next three slots
-  /// hold that instruction's two operands and the previous flags.
+  /// The index of the element of [#slots] that records which kind of instruction, such as `cmp`,
+  /// last set the CPU flags.
   private static final int FLAG_SETTER_SLOT =
       FIRST_VECTOR_SLOT + X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
@@ -142,7 +142,8 @@ final class X86SymbolicRegisterState {
 
   /// Returns the symbolic value of the CPU flags in `flagMask`.
   ///
-  /// @throws X86FunctionProofFailedException if one of these flags is undefined
+  /// @throws X86EquivalenceNotProvenException if an earlier instruction left one of these flags
+  ///   undefined
   int readFlags(int flagMask) {
     X86EquivalenceNotProvenException.require(
         (flagMask & undefinedFlags) == 0, "it reads an undefined flag");

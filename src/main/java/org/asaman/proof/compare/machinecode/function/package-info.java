@@ -3,9 +3,9 @@
 ///
 /// [org.asaman.proof.compare.machinecode.function.X86FunctionEquivalenceProver] executes both
 /// functions symbolically, side by side. Each register holds a symbolic expression ("term"), and
-/// equal terms have equal values. Each observable action is recorded as an "event": a store, a read
-/// or instruction that can fault, a call, a return or a branch condition. Both functions must
-/// produce the same events in the same order.
+/// equal terms have equal values. Each observable action is recorded as a side effect: a store, a
+/// read or instruction that can fault, a call, a return or a branch condition. Both functions must
+/// produce the same side effects in the same order.
 ///
 /// The proof assumes nothing about the published binary. It assumes the following about the rebuilt
 /// binary:
