@@ -58,7 +58,7 @@ public final class NeverLoadedFileDetector {
   private static boolean isHarmlessOsMetadataFile(
       PublishedAndExpectedFileTrees trees, String path) {
     String fileName = ArchiveMemberPaths.fileName(path);
-    // // Reject installed files like `._a.txt`, because code that loads `*.txt` would load them
+    // Reject installed files like `._a.txt`, because code that loads `*.txt` would load them
     // too. Also reject a file in a new directory, which Python could import as a namespace package.
     return !(fileName.startsWith("._") && !fileName.endsWith(".py") && trees.isInstalled(path))
         && !FileExecutionRisk.runsAtPythonStartup(fileName)
