@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.asaman.engine.build.output.ValidatingWheelWriter;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -31,6 +32,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
 /// Creates the build lock for a requirements file, by asking each package's build backend which
@@ -187,23 +189,34 @@ public final class RequirementsLockfileGenerator {
         }
       }
     }
+    List<Release> wheelOnlyTools =
+        unpinnedTools.keySet().stream().filter(tool -> sdistHashes(tool).isEmpty()).toList();
     AsamanException.throwIfAny(
-        unpinnedTools.keySet().stream()
-            .filter(tool -> sdistHashes(tool).isEmpty())
+        wheelOnlyTools.stream()
             .<Problem>map(tool ->
                 new Problem.BuildDependencyFailed(
                     tool.displayName(),
                     Problem.NotFound.missingSdist(
-                        tool.displayName(),
-                        "on the index",
-                        plan.config()
-                            .settingsFile()
-                            .globalHint(
-                                "to use its published wheel",
-                                "allow-binary",
-                                List.of(tool.name().value())))))
+                        tool.displayName(), "on the index", allowBinaryHint(wheelOnlyTools))))
             .toList());
     return List.copyOf(unpinnedTools.values());
+  }
+
+  /// Suggests the complete `allow-binary` list, because a TOML table can have that key only once.
+  private Hint allowBinaryHint(List<Release> tools) {
+    return plan.config()
+        .settingsFile()
+        .globalHint(
+            (tools.size() == 1 ? "to use its published wheel" : "to use published wheels")
+                + (plan.config().allowBinary().isEmpty()
+                    ? ""
+                    : ", remove your old `allow-binary` line, and in its place"),
+            "allow-binary",
+            Stream.concat(plan.config().allowBinary().stream(), tools.stream().map(Release::name))
+                .map(ProjectName::value)
+                .distinct()
+                .sorted()
+                .toList());
   }
 
   /// Returns true if this build tool needs its own `[[packages]]` entry in the build lock file.

@@ -129,7 +129,7 @@ public sealed interface BuildBackendResponse {
             throw new AsamanException(
                 new Problem.BadFile(
                     fileName,
-                    "the build wrote invalid JSON to this result file",
+                    "a build wrote invalid JSON to this file, which reports its result to asaman",
                     BuildHints.REPORT_UPSTREAM),
                 e);
           }

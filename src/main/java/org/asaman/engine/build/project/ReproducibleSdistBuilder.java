@@ -29,6 +29,7 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
@@ -85,7 +86,9 @@ public record ReproducibleSdistBuilder(
                             && BuildBackendResponse.fromResult(result, store)
                                 instanceof BuildBackendResponse.Failed(Message reason)
                         ? reason
-                        : Message.of("the build backend produced no source distribution")))
+                        : Message.of(
+                            "the build backend produced no .tar.gz source distribution",
+                            Hint.of("configure the backend to create a .tar.gz file"))))
             .digest();
     Path folder = store.createTempFolder(SDIST);
     try {

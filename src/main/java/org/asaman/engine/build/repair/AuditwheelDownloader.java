@@ -65,7 +65,7 @@ public record AuditwheelDownloader(
       throw offlineSource.isPresent() && !(e.problem() instanceof Problem.HashMismatch)
           ? new AsamanException(
               new Problem.NotFound(
-                  subject + " and its dependencies",
+                  subject + " (which bundles shared libraries) or a dependency of it",
                   offlineSource.get(),
                   Hint.of(
                       "to cache them, build once online with `--repair` and the same `--cache-dir`")),

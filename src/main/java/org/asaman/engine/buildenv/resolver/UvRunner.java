@@ -220,7 +220,9 @@ public record UvRunner(
       throw new AsamanException(
           new Problem.BadTool(
               "uv",
-              Message.of("the process was stopped", Hint.of("check the network, and try again"))
+              Message.of(
+                      "failed to resolve or install build dependencies",
+                      Hint.of("check the network, and try again"))
                   .withCause(String.valueOf(e.getMessage()))),
           e);
     }

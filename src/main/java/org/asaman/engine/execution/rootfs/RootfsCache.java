@@ -191,6 +191,7 @@ public record RootfsCache(DiskCacheStore store) {
         location,
         "failed to load the root file system to build in",
         e,
-        Hint.of("export or download the image again, or pass another one with `--root`"));
+        Hint.of("pass another image with `--root`"),
+        Hint.of("or, if this one is damaged, build or export it again"));
   }
 }

@@ -205,7 +205,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
     } catch (IOException e) {
       throw AsamanException.badFile(
           scratch,
-          "failed to run the build",
+          "failed to run the build in this temporary directory",
           e,
           Hint.of("check the free disk space and memory, then run the command again"));
     } finally {

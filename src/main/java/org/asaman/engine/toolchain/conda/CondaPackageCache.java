@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PortablePath;
 
 /// Unpacks each conda package into its own cache folder, which all toolchains share.
@@ -112,7 +114,12 @@ record CondaPackageCache(
       return tree;
     } catch (IOException e) {
       throw AsamanException.badFile(
-          pkg.fileName(), "failed to unpack the conda package", e, DiskCacheStore.ioErrorHints());
+          pkg.fileName(),
+          "failed to unpack this build dependency from conda-forge",
+          e,
+          e instanceof FileSystemException
+              ? DiskCacheStore.ioErrorHints()
+              : new Hint[] {RattlerCondaClient.FAULTY_PACKAGE_HINT});
     }
   }
 

@@ -22,6 +22,8 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -192,7 +194,14 @@ final class NativeLibraryVersionCheck {
           .filter(JsonNode::isString)
           .map(JsonNode::asString);
     } catch (JacksonException _) {
-      throw AsamanException.badArchive(pin.fileName(), "info/index.json", "is not valid JSON");
+      Message explanation =
+          Message.of("cannot use this build dependency from conda-forge")
+              .at(pin.fileName())
+              .withCause("its info/index.json is not valid JSON")
+              .withHints(RattlerCondaClient.FAULTY_PACKAGE_HINT);
+      throw new AsamanException(
+          new Problem.BadArchive(
+              pin.fileName(), "info/index.json", "is not valid JSON", Optional.of(explanation)));
     }
   }
 

@@ -35,6 +35,7 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.resource.ClasspathResources;
@@ -43,6 +44,9 @@ import tools.jackson.databind.json.JsonMapper;
 /// Runs py-rattler, the conda project's client library, in subprocesses to resolve and unpack conda
 /// packages. The py-rattler wheel is pinned by hash and downloaded from the user's package index.
 public final class RattlerCondaClient {
+  static final Hint FAULTY_PACKAGE_HINT =
+      SyncedProjectHints.syncOrLock(
+          "if the package is faulty, lock newer build dependencies with", "--upgrade");
   static final Hint OTHER_VERSIONS_HINT =
       Hint.of("choose other toolchain versions, or another mirror with `--toolchain-mirror`");
   static final String WHEEL_FILE_NAME =
@@ -188,7 +192,7 @@ public final class RattlerCondaClient {
       throw new AsamanException(
           new Problem.BadTool(
               "py-rattler",
-              Message.of("the helper that installs conda-forge packages failed")
+              Message.of("asaman's helper for installing compilers and libraries failed")
                   .withCause(String.valueOf(e.getMessage()))
                   .withHints(Hint.of("run the command again"))),
           e);
@@ -205,10 +209,15 @@ public final class RattlerCondaClient {
                 .replaceAll("\\s+", " "),
             300);
     if (task == Task.UNPACK) {
+      String fileName = String.valueOf(Path.of(arguments.getFirst()).getFileName());
+      Message explanation =
+          Message.of("failed to unpack this build dependency from conda-forge")
+              .at(fileName)
+              .withCause(reason)
+              .withHints(
+                  Hint.of("if the cache's disk is full, free some space"), FAULTY_PACKAGE_HINT);
       return new Problem.BadArchive(
-          String.valueOf(Path.of(arguments.getFirst()).getFileName()),
-          "",
-          "cannot be unpacked (" + reason + ")");
+          fileName, "", "cannot be unpacked (" + reason + ")", Optional.of(explanation));
     }
     return switch (response.outcome()) {
       case WITHDRAWN ->
@@ -216,6 +225,7 @@ public final class RattlerCondaClient {
               redactedLocation(),
               Message.of("the conda channel no longer lists a package in the build lock")
                   .withCause(reason)
+                  .withDetail("asaman gets the compilers and libraries for builds from there")
                   .withHints(RootfsProgramRunner.UPGRADE_LOCK_HINT));
       case NO_SOLUTION ->
           new Problem.NotFound(
@@ -279,8 +289,8 @@ public final class RattlerCondaClient {
       }
     } catch (IOException e) {
       throw AsamanException.badFile(
-          libraryFolder.path(),
-          "failed to unpack py-rattler into the cache",
+          store.root(),
+          "failed to unpack py-rattler, which asaman uses to download compilers",
           e,
           DiskCacheStore.ioErrorHints());
     }
@@ -322,7 +332,7 @@ public final class RattlerCondaClient {
             new AsamanException(
                 new Problem.BadTool(
                     "py-rattler",
-                    "found no suitable Python to download compilers from conda-forge",
+                    "found no suitable Python to run this tool, which downloads compilers",
                     Hint.of(
                         "install CPython 3."
                             + MIN_PYTHON_MINOR

@@ -47,6 +47,7 @@ final class UnpackedSizeLimiter {
                   "the limits are %d GiB and %d files per package, and %d GiB in total"
                       .formatted(
                           MAX_PACKAGE_BYTES >> 30, MAX_PACKAGE_FILES, MAX_TOOLCHAIN_BYTES >> 30))
+              .withDetail("it provides a compiler or library for building your dependencies")
               .withHints(
                   Hint.of("check who added this package to the build lock"),
                   Hint.of("if you added it, choose fewer or smaller native libraries")));

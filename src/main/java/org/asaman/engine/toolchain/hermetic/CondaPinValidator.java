@@ -103,7 +103,7 @@ public final class CondaPinValidator {
       listener.warn(
           Message.of("cannot check that the builds need all locked conda packages")
               .at(pinFile.path())
-              .withCause("conda-forge's index does not answer")
+              .withCause("conda-forge, which provides compilers and libraries, is unreachable")
               .withHints(Hint.of("to run this check, build again when conda-forge is reachable")));
       return;
     }

@@ -161,12 +161,20 @@ public record MesonWrapFetcher(
             wrapTexts::put),
         sourceFetcher.store());
     if (wrapTexts.size() > MAX_WRAP_FILES) {
-      throw AsamanException.badArchive(
-          source.sdist().fileName(),
-          "",
-          "the source has more than "
-              + MAX_WRAP_FILES
-              + " Meson .wrap files (the `patches` setting can remove some)");
+      String cause = "the source has more than " + MAX_WRAP_FILES + " Meson .wrap files";
+      Message explanation =
+          Message.of("cannot build " + source.subject())
+              .withCause(cause)
+              .withHints(
+                  source.settingsHint(
+                      "to delete the unused ones with a patch that you write",
+                      Map.of("patches", List.of("remove-wraps.patch"))));
+      throw new AsamanException(
+          new Problem.BadArchive(
+              source.sdist().fileName(),
+              "",
+              cause + " (the `patches` setting can remove some)",
+              Optional.of(explanation)));
     }
     List<Download> downloads = new ArrayList<>();
     wrapTexts.forEach((path, text) -> {
