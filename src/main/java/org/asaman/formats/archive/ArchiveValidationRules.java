@@ -2,7 +2,12 @@ package org.asaman.formats.archive;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 
 /// The name, validation mode and size limits of the archive being read. Also creates the errors
 /// that reject the archive.
@@ -19,7 +24,25 @@ record ArchiveValidationRules(
   }
 
   AsamanException badArchive(String memberName, String message) {
-    return AsamanException.badArchive(archiveName, memberName, message);
+    if (validationMode != ArchiveValidationMode.ROOTFS) {
+      return AsamanException.badArchive(archiveName, memberName, message);
+    }
+    // A root file system or a build's output is no release, so it has no other version to try.
+    return badArchive(
+        memberName,
+        message,
+        ProblemFormatter.rejectedArchive(archiveName, memberName, message)
+            .withHints(
+                Hint.of(
+                    memberName.isEmpty()
+                        ? "create or download it again"
+                        : "correct or remove that file, and create the archive or image again")));
+  }
+
+  /// Returns an error that shows `explanation` in the terminal and `message` in reports.
+  AsamanException badArchive(String memberName, String message, Message explanation) {
+    return new AsamanException(
+        new Problem.BadArchive(archiveName, memberName, message, Optional.of(explanation)));
   }
 
   /// Validates a symlink's target, and returns it normalized: `./a//b` becomes `a/b`.

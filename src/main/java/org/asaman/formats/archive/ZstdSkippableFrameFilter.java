@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// Removes the skippable frames from a zstd stream (RFC 8878), because the decoder rejects them.
 /// Container image layers in the `zstd:chunked` format store their index in such frames.
@@ -89,10 +91,14 @@ final class ZstdSkippableFrameFilter extends BulkReadInputStream {
         isSingleSegment
             ? contentSize
             : (8L + (windowDescriptor & 7)) << (7 + (windowDescriptor >> 3));
-    rules.rejectIf(
-        Long.compareUnsigned(windowSize, MAX_WINDOW_BYTES) > 0,
-        "",
-        "needs a zstd window above the limit of 8 MiB; compress it without --long and --ultra");
+    if (Long.compareUnsigned(windowSize, MAX_WINDOW_BYTES) > 0) {
+      throw rules.badArchive(
+          "",
+          "needs a zstd window above the limit of 8 MiB; compress it without --long and --ultra",
+          Message.of("cannot use " + rules.archiveName())
+              .withCause("its zstd compression window is larger than the supported 8 MiB")
+              .withHints(Hint.of("compress it again with gzip, or with zstd's default settings")));
+    }
     checksumSize = (flags & 4) == 0 ? 0 : 4;
     inFrame = true;
   }

@@ -96,7 +96,7 @@ public final class AcceptedFindingsFile {
       throw root.error(
           "version",
           "unsupported file version (expected `version = " + FORMAT_VERSION + "`)",
-          Hint.of("upgrade asaman if the file is newer"));
+          Hint.of("upgrade asaman if a newer version wrote the file, or else correct `version`"));
     }
     root.rejectUnknownKeys("version accepted");
     TomlTableReader acceptedTable = root.tableOrEmpty("accepted");

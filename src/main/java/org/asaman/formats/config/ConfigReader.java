@@ -230,7 +230,7 @@ public record ConfigReader(Path folder) {
   private static String validateProjectBuildTag(String text) {
     if (!text.equals("auto")) {
       throw new IllegalArgumentException(
-          "expected \"auto\" (other build tags can be set only per package)");
+          "expected \"auto\", not '" + text + "' (other build tags can be set only per package)");
     }
     return text;
   }
@@ -331,7 +331,7 @@ public record ConfigReader(Path folder) {
   private static String validateBuilderName(String text) {
     if (!text.matches("[\\w. -]{1,60}")) {
       throw new IllegalArgumentException(
-          "expected 1 to 60 letters, digits, dots, spaces or dashes");
+          "expected 1 to 60 letters, digits, dots, spaces or dashes, not '" + text + "'");
     }
     if (text.equalsIgnoreCase(TrustedBuildersConfig.LOCAL_BUILDER_NAME)) {
       throw new IllegalArgumentException("'" + text + "' is reserved for local rebuilds");

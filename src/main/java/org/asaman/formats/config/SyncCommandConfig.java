@@ -47,8 +47,9 @@ public record SyncCommandConfig(
     if (!ConfigReader.isSafeRelativePath(name)) {
       throw syncTables.error(
           name,
-          "'" + name + "' is not a relative path inside this project",
-          Hint.of("name the `sync` table after a file, such as \"requirements/prod.txt\""));
+          "the `sync` table names '" + name + "', which is not a relative path inside this project",
+          Hint.of("write the path without `.` or `..` parts or a leading `/`"),
+          Hint.of("for a file outside the project, move this table to an asaman.toml next to it"));
     }
     table.rejectUnknownKeys(
         "python platform groups extras all-groups all-extras only-binary hermetic build-rules output wheels-from no-hash build-deps source-date-epoch repair plat strip",

@@ -109,7 +109,8 @@ record VerificationConfigReader(Path folder) {
 
   private static String parseHost(String text) {
     if (!text.matches("[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?")) {
-      throw new IllegalArgumentException("expected a host name such as git.example.org");
+      throw new IllegalArgumentException(
+          "expected a host name such as git.example.org, without `https://` or a path");
     }
     return text.toLowerCase(Locale.ROOT);
   }

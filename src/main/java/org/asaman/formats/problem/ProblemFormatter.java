@@ -20,12 +20,6 @@ public final class ProblemFormatter {
 
   private static final Hint REBUNDLE_HINT = Hint.command("then run", "asaman", "bundle");
 
-  private static final Hint BAD_ARCHIVE_HINT =
-      Hint.of(
-          "fix or recreate it if it is yours, or else tell its publisher and use another version");
-  private static final Hint BAD_WHEEL_HINT =
-      Hint.of("if the wheel itself is faulty, tell its maintainers and use another version");
-
   private ProblemFormatter() {}
 
   /// Returns the problem's summary, causes and hints as one line.
@@ -91,21 +85,26 @@ public final class ProblemFormatter {
               .at(ProblemReportWording.position(p))
               .withHints(
                   Hint.onlyIf(
-                      p.column() > 0 && p.message().hints().isEmpty(),
-                      p.file().endsWith("pyproject.toml") || p.file().endsWith("asaman.toml")
-                          ? "correct this entry, and if a table or key appears twice, merge the two"
-                          : "correct this entry, or regenerate the file if a tool wrote it"));
+                      p.column() > 0 && p.message().hints().isEmpty(), invalidEntryAdvice(p)));
       case Problem.BadFile p -> p.message().at(p.path());
       case Problem.BadArchive p ->
           p.explanation()
               .orElse(
-                  Message.of("cannot use " + p.archive(), BAD_ARCHIVE_HINT)
-                      .withCause(SentenceFragments.aboutMember(p.member(), p.message())));
+                  rejectedArchive(p.archive(), p.member(), p.message())
+                      .withHints(
+                          Hint.of("if you created it, correct the problem and create it again"),
+                          Hint.of(
+                              "otherwise, try another version and report this to its maintainers")));
       case Problem.BadWheel p ->
           p.explanation()
               .orElse(
-                  Message.of("cannot use " + p.wheel(), BAD_WHEEL_HINT)
-                      .withCause(SentenceFragments.aboutMember(p.member(), p.message())));
+                  Message.of("cannot use " + p.wheel())
+                      .withCause(SentenceFragments.aboutMember(p.member(), p.message()))
+                      .withHints(
+                          Hint.of(
+                              "if you maintain the package, fix its build and rebuild the wheel"),
+                          Hint.of(
+                              "otherwise, try another version and report this to its maintainers")));
       case Problem.HashMismatch p ->
           Message.of("hash mismatch for " + p.file())
               .withDetail("expected:")
@@ -161,10 +160,51 @@ public final class ProblemFormatter {
               : p.message();
       case Problem.AtLine(String file, int line, Problem.NotFound missing) ->
           formatNotFound(missing, Optional.of(file + ":" + line));
+      case Problem.AtLine p when hasLocationPrefix(p.problem()) ->
+          formatUnescaped(p.problem()).withDetail("required by " + p.file() + ":" + p.line());
       case Problem.AtLine p -> formatUnescaped(p.problem()).at(p.file() + ":" + p.line());
       case Problem.BuildDependencyFailed p -> asBuildDependency(p, formatUnescaped(p.problem()));
       case Problem.PackagesFailed p -> p.errors().getFirst();
       case Problem.Multiple p -> formatUnescaped(p.problems().getFirst());
+    };
+  }
+
+  /// Describes a rejected archive, without hints. `member` is empty if the whole archive has the
+  /// defect.
+  public static Message rejectedArchive(String archive, String member, String defect) {
+    return Message.of("cannot use " + archive)
+        .withCause("it is damaged, unsafe or in an unsupported form")
+        .withCause(SentenceFragments.aboutMember(member, defect));
+  }
+
+  private static String invalidEntryAdvice(Problem.InvalidInput problem) {
+    if (!problem.file().endsWith("pyproject.toml") && !problem.file().endsWith("asaman.toml")) {
+      return "correct this entry, or regenerate the file if a tool wrote it";
+    }
+    // tomlj has no error type for a duplicate table or key.
+    return problem.message().summary().contains("previously defined")
+        ? "merge the two definitions into one"
+        : "correct or remove this entry";
+  }
+
+  /// Returns true if the problem's summary starts with its own file, URL, tool or package.
+  private static boolean hasLocationPrefix(Problem problem) {
+    return switch (problem) {
+      case Problem.InvalidInput _,
+          Problem.BadFile _,
+          Problem.IndexFailed _,
+          Problem.RemoteFailed _,
+          Problem.BadInterpreter _,
+          Problem.BadTool _,
+          Problem.StaleLock _,
+          Problem.InvalidPin _,
+          Problem.Outdated _,
+          Problem.Bug _,
+          Problem.AtLine _,
+          Problem.BuildDependencyFailed _ ->
+          true;
+      case Problem.Multiple p -> hasLocationPrefix(p.problems().getFirst());
+      default -> false;
     };
   }
 

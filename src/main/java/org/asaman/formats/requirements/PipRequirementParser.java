@@ -143,7 +143,9 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
           source);
     }
     if (!ARCHIVE_SCHEMES.contains(scheme) || scheme.equals("ftp")) {
-      throw origin.error("only http, https and file URLs are supported", USE_RELEASE_HINT);
+      throw origin.error(
+          "only http, https and file URLs are supported",
+          Hint.of("use an https URL, or download the archive and require it by its path"));
     }
     int fragmentStart = text.indexOf('#');
     Optional<ProjectName> eggName =
@@ -190,7 +192,10 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
       if (HASH_ALGORITHM_PATTERN.matcher(key).matches()) {
         hashes.add(new Hash(key, value));
       } else if (key.equals("subdirectory")) {
-        throw origin.error("`#subdirectory=` is not supported in an archive URL", USE_RELEASE_HINT);
+        throw origin.error(
+            "`#subdirectory=` is not supported in an archive URL",
+            Hint.of(
+                "require a released version with `==`, or an sdist built from that subdirectory"));
       } else if (key.equals("egg")) {
         eggName = Optional.of(ProjectName.of(value));
       }
