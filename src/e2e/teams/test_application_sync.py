@@ -66,7 +66,7 @@ def test_sync_keeps_only_the_wheels_that_are_listed(app, asaman):
 
     app.at("wheels").write(published("web", "1"))
     asaman("sync --locked", "differs from the wheel that its locked inputs produce", code=1)
-    app.run("asaman sync; git diff --exit-code", "replacing a modified wheel")
+    app.run("asaman sync; git diff --exit-code", "replacing a wheel that has unexpected content")
     app.run(f"sed -i '{OTHER_HASH}' verified-uv.txt; rm -r wheels; asaman sync", "lists another hash for the same inputs", code=1)
     app.run("sed -i /inputs/d verified-uv.txt; asaman sync", "lists another hash for the same inputs", code=1)
 
@@ -96,7 +96,7 @@ def test_sync_resolves_a_merge(app, asaman):
     asaman("verify wheels", "3 of 3")
 
     app.write({"wheels/web-1-9-py3-none-any.whl": published("web", "1")["web-1-py3-none-any.whl"]})
-    asaman("sync --no-install", "wheels has files that no verified-*.txt lists\n  web-1-9-")
+    asaman("sync --no-install", "wheels has files that are not your locked wheels\n  web-1-9-")
     app.run(f"sed -i '/^web/,$ {{ /inputs/d; {OTHER_HASH} }}' verified-uv.txt")
     asaman("sync --no-install", "lists another hash for the same inputs", code=1)
 

@@ -78,7 +78,8 @@ public final class VerificationFixSuggester {
             .filter(GitRepositoryCheckResult::isTransientFailure)
             .isPresent()) {
       return fix(
-          "a server or a tool did not answer", "check that the server is reachable, and run again");
+          "a server or a tool did not respond",
+          "check that the server is reachable, and run again");
     }
     if (group.isUnconfirmed()
         || wheel

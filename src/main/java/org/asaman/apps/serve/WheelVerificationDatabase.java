@@ -298,7 +298,13 @@ where state = 'done' and report not like '%"not-proven"%'
   static byte[] readWheelFile(Path file) {
     try {
       if (Files.size(file) > MAX_STORED_WHEEL_BYTES) {
-        throw AsamanException.badWheel(String.valueOf(file.getFileName()), "is too large to keep");
+        String name = String.valueOf(file.getFileName());
+        Message explanation =
+            Message.of("cannot serve the built wheel " + name)
+                .withCause("it is larger than " + (MAX_STORED_WHEEL_BYTES >> 20) + " MiB")
+                .withHints(Hint.of("build it with `asaman build`, and install it separately"));
+        throw new AsamanException(
+            new Problem.BadWheel(name, "", "is too large to keep", Optional.of(explanation)));
       }
       return Files.readAllBytes(file);
     } catch (IOException e) {

@@ -130,7 +130,7 @@ final class PublishedWheelFinder {
                 .isPresent()) {
           throw AsamanException.notFound(
               "a published wheel of " + planned.subject() + " for Python " + planned.target().key(),
-              "for " + plan.request().input(),
+              "among the files that " + plan.request().input() + " allows",
               Hint.of("to build it from source, remove " + name + " from `--only-binary`"));
         }
       }

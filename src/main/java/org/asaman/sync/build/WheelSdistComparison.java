@@ -87,7 +87,8 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
           findings.isEmpty()
               ? Message.of(
                       "failed to compare the published wheel of " + subject + " with its sdist")
-                  .withCause(result.summary())
+                  .withCause(
+                      result.wheelComparison().explanation().orElse(Message.of(result.summary())))
               : Message.of("the published wheel of " + subject + " differs from its sdist")
                   .withCause(VerificationMessageFormatter.summarizeWorstFinding(findings));
       log.warn(

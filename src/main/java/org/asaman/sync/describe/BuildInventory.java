@@ -124,11 +124,11 @@ public record BuildInventory(
             .toList();
     if (!names.isEmpty()) {
       listener.warn(
-          Message.of("some wheels were not searched, because no verified-*.txt lists them")
+          Message.of("some wheels were not searched, because your project does not use them")
               .withDetail(ProblemFormatter.abbreviateList(names, 5))
               .withHints(
-                  Hint.of(
-                      "to search them, pass a copy of the directory from outside the project")));
+                  Hint.of("to search them, copy their directory to a place outside the project"),
+                  Hint.of("then pass that copy to `asaman affected`, after the requirement")));
     }
   }
 

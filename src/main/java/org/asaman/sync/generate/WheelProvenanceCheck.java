@@ -105,7 +105,7 @@ public final class WheelProvenanceCheck {
       return Optional.of(
           new Problem.Outdated(
               wheel.toString(),
-              "this is not the version in " + BuildLockFile.pathFor(input.path()),
+              "the wheel's version is not the one locked in " + BuildLockFile.pathFor(input.path()),
               List.of(),
               Hint.command("delete the wheel, then run", "asaman", "build", "-r", input.path())));
     }

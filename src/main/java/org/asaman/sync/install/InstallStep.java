@@ -2,6 +2,7 @@ package org.asaman.sync.install;
 
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -270,14 +271,12 @@ public final class InstallStep {
   private void requireClean(
       VenvDifferences drift, List<WheelFile> differing, List<VerificationFinding> strays) {
     List<String> errors = new ArrayList<>();
+    Path configFile = venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME);
     drift
         .configProblem()
-        .map(reason -> venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME) + " " + reason)
+        .map(problem -> problem.withSummary(configFile + " " + problem.summary()))
         .ifPresent(
-            drift.hasKnownInterpreter()
-                ? line ->
-                    log.warn(line, Hint.of("if you did not expect this, recreate the environment"))
-                : errors::add);
+            drift.hasKnownInterpreter() ? log::warn : problem -> errors.add(problem.summary()));
     drift
         .findingsByRelease()
         .forEach((release, findings) -> {

@@ -65,7 +65,8 @@ public final class StrayFiles {
 
   public static ProgressEvent warning(List<Path> files) {
     return new ProgressEvent.Warning(
-        Message.of(files.getFirst().resolveSibling("") + " has files that no verified-*.txt lists")
+        Message.of(
+                files.getFirst().resolveSibling("") + " has files that are not your locked wheels")
             .withDetail(
                 ProblemFormatter.abbreviateList(
                     files.stream()

@@ -39,7 +39,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
       throw AsamanException.badFile(
           request.verifiedFile(),
           "refusing to overwrite a file that was not written by asaman",
-          Hint.of("move or delete it"));
+          Hint.of("move or delete it, so that asaman can list the hashes of your wheels there"));
     }
     if (project.committedLock().isEmpty() && project.input().hasOverrides()) {
       listener.note(

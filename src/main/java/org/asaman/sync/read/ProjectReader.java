@@ -153,7 +153,8 @@ public final class ProjectReader {
       }
       return List.of(
           new BuildLockStalenessReport.Difference(
-              BuildLockStalenessReport.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
+              BuildLockStalenessReport.Reason.UNREADABLE,
+              ProblemFormatter.message(e.problem()).withoutHints().oneLine()));
     }
     Set<BuildLockStalenessReport.Difference> differences = new LinkedHashSet<>();
     DependencySelectionOptions recorded = lock.header().get().selection();

@@ -71,7 +71,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                     planner
                         .listener()
                         .warn(
-                            "ignoring UV_PYTHON, whose value asaman does not recognize",
+                            "ignoring UV_PYTHON: unsupported value '" + name + "'",
                             Hint.of("set it to a version such as 3.12, or a Python's path"));
                   }
                   return version;

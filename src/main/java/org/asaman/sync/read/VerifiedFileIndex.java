@@ -67,7 +67,7 @@ public record VerifiedFileIndex(
     } catch (AsamanException e) {
       throw AsamanException.badFile(
           file,
-          Message.of("the file cannot be read", HINT)
+          Message.of("failed to read this list of your wheels' hashes", HINT)
               .withCause(ProblemFormatter.message(e.problem()).withoutHints()));
     }
   }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.HashPinnedRequirements;
@@ -78,7 +79,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
       }
       return wheels;
     } catch (AsamanException e) {
-      throw outdated(ProblemFormatter.lines(e.problem()));
+      throw outdated(describeWithoutHints(e.problem()));
     }
   }
 
@@ -102,6 +103,13 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
         : HashPinnedRequirements.readText(file, hint);
   }
 
+  /// Omits the parser's hints, because a generated file should be regenerated and not edited.
+  private static List<String> describeWithoutHints(Problem problem) {
+    return ProblemFormatter.messages(problem).stream()
+        .flatMap(message -> message.withoutHints().lines().stream())
+        .toList();
+  }
+
   private AsamanException outdated(List<String> differences) {
     List<String> details = new ArrayList<>(differences.stream().limit(MAX_DIFFERENCES).toList());
     if (differences.size() > MAX_DIFFERENCES) {
@@ -119,7 +127,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     try {
       actual = byName(format.listed(file, text));
     } catch (AsamanException e) {
-      return ProblemFormatter.lines(e.problem());
+      return describeWithoutHints(e.problem());
     }
     Map<ProjectName, List<PackageEntry>> wanted = byName(format.listed(file, expected));
     List<String> differences = new ArrayList<>();

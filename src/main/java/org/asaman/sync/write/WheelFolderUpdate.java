@@ -203,9 +203,12 @@ record WheelFolderUpdate(
       if (project.request().locked()) {
         throw project.request().wouldChange(output(), List.of(problem));
       }
+      // The old wheel may be intact: a build tool's file can change while its version stays.
       log.warn(
-          Message.of("replacing a modified wheel", Hint.of("find out who changed it"))
-              .withCause(problem));
+          Message.of("replacing a wheel that has unexpected content")
+              .withCause(problem)
+              .withHints(
+                  Hint.of("unless a build dependency changed, check who changed the wheel")));
     } else if (!old.hasRecordFile() && wheel.record().isPresent()) {
       log.note("replacing " + old.file() + " with a wheel built from source");
     }

@@ -103,7 +103,7 @@ final class InterruptedSyncTest {
       fixture.runShell(script);
       assertThat(assertExitCode(0, fixture.sync()))
           .as(script)
-          .doesNotContain("who changed", "no verified-*.txt");
+          .doesNotContain("who changed", "not your locked wheels");
       fixture.runShell("diff -r -x .git . ../finished # after " + script);
     }
   }

@@ -154,7 +154,7 @@ final class TamperedSyncOutputTest {
     assertExitCode(
         1,
         runAffected("tool", "wheels"),
-        "not searched, because no verified-*.txt lists them\n  demo-1.0");
+        "not searched, because your project does not use them\n  demo-1.0");
     assertExitCode(1, fixture.generate("--format", "pylock"), notFoundMessage);
     assertExitCode(
         1,

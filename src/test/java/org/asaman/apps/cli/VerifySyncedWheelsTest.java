@@ -139,7 +139,7 @@ final class VerifySyncedWheelsTest {
         0,
         fixture.verify(),
         "run `asaman sync --fix`, or add to",
-        "no verified-*.txt lists\n  index.html");
+        "not your locked wheels\n  index.html");
     fixture.runShell("cp ../marked/" + VERIFIED_REQUIREMENTS + " .");
     assertExitCode(1, fixture.verify(), "has different hashes");
     fixture.runShell("rm " + LOCK_FILE);
@@ -162,7 +162,7 @@ final class VerifySyncedWheelsTest {
   @Test
   void ignoresBuildDependencyPlantedInWheelsDirectory() throws Exception {
     new TestWheelWriter(fixture.projectDir.resolve("wheels")).add("tool", "2.0");
-    assertExitCode(0, fixture.sync("--upgrade"), "no verified-*.txt lists\n  tool-2.0");
+    assertExitCode(0, fixture.sync("--upgrade"), "not your locked wheels\n  tool-2.0");
     assertThat(fixture.read(LOCK_FILE)).doesNotContain("tool-2.0");
   }
 

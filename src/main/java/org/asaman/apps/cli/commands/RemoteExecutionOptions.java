@@ -118,7 +118,7 @@ final class RemoteExecutionOptions {
     Optional<String> jobCountText = readVariable.apply("_JOBS");
     throwUsageIf(
         !jobCountText.orElse("0").matches("[0-9]{1,9}"),
-        VARIABLE_PREFIX + "_JOBS must be a whole number, such as 16");
+        VARIABLE_PREFIX + "_JOBS must be a whole number, but is '" + jobCountText.orElse("") + "'");
     return new RemoteExecutionConfig(
         "the environment",
         readVariable.apply(""),

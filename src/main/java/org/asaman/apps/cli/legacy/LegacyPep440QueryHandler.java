@@ -68,7 +68,7 @@ public final class LegacyPep440QueryHandler {
         .path(field)
         .stringValueOpt()
         .orElseThrow(
-            () -> new IllegalArgumentException("the question has no text '" + field + "'"));
+            () -> new IllegalArgumentException("the query has no string field '" + field + "'"));
   }
 
   private static int compareVersions(String leftVersion, String rightVersion) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.digest.Digest;
@@ -34,7 +35,8 @@ record InspectedPublishedWheel(
       return new InspectedPublishedWheel(
           name, file, digest, WheelArchiveProperties.read(file), findValidationProblem(file, name));
     } catch (IOException e) {
-      throw AsamanException.badFile(directory, "cannot be used", e);
+      throw AsamanException.badFile(
+          directory, "failed to copy the wheel into the cache", e, BuildHints.CHECK_CACHE);
     } catch (AsamanException e) {
       throw new AsamanException(withWheelName(e.problem(), name), e);
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
@@ -62,7 +63,8 @@ record PublishedToRebuiltWheelComparer(
             checksMachineCode);
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(tempDirectory, "cannot be used", e);
+      throw AsamanException.badFile(
+          tempDirectory, "failed to write the wheels to compare", e, BuildHints.CHECK_CACHE);
     } finally {
       cache.deleteTempFolder(tempDirectory);
     }

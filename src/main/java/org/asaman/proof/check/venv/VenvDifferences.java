@@ -32,7 +32,7 @@ public record VenvDifferences(
     List<VerificationFinding> strayFiles,
     Set<VerificationFinding> strayDataFiles,
     List<Path> staleBytecode,
-    Optional<String> configProblem,
+    Optional<Message> configProblem,
     boolean hasKnownInterpreter,
     List<String> uncheckedStartupFiles) {
   public static VenvDifferences compute(
@@ -101,7 +101,7 @@ public record VenvDifferences(
         strayFiles,
         strayFiles.stream().filter(verifier::isStrayDataFile).collect(Collectors.toSet()),
         staleBytecode,
-        baseInterpreter.findConfigProblem().map(Message::oneLine),
+        baseInterpreter.findConfigProblem(),
         baseInterpreter.interpreter().isPresent(),
         verifier.listUncheckedStartupFiles());
   }

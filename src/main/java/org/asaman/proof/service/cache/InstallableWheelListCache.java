@@ -158,7 +158,7 @@ public final class InstallableWheelListCache {
                                 LocalDate.ofEpochDay(epochDay),
                                 ProblemFormatter.pluralize(currentEpochDay() - epochDay, "day")))
                     .withCause(
-                        "the index did not answer for %s, such as %s"
+                        "the index did not respond for %s, such as %s"
                             .formatted(
                                 ProblemFormatter.pluralize(
                                     staleEpochDayByRelease.size(), "package"),
