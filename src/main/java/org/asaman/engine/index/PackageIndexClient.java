@@ -367,16 +367,16 @@ public final class PackageIndexClient {
     }
   }
 
-  /// Do not reword this error. The update check quotes it in a finding, which is accepted by hash.
+  /// Findings hash this error, so `DownloadErrorMessageNormalizer` must match its wording.
   private static AsamanException withNotFoundHint(AsamanException cause) {
     return cause.problem() instanceof Problem.NotFound(String subject, String location, _, _, _)
         ? new AsamanException(
             new Problem.NotFound(
-                subject,
-                location + ", and nowhere else with its hash",
-                new Hint.Advice(
-                    "name a folder that has it with --find-links DIR, or run asaman lock again",
-                    "pass `--find-links` with a directory that has the file")),
+                    subject,
+                    location,
+                    Hint.of("pass `--find-links` with a directory that has the file"),
+                    Hint.of("if the release was deleted, lock another version"))
+                .withCause("no other copy with the locked hash was found"),
             cause)
         : cause;
   }

@@ -125,14 +125,14 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     return null;
   }
 
-  /// Do not reword this error. The update check quotes it in a finding, which is accepted by hash.
+  /// Findings hash this error, so `DownloadErrorMessageNormalizer` must match its wording.
   static AsamanException notFoundError(DistributionFile file, URI url) {
     return new AsamanException(
         new Problem.NotFound(
                 file.filename(),
                 "at " + Urls.redact(url),
-                Hint.of("try again later, or use another --index-url"))
-            .withCause("the index lists it but does not have it"));
+                Hint.of("try again later, or pass another index with `--index-url`"))
+            .withCause("the index links to the file, but the server does not have it"));
   }
 
   private boolean resumesDownload(HttpResponse response) {

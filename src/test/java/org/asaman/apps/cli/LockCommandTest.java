@@ -144,8 +144,8 @@ final class LockCommandTest {
     assertThat(missingSdistResult.err())
         .contains(
             "demo-1.0.tar.gz was not found at ",
-            ", and nowhere else with its hash",
-            "hint: name a folder that has it with --find-links");
+            "cause: no other copy with the locked hash was found",
+            "hint: pass `--find-links` with a directory that has the file");
   }
 
   @Test

@@ -186,7 +186,7 @@ final class VerifyWheelWithBuildRecordTest {
           createRunner(Optional.empty()).runWithStore("other", "verify", wheel.toString());
       assertThat(result.exitCode()).isEqualTo(1);
       assertThat(Commands.unwrap(result.err() + result.out()))
-          .contains("nowhere else with its hash");
+          .contains("no other copy with the locked hash");
       assertThat(index.requests()).isEmpty();
     }
   }

@@ -236,7 +236,7 @@ public final class Urls {
   }
 
   /// Removes anything that could be credentials from text that is not a valid URL.
-  private static String redact(String text) {
+  public static String redact(String text) {
     String withoutQuery = text.replaceFirst("[?#].*", "");
     int authorityStart = withoutQuery.indexOf("://") + 3;
     int atIndex = text.lastIndexOf('@');

@@ -221,7 +221,7 @@ public final class CondaChannelClient {
           new AsamanException(
               new Problem.IndexFailed(
                   displayUrl,
-                  "the file is missing from the conda channel",
+                  "the file is missing from the conda channel that provides Python and build tools",
                   Hint.of("if you use `--toolchain-mirror`, check its URL"),
                   SyncedProjectHints.syncOrLock("if the file was deleted, run", "--upgrade")));
       case Problem.IndexFailed failure ->
@@ -272,7 +272,7 @@ public final class CondaChannelClient {
   /// package metadata.
   public LoopbackServer startProxy() {
     return new LoopbackServer(
-        "py-rattler",
+        "the resolver for Python and compilers",
         (path, exchange) -> {
           Optional<Digest> file =
               Optional.of(path)

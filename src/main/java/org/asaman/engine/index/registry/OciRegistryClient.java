@@ -22,6 +22,7 @@ import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -159,21 +160,31 @@ public record OciRegistryClient(
   }
 
   private URI parseSafeRealm(String url) {
+    String reason = "it is not a valid http or https URL";
     try {
       URI realm = Urls.parse(url);
-      if (Urls.isValidHttpUrl(realm)
-          && realm.getRawQuery() == null
-          && realm.getRawFragment() == null
-          && realm.getRawUserInfo() == null
-          && Urls.isLinkAllowed(registryUrl, realm)
-          && (Urls.isHttps(realm) || Urls.isLocalhost(realm))) {
-        return realm;
+      if (Urls.isValidHttpUrl(realm)) {
+        if (realm.getRawQuery() != null
+            || realm.getRawFragment() != null
+            || realm.getRawUserInfo() != null) {
+          reason = "it must not contain a query, a fragment or credentials";
+        } else if (!Urls.isHttps(realm) && !Urls.isLocalhost(realm)) {
+          reason = "it uses insecure http, expected https";
+        } else if (!Urls.isLinkAllowed(registryUrl, realm)) {
+          reason = "a remote registry must not send requests to this machine";
+        } else {
+          return realm;
+        }
       }
     } catch (IllegalArgumentException _) {
       // A malformed URL leads to the error below.
     }
-    throw NetworkErrorClassifier.responseError(
-        registryUrl, "the registry's authentication URL is invalid or insecure");
+    throw NetworkErrorClassifier.requestError(
+        registryUrl,
+        Message.of(
+                "cannot use the registry's authentication URL '" + Urls.redact(url) + "'",
+                Hint.of("report this to the registry's administrator, or use another registry"))
+            .withCause(reason));
   }
 
   /// Reads the registry's `WWW-Authenticate: Bearer` challenge. The result is empty if the registry

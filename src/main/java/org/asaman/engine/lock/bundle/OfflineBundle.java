@@ -22,6 +22,9 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SentenceFragments;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads and writes offline bundles: tar archives with a build lock and every file that its builds
@@ -62,6 +65,24 @@ public final class OfflineBundle {
   /// Copies a bundle's files into the cache, and returns its build lock. Throws if the lock or a
   /// required sdist is missing.
   public static BuildLock importIntoCache(Path bundle, DiskCacheStore store) {
+    try {
+      return importFiles(bundle, store);
+    } catch (AsamanException e) {
+      if (e.problem()
+          instanceof Problem.BadArchive(String archive, String member, String reason, _)) {
+        Message explanation =
+            Message.of(
+                    "cannot use the bundle " + archive,
+                    Hint.of("create the bundle again with `asaman bundle`"))
+                .withCause(SentenceFragments.aboutMember(member, reason));
+        throw new AsamanException(
+            new Problem.BadArchive(archive, member, reason, Optional.of(explanation)), e);
+      }
+      throw e;
+    }
+  }
+
+  private static BuildLock importFiles(Path bundle, DiskCacheStore store) {
     CacheImporter importer = new CacheImporter(bundle, store);
     SourceArchiveReader.readTar(bundle, LIMITS, importer);
     String displayName = bundle + ": " + LOCK_FILE_NAME;
@@ -72,7 +93,7 @@ public final class OfflineBundle {
             .map(store::readText)
             .orElseThrow(() ->
                 AsamanException.badArchive(
-                    bundle, "", "holds no lock: it was not made by asaman bundle"));
+                    bundle, "", "has no usable build lock (" + LOCK_FILE_NAME + ")"));
     BuildLock lock =
         BuildLockReader.read(
                 displayName, text, bundle.toAbsolutePath().resolveSibling("").normalize())
@@ -83,7 +104,7 @@ public final class OfflineBundle {
           String hash = entry.sdist().digest().orElseThrow().hash();
           if ((entry.requested() || lock.fromSource()) && !importer.hashes.contains(hash)) {
             throw AsamanException.badArchive(
-                bundle, "", "lacks the sdist of " + entry.release() + "; create the bundle again");
+                bundle, "", "is missing the sdist of " + entry.release());
           }
         });
     return lock;
@@ -113,12 +134,12 @@ public final class OfflineBundle {
 
     @Override
     public void symlink(String path, String target) {
-      throw AsamanException.badArchive(bundle, path, "is a link, and a bundle holds files only");
+      throw AsamanException.badArchive(bundle, path, "is a link, expected a regular file");
     }
 
     @Override
     public void hardLink(String path, String target) {
-      throw AsamanException.badArchive(bundle, path, "is a link, and a bundle holds files only");
+      throw AsamanException.badArchive(bundle, path, "is a link, expected a regular file");
     }
   }
 }

@@ -1,8 +1,12 @@
 package org.asaman.engine.source.crates;
 
+import java.util.Optional;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 
 /// Reads a package's Cargo files, such as `Cargo.toml`, with size limits per file and in total. The
 /// limits are low because parsing TOML takes far more memory and time than the file size suggests.
@@ -22,20 +26,30 @@ final class CargoFileReader {
   String read(String path, Digest content) {
     totalBytes += content.size();
     if (content.size() > MAX_FILE_BYTES) {
-      throw tooLarge(path, "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
+      String reason = "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB";
+      throw tooLarge(path, "its Rust build file " + path + " " + reason, reason);
     }
     if (totalBytes > MAX_TOTAL_BYTES) {
+      String reason = "are larger than " + (MAX_TOTAL_BYTES >> 20) + " MiB together";
       throw tooLarge(
           path,
-          "is one too many: Cargo's files are larger than "
-              + (MAX_TOTAL_BYTES >> 20)
-              + " MiB together");
+          "its Rust build files, such as " + path + ", " + reason,
+          "is one too many: Cargo's files " + reason);
     }
     return store.readText(content);
   }
 
-  private AsamanException tooLarge(String path, String message) {
-    return AsamanException.badArchive(
-        displayName, path, message + "; tell the maintainers of the package");
+  private AsamanException tooLarge(String path, String cause, String reportText) {
+    Message explanation =
+        Message.of(
+                "cannot use " + displayName,
+                Hint.of("report this to the package's maintainers, and use another version"))
+            .withCause(cause);
+    return new AsamanException(
+        new Problem.BadArchive(
+            displayName,
+            path,
+            reportText + "; tell the maintainers of the package",
+            Optional.of(explanation)));
   }
 }

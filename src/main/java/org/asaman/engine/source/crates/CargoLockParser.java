@@ -2,19 +2,28 @@ package org.asaman.engine.source.crates;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SentenceFragments;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Parses the registry and git dependencies in a `Cargo.lock`. Local crates, which have no `source`
 /// key, are skipped.
 final class CargoLockParser {
-  private static final Hint HINT = Hint.of("report this to the package's maintainers");
+  private static final Hint HINT =
+      Hint.of("report this to the package's maintainers, and use another version");
 
   private CargoLockParser() {}
 
   static List<RegistryCrate> parseRegistryCrates(String displayName, String text) {
-    TomlTableReader root = TomlTableReader.parse(displayName, text, HINT);
+    return parse(displayName, text, CargoLockParser::readRegistryCrates);
+  }
+
+  private static List<RegistryCrate> readRegistryCrates(TomlTableReader root) {
     Optional<TomlTableReader> metadata = root.optionalTable("metadata");
     return root.tables("package").stream()
         .flatMap(entry ->
@@ -31,12 +40,31 @@ final class CargoLockParser {
   static List<GitCrate> parseGitCrates(String displayName, String text) {
     return !text.contains("git+")
         ? List.of()
-        : TomlTableReader.parse(displayName, text, HINT).tables("package").stream()
-            .filter(entry -> entry.optionalString("source").orElse("").startsWith("git+"))
-            .map(entry ->
-                entry.parseRequired(
-                    "source", source -> GitCrate.parse(entry.string("name"), source)))
-            .toList();
+        : parse(displayName, text, CargoLockParser::readGitCrates);
+  }
+
+  private static List<GitCrate> readGitCrates(TomlTableReader root) {
+    return root.tables("package").stream()
+        .filter(entry -> entry.optionalString("source").orElse("").startsWith("git+"))
+        .map(entry ->
+            entry.parseRequired("source", source -> GitCrate.parse(entry.string("name"), source)))
+        .toList();
+  }
+
+  /// Reports an invalid entry as a defect of the package, because the user cannot edit the file.
+  private static <T> T parse(String displayName, String text, Function<TomlTableReader, T> reader) {
+    try {
+      return reader.apply(TomlTableReader.parse(displayName, text, HINT));
+    } catch (AsamanException e) {
+      if (e.problem() instanceof Problem.InvalidInput error) {
+        Message message =
+            Message.of("cannot use the package's Rust lock file", HINT)
+                .withCause(SentenceFragments.withSubject("this entry", error.message().summary()));
+        throw new AsamanException(
+            new Problem.InvalidInput(error.file(), error.line(), error.column(), message), e);
+      }
+      throw e;
+    }
   }
 
   private static RegistryCrate parseCrate(
@@ -51,10 +79,8 @@ final class CargoLockParser {
             .optionalString("checksum")
             .or(() -> metadata.flatMap(table -> table.optionalString(legacyKey)))
             .orElseThrow(() ->
-                entry.error(
-                    "name", "the crate " + name + " " + version + " has no checksum", HINT));
+                entry.error("name", "the crate " + name + " " + version + " has no checksum"));
     return ExceptionTranslator.parse(
-        () -> new RegistryCrate(name, version, checksum),
-        reason -> entry.error("name", reason, HINT));
+        () -> new RegistryCrate(name, version, checksum), reason -> entry.error("name", reason));
   }
 }

@@ -30,7 +30,8 @@ record GitCrate(String name, String url, String reference, String commit, GitRem
             .toRepositoryUrl(matcher.group(1))
             .orElseThrow(() ->
                 new IllegalArgumentException(
-                    "the crate " + name + " is not on a known git host, such as GitHub"));
+                    "the crate %s is not on a known git host, such as GitHub: %s"
+                        .formatted(name, GitRemote.withoutCredentials(matcher.group(1)))));
     return new GitCrate(
         name,
         matcher.group(1),

@@ -50,7 +50,8 @@ record GitCrateVendorer(
       throw AsamanException.badFile(
           displayName,
           "the package uses Rust crates from more than " + MAX_COMMITS + " git commits",
-          Hint.of("use its published wheel, or a release with fewer git dependencies"));
+          Hint.of("to use its published wheel, pass `--only-binary` with the package name"),
+          Hint.of("or use a release with fewer git dependencies"));
     }
     Set<String> configTables = new LinkedHashSet<>();
     cratesByCommit.forEach((commit, commitCrates) -> {

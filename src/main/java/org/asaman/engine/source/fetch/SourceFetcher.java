@@ -34,6 +34,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PrereleaseMode;
@@ -386,11 +387,7 @@ public record SourceFetcher(
                 name.flatMap(projectName ->
                     version.map(requestedVersion -> new Release(projectName, requestedVersion))))
             .or(() -> fileNameReleases.stream().findFirst())
-            .orElseThrow(() ->
-                invalidSdist(
-                    file,
-                    "",
-                    "its name and version are unknown; rename it to NAME-VERSION.tar.gz"));
+            .orElseThrow(() -> unknownReleaseError(file));
     if (!name.orElse(release.name()).equals(release.name())
         || !version
             .map(VersionSpecifierSet::pinnedTo)
@@ -412,6 +409,20 @@ public record SourceFetcher(
               + fileNameReleases.getFirst().displayName());
     }
     return release;
+  }
+
+  private static AsamanException unknownReleaseError(SdistFile file) {
+    Message explanation =
+        Message.of(
+                "cannot use " + file.fileName(),
+                Hint.of("rename it after its package and version, as in demo-1.0.tar.gz"))
+            .withCause("neither its PKG-INFO nor its file name has a package name and version");
+    return new AsamanException(
+        new Problem.BadArchive(
+            file.fileName(),
+            "",
+            "its name and version are unknown; rename it to NAME-VERSION.tar.gz",
+            Optional.of(explanation)));
   }
 
   private static AsamanException invalidSdist(SdistFile file, String member, String message) {

@@ -6,10 +6,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 
 /// Caches partial clones of git repositories on disk, where threads and processes can share them.
 ///
@@ -78,8 +81,21 @@ public record GitCloneCache(
                   "copy");
       return store.commitFolder(scratch.resolve("copy"), CACHE_SECTION, cacheKey);
     } catch (IOException e) {
-      throw AsamanException.badFile(store.root(), "cannot be written", e);
+      throw asCacheError(AsamanException.badFile(store.root(), "cannot be written", e));
     }
+  }
+
+  /// Explains in the terminal that a file error is about a cached clone. Reports keep their text.
+  static AsamanException asCacheError(AsamanException error) {
+    return error.problem()
+            instanceof Problem.BadFile(String path, Message message, Message reportMessage)
+        ? new AsamanException(
+            new Problem.BadFile(
+                path,
+                message.withSummary("failed to access a git clone in asaman's cache"),
+                reportMessage),
+            Objects.requireNonNullElse(error.getCause(), error))
+        : error;
   }
 
   @Override

@@ -160,7 +160,7 @@ final class GitFetcher {
       return Optional.of(
           depth == 0 ? indexResult : recordFetchedCommits(remoteGit, ids, response.get().stdout()));
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be written", e);
+      throw GitCloneCache.asCacheError(AsamanException.badFile(folder, "cannot be written", e));
     }
   }
 
@@ -270,7 +270,7 @@ final class GitFetcher {
         removeLeftovers();
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be written", e);
+      throw GitCloneCache.asCacheError(AsamanException.badFile(folder, "cannot be written", e));
     } catch (InterruptedException _) {
       throw ParallelTasks.cancelled("interrupted while another process fetches " + remote);
     } finally {
@@ -298,7 +298,8 @@ final class GitFetcher {
     try (Stream<Path> packs = Files.list(folder.resolve(".git/objects/pack"))) {
       return packs.mapToLong(pack -> pack.toFile().length()).sum() > maxBytes;
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be read", e, Hint.of("delete it"));
+      throw GitCloneCache.asCacheError(
+          AsamanException.badFile(folder, "cannot be read", e, Hint.of("delete it")));
     }
   }
 }

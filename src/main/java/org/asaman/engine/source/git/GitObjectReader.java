@@ -62,8 +62,9 @@ final class GitObjectReader implements AutoCloseable {
       return CopyResult.COPIED;
     } catch (IOException e) {
       close();
-      throw AsamanException.badFile(
-          git.folder(), "cannot be read", e, Hint.of("delete it, and try again"));
+      throw GitCloneCache.asCacheError(
+          AsamanException.badFile(
+              git.folder(), "cannot be read", e, Hint.of("delete it, and try again")));
     }
   }
 

@@ -1,6 +1,7 @@
 package org.asaman.engine.source.git;
 
 import java.util.Locale;
+import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -55,7 +56,13 @@ public record GitRemote(String url, boolean fromUser) {
   /// Creates the error for a repository that exceeds a size limit. [#isLimitError] tells this
   /// permanent error apart from a network failure, which is worth retrying.
   AsamanException limitError(String message) {
-    return AsamanException.badArchive(toString(), "", message);
+    Message explanation =
+        Message.of(
+                "cannot use the git repository " + this,
+                Hint.of("use a published source distribution of the package, or another commit"))
+            .withCause(SentenceFragments.withSubject("it", message));
+    return new AsamanException(
+        new Problem.BadArchive(toString(), "", message, Optional.of(explanation)));
   }
 
   public boolean isLimitError(Problem problem) {

@@ -261,11 +261,20 @@ public record GitRunner(
   }
 
   private static Problem toProblem(Object subject, String reason) {
-    Message message = Message.of("git failed").withCause(reason);
+    // Findings hash `reason`, so only the terminal gets the clearer wording.
+    String cause =
+        reason
+            .replaceFirst("^the answer is ", "the server's response is ")
+            .replaceFirst("^no end within ", "timed out after ");
+    Hint hint =
+        Hint.of(
+            subject instanceof GitRemote
+                ? "try again, and if it still fails, check your network and that `git clone` works"
+                : "check that `git status` and `git log` work in this directory");
     return new Problem.BadFile(
         subject.toString(),
-        message.withHints(Hint.of("check that git can read this repository from this machine")),
-        message);
+        Message.of("git failed", hint).withCause(cause),
+        Message.of("git failed").withCause(reason));
   }
 
   @Override

@@ -65,6 +65,14 @@ final class DownloadErrorMessageNormalizer {
               "redirects from https to http, to $1; pass $2 only if that host may be trusted"),
           // Downloads
           entry(
+              "the index links to the file, but the server does not have it; .*",
+              "the index lists it but does not have it;"
+                  + " try again later, or use another --index-url"),
+          entry(
+              "; no other copy with the locked hash was found; .*",
+              ", and nowhere else with its hash;"
+                  + " name a folder that has it with --find-links DIR, or run asaman lock again"),
+          entry(
               "the download is larger than the expected (\\d+) bytes",
               "sends more than the $1 bytes that are expected"),
           entry("received only (\\d+ of \\d+) bytes", "$1 bytes were sent"),
