@@ -18,6 +18,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.applock.UvProjectEnvironment;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -109,14 +110,12 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   public List<RequestedPythonVersion> readRequests(Path input, ProgressListener listener) {
     List<Path> folders = projectFolders(input);
     List<RequestedPythonVersion> requests = new ArrayList<>();
-    String venvName =
-        Optional.ofNullable(environment.get("UV_PROJECT_ENVIRONMENT"))
-            .filter(value -> !value.isEmpty())
-            .orElse(".venv");
     folders.stream()
         .limit(DependencyFileReader.isLock(input) ? 1 : folders.size())
         .flatMap(folder ->
-            RequestedPythonVersion.fromVirtualEnvironment(folder.resolve(venvName)).stream())
+            RequestedPythonVersion.fromVirtualEnvironment(
+                UvProjectEnvironment.locate(folder, environment))
+                .stream())
         .findFirst()
         .ifPresent(requests::add);
     DependencyFileReader.preferredPython(input)

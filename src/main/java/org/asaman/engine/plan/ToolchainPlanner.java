@@ -4,7 +4,6 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,6 +27,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.SyncedProjectHints;
 
 /// Chooses which compiler and Python versions to get from conda-forge. Uses the versions pinned in
 /// asaman's lock files, and falls back to the command-line options. This class downloads nothing.
@@ -156,11 +156,10 @@ record ToolchainPlanner(
   /// Suggests the command that updates the first of `candidateLocks` with the given options.
   private Hint relockHint(
       String text, List<ParsedProjectFileCache.LazyLock> candidateLocks, List<String> options) {
-    List<String> command =
-        new ArrayList<>(List.of("asaman", request.packages().isSynced() ? "sync" : "lock"));
-    candidateLocks.stream().findFirst().ifPresent(lock -> command.add(lock.file().inputPath()));
-    command.addAll(options);
-    return Hint.command(text, command);
+    Stream<String> inputFile =
+        candidateLocks.stream().limit(1).map(lock -> lock.file().inputPath());
+    return SyncedProjectHints.relock(
+        text, request.packages().isSynced(), Stream.concat(inputFile, options.stream()).toList());
   }
 
   private static List<String> repeatOption(

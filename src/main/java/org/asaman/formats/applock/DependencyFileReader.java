@@ -143,12 +143,6 @@ public record DependencyFileReader(
                 .select(selection, problems));
   }
 
-  /// Reads the selected requirements from a dependency file. Also reports the packages that were
-  /// skipped because they belong to other groups, extras or platforms.
-  public SelectionResult readWithOmissions(Path file, List<Problem> problems) {
-    return selectWithOmissions(parse(file), problems);
-  }
-
   /// Filters a file's requirements by group, extra and platform. The result also lists the packages
   /// that were filtered out.
   public SelectionResult selectWithOmissions(ParsedFile parsedFile, List<Problem> problems) {

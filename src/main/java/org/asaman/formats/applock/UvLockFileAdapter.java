@@ -82,9 +82,7 @@ final class UvLockFileAdapter implements LockFileAdapter {
   }
 
   private static Path venvPath(CommandSuggestionInputs inputs) {
-    return inputs
-        .project()
-        .resolve(inputs.environment().getOrDefault("UV_PROJECT_ENVIRONMENT", ".venv"));
+    return UvProjectEnvironment.locate(inputs.project(), inputs.environment());
   }
 
   private record UvPyprojectSection(TomlTableReader pyproject) implements PyprojectToolSection {

@@ -26,6 +26,8 @@ public record Message(
     List<String> output,
     List<String> details,
     List<Hint> hints) {
+  private static final int MAX_LISTED_ITEMS = 20;
+
   public Message {
     causes = List.copyOf(causes);
     output = List.copyOf(output);
@@ -65,6 +67,14 @@ public record Message(
 
   public Message withDetails(List<String> lines) {
     return new Message(summary, causes, output, concat(details, lines), hints);
+  }
+
+  /// Like [#withDetails], but replaces the end of a long list with "and N more".
+  public Message withAbbreviatedDetails(List<String> items) {
+    return items.size() <= MAX_LISTED_ITEMS
+        ? withDetails(items)
+        : withDetails(items.subList(0, MAX_LISTED_ITEMS))
+            .withDetail("and " + (items.size() - MAX_LISTED_ITEMS) + " more");
   }
 
   public Message withHints(Hint... moreHints) {

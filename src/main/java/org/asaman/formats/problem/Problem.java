@@ -174,10 +174,6 @@ public sealed interface Problem {
     public boolean isUnpublishedSdist() {
       return sdist.filter(missing -> missing.status() == SdistStatus.UNPUBLISHED).isPresent();
     }
-
-    public boolean isMissingSdist() {
-      return sdist.isPresent();
-    }
   }
 
   /// A project that its index has quarantined as unsafe (PEP 792). `reason` may be empty.

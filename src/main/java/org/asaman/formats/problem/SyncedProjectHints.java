@@ -1,6 +1,5 @@
 package org.asaman.formats.problem;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,13 +21,18 @@ public final class SyncedProjectHints {
 
   /// Like [#syncOrLock], but prints the command on its own line, ending with the input file.
   static Hint syncOrLockCommand(String text, List<String> options, String inputFile) {
-    List<String> lockCommand =
-        Stream.of(List.of("asaman", "lock"), options, List.of(inputFile))
-            .flatMap(List::stream)
-            .toList();
-    List<String> syncCommand = new ArrayList<>(lockCommand);
-    syncCommand.set(1, "sync");
-    return new Hint.Command(text, lockCommand, syncCommand);
+    List<String> arguments = Stream.concat(options.stream(), Stream.of(inputFile)).toList();
+    return new Hint.Command(text, relockCommand(false, arguments), relockCommand(true, arguments));
+  }
+
+  /// Suggests `asaman sync` or `asaman lock`, for callers that know if the project is synced.
+  public static Hint relock(String text, boolean isSynced, List<String> arguments) {
+    return Hint.command(text, relockCommand(isSynced, arguments));
+  }
+
+  private static List<String> relockCommand(boolean isSynced, List<String> arguments) {
+    return Stream.concat(Stream.of("asaman", isSynced ? "sync" : "lock"), arguments.stream())
+        .toList();
   }
 
   /// Returns advice that [#adapt] removes.

@@ -180,7 +180,7 @@ public record SkippedRequirementCollector(
               .toList();
       listener.warn(
           Message.of("dependencies missing from your requirements were not verified")
-              .withDetails(details)
+              .withAbbreviatedDetails(details)
               .withHints(Hint.of("list all dependencies with `uv pip compile` or `pip-compile`")));
     }
     return dependentsByUnlistedName.keySet().stream().map(ProjectName::value).toList();

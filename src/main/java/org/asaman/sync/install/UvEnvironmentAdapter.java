@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.SharedBuildResources;
+import org.asaman.formats.applock.UvProjectEnvironment;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.UvSettings;
@@ -53,9 +53,7 @@ final class UvEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public Path guessLocation(Path project, Map<String, String> variables) {
-    return PortablePath.parse(variables.getOrDefault("UV_PROJECT_ENVIRONMENT", ""))
-        .map(project::resolve)
-        .orElse(project.resolve(".venv"));
+    return UvProjectEnvironment.locate(project, variables);
   }
 
   @Override

@@ -319,10 +319,10 @@ final class DependencyFileReaderTest {
       Path truncatedLock = Files.writeString(folder.resolve(fileName), content.substring(0, end));
       try {
         List<Problem> problems = new ArrayList<>();
-        var _ =
+        DependencyFileReader reader =
             new DependencyFileReader(
-                    Map.of(), () -> Requirements.LINUX, GroupAndExtraSelection.BUILD_DEFAULTS)
-                .readWithOmissions(truncatedLock, problems);
+                Map.of(), () -> Requirements.LINUX, GroupAndExtraSelection.BUILD_DEFAULTS);
+        var _ = reader.selectWithOmissions(reader.parse(truncatedLock), problems);
         AsamanException.throwIfAny(problems);
       } catch (AsamanException e) {
         assertThat(e.getMessage()).startsWith(truncatedLock + ":");

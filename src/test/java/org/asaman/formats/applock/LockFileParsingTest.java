@@ -99,8 +99,10 @@ final class LockFileParsingTest {
   }
 
   private List<RequirementLine> read(Path lock, GroupAndExtraSelection selection) {
-    return new DependencyFileReader(Map.of(), () -> Requirements.LINUX, selection)
-        .readWithOmissions(lock, problems)
+    DependencyFileReader reader =
+        new DependencyFileReader(Map.of(), () -> Requirements.LINUX, selection);
+    return reader
+        .selectWithOmissions(reader.parse(lock), problems)
         .file()
         .applicableLines(Requirements.LINUX);
   }

@@ -66,21 +66,22 @@ public final class LockSelection {
         GroupAndExtraSelection.toInstall(query.groups(), query.extras())
             .withAll(query.all(), query.all());
     try {
-      return new DependencyFileReader(Map.of(), query::markers, selection)
-              .readWithOmissions(Path.of(query.lock()), new ArrayList<>())
-              .file()
-              .applicableLines(query.markers())
-              .stream()
-              .filter(line -> !(line.target() instanceof RequirementTarget.WorkspaceProject))
-              .map(line ->
-                  switch (line.target()) {
-                    case RequirementTarget.Named(Requirement requirement) ->
-                        requirement.name().value() + requirement.specifier();
-                    case RequirementTarget.Invalid invalidEntry ->
-                        ProblemFormatter.oneLine(invalidEntry.problem());
-                    default -> line.target().toString().replace(" ", "==");
-                  })
-              .toList();
+      DependencyFileReader reader = new DependencyFileReader(Map.of(), query::markers, selection);
+      return reader
+          .selectWithOmissions(reader.parse(Path.of(query.lock())), new ArrayList<>())
+          .file()
+          .applicableLines(query.markers())
+          .stream()
+          .filter(line -> !(line.target() instanceof RequirementTarget.WorkspaceProject))
+          .map(line ->
+              switch (line.target()) {
+                case RequirementTarget.Named(Requirement requirement) ->
+                    requirement.name().value() + requirement.specifier();
+                case RequirementTarget.Invalid invalidEntry ->
+                    ProblemFormatter.oneLine(invalidEntry.problem());
+                default -> line.target().toString().replace(" ", "==");
+              })
+          .toList();
     } catch (AsamanException e) {
       return List.of(ProblemFormatter.oneLine(e.problem()));
     }

@@ -11,6 +11,7 @@ import org.asaman.apps.cli.terminal.InterruptSignalHandler;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.request.BuildRequest;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -54,6 +55,13 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     return settingsLookupPath()
         .map(file -> UnixFileOwnership.readConfigBeside(file).forInput(file).options())
         .orElse(List.of());
+  }
+
+  /// Makes hints suggest `asaman sync` if that command manages the request's project.
+  void adaptHintsTo(BuildRequest request) {
+    if (request.packages().isSynced()) {
+      console.useSyncedProjectHints();
+    }
   }
 
   /// A callback that does a command's work, using the given build service and progress display.

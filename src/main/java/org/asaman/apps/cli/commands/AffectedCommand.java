@@ -18,6 +18,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.evidence.WheelBuildInputInventory;
 import org.asaman.sync.describe.BuildInventory;
+import org.asaman.sync.read.SyncOutputFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -69,6 +70,11 @@ public final class AffectedCommand extends AbstractCliCommand {
         searchDirectories.isEmpty(),
         "found no `wheels` or `evidence` directory to search",
         Hint.of("pass the directory of your wheels after the requirement"));
+    if (searchDirectories.stream()
+        .flatMap(directory -> SyncOutputFolder.find(directory).stream())
+        .anyMatch(SyncOutputFolder::isSynced)) {
+      console.useSyncedProjectHints();
+    }
     BuildInventory inventory =
         BuildInventory.read(
             searchDirectories,

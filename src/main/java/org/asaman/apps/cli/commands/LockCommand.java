@@ -130,9 +130,7 @@ public final class LockCommand extends AbstractCliCommand {
             inputOptions,
             WheelRepairSettings.NONE,
             remoteOptions.toServerOptions(console.environment()));
-    if (request.packages().isSynced()) {
-      console.useSyncedProjectHints();
-    }
+    adaptHintsTo(request);
     LockUpdateOptions updateOptions =
         upgradeOption
             .toLockUpdateOptions(buildDeps, bootstrapPackages, allowedBinaryPackages)

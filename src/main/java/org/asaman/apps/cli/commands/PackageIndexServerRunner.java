@@ -258,7 +258,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     if (!postponedWheels.isEmpty()) {
       listener.warn(
           Message.of("failed to verify these wheels, will retry later")
-              .withDetails(postponedWheels));
+              .withAbbreviatedDetails(postponedWheels));
     }
     List<WheelVerificationResult> results =
         hashes.stream()

@@ -109,6 +109,9 @@ public final class SbomCommand extends AbstractCliCommand {
   @Override
   public Integer call() throws InterruptedException {
 
+    if (projectLayout.get().isManaged()) {
+      console.useSyncedProjectHints();
+    }
     List<String> pythons =
         commonOptions.pythons.stream()
             .map(name -> PythonVersionName.parseMinorVersion(name).orElse(name))

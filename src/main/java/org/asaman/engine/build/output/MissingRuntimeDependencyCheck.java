@@ -40,7 +40,7 @@ public final class MissingRuntimeDependencyCheck {
         ? Optional.empty()
         : Optional.of(
             Message.of("some dependencies are not in your requirements, so they have no wheel")
-                .withDetails(details)
+                .withAbbreviatedDetails(details)
                 .withHints(Hint.of("add them, so that pip can install from these wheels alone")));
   }
 

@@ -30,6 +30,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -108,11 +109,10 @@ public record BuildToolAgeCheck(
 
   /// Suggests the command that maintains this build lock, with the given options.
   private Hint relockHint(String text, PinnedVersionsOrigin.Locked pins, String... options) {
-    Stream<String> command =
-        request.packages().isSynced()
-            ? Stream.of("asaman", "sync")
-            : Stream.of("asaman", "lock", pins.pinFile().inputPath());
-    return Hint.command(text, Stream.concat(command, Stream.of(options)).toList());
+    boolean isSynced = request.packages().isSynced();
+    Stream<String> inputFile = isSynced ? Stream.empty() : Stream.of(pins.pinFile().inputPath());
+    return SyncedProjectHints.relock(
+        text, isSynced, Stream.concat(inputFile, Stream.of(options)).toList());
   }
 
   /// During `asaman verify`, throws if the build uses a conda package that is newer than the

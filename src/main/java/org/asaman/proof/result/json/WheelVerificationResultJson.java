@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.MessageCodec;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.result.CheckNotRunResult;
@@ -156,7 +157,7 @@ public record WheelVerificationResultJson(
     wheelResult
         .wheelComparison()
         .explanation()
-        .ifPresent(message -> json.putPOJO(EXPLANATION_FIELD, MessageJson.of(message)));
+        .ifPresent(message -> json.put(EXPLANATION_FIELD, MessageCodec.encode(message)));
     return JSON_MAPPER.writeValueAsString(json);
   }
 
@@ -166,7 +167,8 @@ public record WheelVerificationResultJson(
         .treeToValue(tree, WheelVerificationResultJson.class)
         .toResult(
             tree.optional(EXPLANATION_FIELD)
-                .map(node -> JSON_MAPPER.treeToValue(node, MessageJson.class).toMessage()));
+                .filter(JsonNode::isString)
+                .flatMap(node -> MessageCodec.decode(node.asString())));
   }
 
   private WheelVerificationResult toResult(Optional<Message> explanation) {

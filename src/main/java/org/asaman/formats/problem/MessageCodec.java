@@ -1,0 +1,82 @@
+package org.asaman.formats.problem;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Converts a [Message] to text and back, for caches.
+///
+/// Each part of a message is one line: a tag, followed by URL-encoded fields. This avoids loading a
+/// JSON library in a run that has nothing else to do.
+public final class MessageCodec {
+  private MessageCodec() {}
+
+  public static String encode(Message message) {
+    List<List<String>> lines = new ArrayList<>();
+    lines.add(List.of("summary", message.summary()));
+    message.causes().forEach(cause -> lines.add(List.of("cause", cause)));
+    message.output().forEach(line -> lines.add(List.of("output", line)));
+    message.details().forEach(line -> lines.add(List.of("detail", line)));
+    message.hints().forEach(hint -> lines.add(toFields(hint)));
+    return lines.stream().map(MessageCodec::encodeFields).collect(Collectors.joining("\n"));
+  }
+
+  /// Returns empty if a line has an unknown tag or too few fields.
+  public static Optional<Message> decode(String text) {
+    Message message = Message.of("");
+    for (String line : text.lines().toList()) {
+      List<String> fields = decodeFields(line);
+      if (fields.size() < 2) {
+        return Optional.empty();
+      }
+      String value = fields.get(1);
+      switch (fields.getFirst()) {
+        case "summary" -> message = message.withSummary(value);
+        case "cause" -> message = message.withCause(value);
+        case "output" -> message = message.withOutput(List.of(value));
+        case "detail" -> message = message.withDetail(value);
+        case String tag when tag.equals("advice") && fields.size() == 3 ->
+            message = message.withHints(new Hint.Advice(value, fields.get(2)));
+        case String tag when tag.equals("command") && fields.size() == 4 ->
+            message =
+                message.withHints(
+                    new Hint.Command(
+                        value, decodeFields(fields.get(2)), decodeFields(fields.get(3))));
+        case String tag when tag.equals("snippet") && fields.size() == 3 ->
+            message = message.withHints(Hint.snippet(value, decodeFields(fields.get(2))));
+        default -> {
+          return Optional.empty();
+        }
+      }
+    }
+    return Optional.of(message);
+  }
+
+  private static List<String> toFields(Hint hint) {
+    return switch (hint) {
+      case Hint.Advice(String text, String textForSync) -> List.of("advice", text, textForSync);
+      case Hint.Command(String text, List<String> arguments, List<String> argumentsForSync) ->
+          List.of("command", text, encodeFields(arguments), encodeFields(argumentsForSync));
+      case Hint.Snippet(String text, List<String> lines) ->
+          List.of("snippet", text, encodeFields(lines));
+    };
+  }
+
+  private static String encodeFields(List<String> fields) {
+    return fields.stream()
+        .map(field -> URLEncoder.encode(field, UTF_8))
+        .collect(Collectors.joining(" "));
+  }
+
+  private static List<String> decodeFields(String text) {
+    return text.isEmpty()
+        ? List.of()
+        : Stream.of(text.split(" ", -1)).map(field -> URLDecoder.decode(field, UTF_8)).toList();
+  }
+}
