@@ -7,6 +7,8 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -62,7 +64,12 @@ public sealed interface WheelToVerify {
     public static OnDisk of(Path path) {
       return ExceptionTranslator.parse(
           () -> new OnDisk(path, WheelName.of(path)),
-          reason -> AsamanException.badFile(path, reason));
+          reason ->
+              AsamanException.badFile(
+                  path,
+                  Message.of("invalid wheel file name")
+                      .withCause(reason)
+                      .withHints(Hint.of("check the path, or give the wheel its original name"))));
     }
 
     @Override

@@ -29,6 +29,10 @@ public final class VerificationMessageFormatter {
   public static final String OTHER_COMPILER_SUMMARY =
       "only machine code differs, as it does with another compiler";
 
+  /// Starts the detail of a finding whose machine code cannot be parsed. SARIF fingerprints hash
+  /// this text.
+  public static final String UNREADABLE_CODE_PREFIX = "its machine code cannot be read: ";
+
   public static String addNotesPrefix(boolean hasNotes, String summary) {
     return (hasNotes ? "passes with notes; otherwise " : "") + summary;
   }
@@ -215,7 +219,10 @@ public final class VerificationMessageFormatter {
     return finding
         .messageDetail()
         .map(FindingMessageDetail::text)
-        .map(capability -> capability + ", and the rebuilt file does not")
+        .map(detail ->
+            detail.startsWith(UNREADABLE_CODE_PREFIX)
+                ? "differs from the rebuilt file, and " + detail
+                : detail + ", and the rebuilt file does not")
         .orElse("contains different machine code");
   }
 
@@ -258,6 +265,7 @@ public final class VerificationMessageFormatter {
     if (finding
         .messageDetail()
         .filter(FindingMessageDetail.AddedLine.class::isInstance)
+        .filter(line -> !isBinarySnippet(line.text(), differences))
         .isPresent()) {
       return "has a line that is not in "
           + referenceLabel
@@ -284,6 +292,12 @@ public final class VerificationMessageFormatter {
                 + referenceLabel
                 + ", in "
                 + differences.getFirst().place());
+  }
+
+  private static boolean isBinarySnippet(String text, List<ArchiveDifference> differences) {
+    return !differences.isEmpty()
+        && differences.getFirst().kind() == ArchiveDifference.Kind.BINARY
+        && differences.getFirst().left().equals(text);
   }
 
   private static String describeSectionDifferences(List<ArchiveDifference> differences) {

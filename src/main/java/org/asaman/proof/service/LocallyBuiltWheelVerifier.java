@@ -148,12 +148,7 @@ record LocallyBuiltWheelVerifier(
                     expectedInputs.findOverriddenSettings(inputs).stream())
                 .toList())
         .map(problem -> {
-          Message message =
-              problem
-                  .message()
-                  .withCause(
-                      ProblemFormatter.abbreviateList(
-                          problem.differences(), MAX_DIFFERENCES_SHOWN));
+          Message message = problem.message().withDetails(abbreviate(problem.differences()));
           if (!isPinned && wheel.explicitlyNamed()) {
             throw AsamanException.badFile(wheel.wheel(), message);
           }
@@ -175,6 +170,16 @@ record LocallyBuiltWheelVerifier(
                         WheelMatchLevel.UNKNOWN,
                         describe(request, problem),
                         VerificationResultCause.OTHER_INPUTS)));
+  }
+
+  private static List<String> abbreviate(List<String> differences) {
+    int omittedCount = differences.size() - MAX_DIFFERENCES_SHOWN;
+    return omittedCount <= 0
+        ? differences
+        : Stream.concat(
+                differences.stream().limit(MAX_DIFFERENCES_SHOWN),
+                Stream.of("and " + omittedCount + " more"))
+            .toList();
   }
 
   /// Returns true if the wheel belongs to a project that uses `asaman sync`.

@@ -178,8 +178,8 @@ final class TamperedSyncOutputTest {
         fixture.generate("-o", fixture.projectDir.resolve("part.txt").toString()),
         "run `asaman sync`");
     assertExitCode(1, runAffected("tool<2", "wheels"), "built with tool 1.0", "run `asaman sync`");
-    assertExitCode(
-        1, fixture.buildFixture.run("sbom", fixture.projectDir.toString()), "run `asaman sync`");
+    assertThat(assertExitCode(1, fixture.buildFixture.run("sbom", fixture.projectDir.toString())))
+        .containsPattern("run( `|:\n  )asaman sync");
     assertThat(fixture.projectDir.resolve("part.txt")).doesNotExist();
   }
 

@@ -141,7 +141,7 @@ class UvProjectPackageIndexesTest {
           build("--with-index", authenticatedIndex.index().toString());
       assertThat(unauthorizedResult.exitCode()).as(unauthorizedResult.err()).isEqualTo(2);
       assertThat(unauthorizedResult.err())
-          .contains("denied access (status 401)", "check the credentials");
+          .contains("requires credentials (status 401)", "check the credentials");
     }
     Commands.Result buildResult = build();
     assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();

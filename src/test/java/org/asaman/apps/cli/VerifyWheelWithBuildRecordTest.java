@@ -51,8 +51,8 @@ final class VerifyWheelWithBuildRecordTest {
             "--find-links",
             emptyDirectory.toString());
     assertThat(missingSdistResult.exitCode()).isEqualTo(1);
-    assertThat(missingSdistResult.out())
-        .contains("the source distribution that the wheel was built from is not on the index");
+    assertThat(Commands.unwrap(missingSdistResult.out()))
+        .contains("the index does not list the locked file clean-1.0.tar.gz", "--find-links");
   }
 
   @Test
@@ -171,7 +171,9 @@ final class VerifyWheelWithBuildRecordTest {
         wheel, "\"filename\" : \"clean-1.0.tar.gz\"", "\"filename\" : \"" + path + "\"");
     Commands.Result result = run("verify", wheel.toString());
     assertThat(result.exitCode()).isEqualTo(2);
-    assertThat(result.err()).contains("is not a valid build record").containsOnlyOnce("error:");
+    assertThat(result.err())
+        .contains("is not a valid record of the wheel's build")
+        .containsOnlyOnce("error:");
     assertThat(tempDir.resolve("planted.tar.gz")).doesNotExist();
   }
 

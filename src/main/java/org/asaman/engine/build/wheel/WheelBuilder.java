@@ -28,6 +28,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.SentenceFragments;
 import org.asaman.formats.wheel.WheelName;
 
 /// Builds one wheel: fetches the source, selects the build tools and calls the build backend. It
@@ -236,7 +237,7 @@ public record WheelBuilder(
     return new RecordedBuildWarning(
         remark,
         Message.of("the built wheel may not work everywhere")
-            .withCause(remark)
+            .withCause(SentenceFragments.withSubject("it", remark))
             .withHints(
                 Hint.of("test the wheel on the machines that will use it"),
                 BuildHints.REPORT_UPSTREAM));

@@ -104,6 +104,10 @@ final class RebuildDetailsCollector {
       }
     }
     remarks.addAll(lines);
+    if (!message.equals(reason)) {
+      // The mismatch replaced the failure, so only the remarks can carry the failure's advice.
+      reason.hints().forEach(hint -> remarks.add(hint.oneLine()));
+    }
     return createResult(
         WheelToSdistComparisonResult.ofFailure(
             differs ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN,

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.proof.result.VerificationMessageFormatter;
 
 /// Compares ELF files by properties that do not depend on the compiler: exports, imports, needed
 /// libraries, section permissions and strings.
@@ -206,7 +207,7 @@ public final class ElfSymbolAndStringComparer {
       return new ElfSymbolAndStringComparer(file)
           .findAdditionsOver(new ElfSymbolAndStringComparer(reference));
     } catch (IOException | RuntimeException e) {
-      return List.of("its machine code cannot be read: " + e.getMessage());
+      return List.of(VerificationMessageFormatter.UNREADABLE_CODE_PREFIX + e.getMessage());
     }
   }
 
