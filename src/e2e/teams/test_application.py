@@ -104,7 +104,7 @@ def test_the_settings_of_uv_give_the_build_of_uv(app, asaman):
     assert "Installed" not in app.run("uv sync")
     asaman("verify wheels --require match")
     declare(app, ["web", "helper==1"])
-    asaman("verify wheels", wrapped("extra settings"), code=1)
+    asaman("verify wheels", wrapped("build settings differ from yours"), code=1)
 
 
 def test_groups_are_built_on_request(app, asaman):

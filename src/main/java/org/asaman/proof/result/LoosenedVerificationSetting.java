@@ -20,7 +20,8 @@ public record LoosenedVerificationSetting(
     public static final Kind REPOSITORY_HOST = new Kind("repository-host", "new code host");
     public static final Kind QUORUM = new Kind("quorum", "lower quorum");
     public static final Kind BUILDER = new Kind("builder", "new trusted builder");
-    public static final Kind BUILDER_REMOVED = new Kind("builder-removed", "builder removed");
+    public static final Kind BUILDER_REMOVED =
+        new Kind("builder-removed", "removed trusted builder");
     public static final Kind BUILDER_KEY = new Kind("builder-key", "new key of builder");
     public static final Kind BUILDER_EVIDENCE =
         new Kind("builder-evidence", "changed `evidence` of builder");

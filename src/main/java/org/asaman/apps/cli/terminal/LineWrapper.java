@@ -7,11 +7,8 @@ import java.util.regex.Pattern;
 
 /// Wraps long lines at spaces. A width of 0, as used for files and pipes, disables wrapping.
 final class LineWrapper {
-  /// Matches text in a message that should stay on one line: text in backticks, or a command such
-  /// as `asaman sync --locked`.
-  private static final Pattern EMBEDDED_COMMAND =
-      Pattern.compile(
-          "[^ `]*+`[^`]{1,500}+`|\\b(asaman|uv|git) [a-z]+ (?:(?![,;] )[^`]){1,500}(?<! )");
+  /// Matches a command in backticks, with any punctuation in front of it.
+  private static final Pattern EMBEDDED_COMMAND = Pattern.compile("[^ `]*+`[^`]{1,500}+`");
 
   private static final Pattern LABEL = Pattern.compile(" *+([a-z]++:|\\|)");
 

@@ -7,13 +7,19 @@ import org.junit.jupiter.api.Test;
 
 final class LineWrapperTest {
   private static final String HINT =
-      "warning: the lock is outdated; run asaman lock --upgrade demo, and commit it";
+      "warning: the lock is outdated; run `asaman lock --upgrade demo`, and commit it";
 
   @Test
   void wrapsTextWithoutSplittingSuggestedCommand() {
     assertThat(LineWrapper.wrapProse(HINT, 50))
         .containsExactly(
-            "warning: the lock is outdated; run", "  asaman lock --upgrade demo, and commit it");
+            "warning: the lock is outdated; run", "  `asaman lock --upgrade demo`, and commit it");
+  }
+
+  @Test
+  void wrapsProseThatOnlyMentionsAProgram() {
+    assertThat(LineWrapper.wrapProse("its pip or uv build settings differ", 30))
+        .containsExactly("its pip or uv build settings", "  differ");
   }
 
   @Test
