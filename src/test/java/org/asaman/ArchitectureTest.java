@@ -271,7 +271,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.(cli\\.(?!legacy).*|serve\\.(VerificationWorkerPool|UnverifiedDistributionFinder)|service\\.WheelVerificationService|policy\\..*)")
+            ".*\\.(cli\\.(?!legacy).*|serve\\.(VerificationWorkerPool|UnverifiedWheelAndSdistFinder)|service\\.WheelVerificationService|policy\\..*)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)

@@ -328,7 +328,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
 
   /// Returns the usage error for an unknown command, option or argument, with a suggested
   /// correction if possible.
-  private static Problem.Usage describeUnknownArgument(UnmatchedArgumentException e, Hint hint) {
+  private static Problem.Usage describeUnknownArgument(
+      UnmatchedArgumentException e, Hint helpHint) {
     String argument = e.getUnmatched().getFirst();
     boolean isOption = argument.startsWith("-");
     boolean isTopLevel = e.getCommandLine().getCommandName().equals("asaman");
@@ -339,7 +340,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     }
     if (isTopLevel && !isOption && argument.matches(".*[./].*")) {
       return new Problem.Usage(
-          "'" + argument + "' is neither a command nor an existing file", hint);
+          "'" + argument + "' is neither a command nor an existing file", helpHint);
     }
     CommandSpec command = e.getCommandLine().getCommandSpec();
     Set<String> validNames =
@@ -357,7 +358,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
     String messagePrefix =
         isOption ? "unknown option '" : isTopLevel ? "unknown command '" : "unknown argument '";
     return new Problem.Usage(
-        Message.of(messagePrefix + argument + "'").withHints(corrections).withHints(hint));
+        Message.of(messagePrefix + argument + "'").withHints(corrections).withHints(helpHint));
   }
 
   /// Returns a hint for a user who typed a pip or uv command or option that asaman lacks. For

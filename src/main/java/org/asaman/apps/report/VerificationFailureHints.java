@@ -16,7 +16,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 
 /// The hints that a report prints after the verification failures.
 ///
@@ -63,7 +63,7 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean ca
     return group
         .artifact()
         .release()
-        .filter(_ -> group.firstResult().hasLockStatus(LocalWheelProvenance.LockStatus.PUBLISHED))
+        .filter(_ -> group.firstResult().hasLockStatus(BuildInputOrigin.LockStatus.PUBLISHED))
         .map(release ->
             List.of(
                 Hint.command(

@@ -25,10 +25,10 @@ import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.json.WheelVerificationResultJson;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
-import org.asaman.proof.result.policy.PolicyViolation;
 import org.asaman.proof.result.policy.VerificationPolicyDecision;
+import org.asaman.proof.result.policy.VerificationPolicyViolation;
 import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// Formats a verification report as JSON with the schema `asaman/verify/1`.
 public final class VerificationJsonFormatter {
@@ -37,12 +37,12 @@ public final class VerificationJsonFormatter {
   public static String format(String programVersion, VerificationReport report) {
     VerificationRunResult run = report.run();
     VerificationScope coverage = run.coverage();
-    IdentityHashMap<WheelWithPolicyDecisions, Integer> wheelIndexes = new IdentityHashMap<>();
+    IdentityHashMap<WheelVerificationVerdict, Integer> wheelIndexes = new IdentityHashMap<>();
     List<WheelEntryJson> wheelsBySeverity = new ArrayList<>();
     Map<String, String> causeDescriptions = new TreeMap<>();
-    Stream<WheelWithPolicyDecisions> failingWheels =
+    Stream<WheelVerificationVerdict> failingWheels =
         report.failures().stream().flatMap(group -> group.wheels().stream());
-    for (WheelWithPolicyDecisions wheel :
+    for (WheelVerificationVerdict wheel :
         Stream.concat(failingWheels, run.evaluatedWheels().stream()).toList()) {
       if (wheelIndexes.putIfAbsent(wheel, wheelIndexes.size()) == null) {
         wheelsBySeverity.add(WheelEntryJson.of(wheel));
@@ -91,7 +91,7 @@ public final class VerificationJsonFormatter {
       String summary,
       List<DiffPreviewSelector.Line> preview) {
     static FailureGroupJson of(
-        WheelsWithSameFindings group, Map<WheelWithPolicyDecisions, Integer> wheelIndexes) {
+        WheelsWithSameFindings group, Map<WheelVerificationVerdict, Integer> wheelIndexes) {
       return new FailureGroupJson(
           group.wheels().stream().map(wheel -> wheelIndexes.getOrDefault(wheel, 0)).toList(),
           group.resultLabel(),
@@ -111,7 +111,7 @@ public final class VerificationJsonFormatter {
   /// @param acceptable whether the user can accept any of the findings with `--accept`
   record UnacceptedFindingsJson(
       List<String> members, List<String> contents, List<String> repository, boolean acceptable) {
-    static UnacceptedFindingsJson of(WheelWithPolicyDecisions wheel) {
+    static UnacceptedFindingsJson of(WheelVerificationVerdict wheel) {
       WheelToSdistComparisonResult unacceptedResult = wheel.wheelDecision().remainingResult();
       return new UnacceptedFindingsJson(
           unacceptedResult instanceof QuickVerificationResult
@@ -146,7 +146,8 @@ public final class VerificationJsonFormatter {
 
   record AcceptedFindingJson(
       AcceptedFinding.Check check, String member, String decision, String reason) {
-    static AcceptedFindingJson of(PolicyViolation violation, AcceptedFinding acceptedFinding) {
+    static AcceptedFindingJson of(
+        VerificationPolicyViolation violation, AcceptedFinding acceptedFinding) {
       return new AcceptedFindingJson(
           violation.check(),
           violation.finding().map(VerificationFinding::path).orElse(""),
@@ -167,7 +168,7 @@ public final class VerificationJsonFormatter {
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AllowEntryJson> exception,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CheckDecisionsJson> decisions,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> inputs) {
-    static WheelEntryJson of(WheelWithPolicyDecisions wheel) {
+    static WheelEntryJson of(WheelVerificationVerdict wheel) {
       WheelVerificationResult result = wheel.result();
       VerificationPolicyDecision<?> overallDecision = wheel.overallDecision();
       return new WheelEntryJson(

@@ -18,7 +18,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.ObsoleteAllowlistEntry;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// The content of a verification report, shared by the text, Markdown, SARIF, JSON and HTML
 /// formats.
@@ -59,8 +59,8 @@ public record VerificationReport(
     return new VerificationReport(
         run,
         counts,
-        List.copyOf(summary.lines()),
-        List.copyOf(summary.hints()),
+        List.copyOf(summary.outputLines()),
+        List.copyOf(summary.outputHints()),
         settingsFile,
         failures,
         repositoryComparisons,
@@ -167,20 +167,20 @@ public record VerificationReport(
   record ComparisonDetail(
       String title,
       String filename,
-      DiffSideLabels labels,
-      List<String> lines,
+      DiffSideLabels diffLabels,
+      List<String> introLines,
       List<VerificationFinding> findings) {}
 
   List<ComparisonDetail> describeComparisons() {
     return Stream.concat(
             run.evaluatedWheels().stream()
                 .map(this::describeWheelComparison)
-                .filter(detail -> !detail.lines().isEmpty() || !detail.findings().isEmpty()),
+                .filter(detail -> !detail.introLines().isEmpty() || !detail.findings().isEmpty()),
             repositoryComparisons.stream().map(VerificationReport::describeRepositoryComparison))
         .toList();
   }
 
-  private ComparisonDetail describeWheelComparison(WheelWithPolicyDecisions entry) {
+  private ComparisonDetail describeWheelComparison(WheelVerificationVerdict entry) {
     WheelVerificationResult wheel = entry.result();
     DistributionFileId file = wheel.artifact();
     List<String> lines = new ArrayList<>();

@@ -13,7 +13,7 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// The wheel counts of a verification run.
 ///
@@ -29,13 +29,13 @@ public record VerificationResultCounts(
     Map<VerificationResultLabel, Long> results,
     @JsonIgnore Map<String, Long> byRelease) {
   static VerificationResultCounts of(VerificationRunResult run) {
-    List<WheelWithPolicyDecisions> wheels =
+    List<WheelVerificationVerdict> wheels =
         run.evaluatedWheels().stream().filter(VerificationResultCounts::isWheel).toList();
     Map<VerificationResultLabel, Long> results = new EnumMap<>(VerificationResultLabel.class);
     wheels.forEach(wheel -> results.merge(wheel.result().wheelComparison().label(), 1L, Long::sum));
     return new VerificationResultCounts(
         wheels.size(),
-        wheels.stream().filter(WheelWithPolicyDecisions::fails).count(),
+        wheels.stream().filter(WheelVerificationVerdict::fails).count(),
         wheels.stream()
             .filter(wheel -> wheel.result().wheelComparison() instanceof QuickVerificationResult)
             .count(),
@@ -50,7 +50,7 @@ public record VerificationResultCounts(
     return results.getOrDefault(result, 0L);
   }
 
-  static boolean isWheel(WheelWithPolicyDecisions entry) {
+  static boolean isWheel(WheelVerificationVerdict entry) {
     return entry.wheelDecision().status() != PolicyDecisionStatus.NOT_COUNTED
         && !DistributionFileId.isSdist(entry.result().artifact().filename())
         && !isNonPackageFailure(entry.result());

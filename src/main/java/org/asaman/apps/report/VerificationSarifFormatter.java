@@ -17,10 +17,10 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -43,7 +43,7 @@ public final class VerificationSarifFormatter {
   /// A SARIF result with its rule.
   ///
   /// @param risk the execution risk of the affected file, or empty if the alert is about a setting
-  private record Alert(SarifRule rule, Optional<FileExecutionRisk> risk, ObjectNode result) {
+  private record Alert(SarifRule rule, Optional<FileExecutionRisk> risk, ObjectNode sarifJson) {
     /// Orders alerts by importance, because only the first 5,000 are reported.
     ///
     /// Alerts about settings that make verification less strict come first. Such settings do not
@@ -85,7 +85,7 @@ public final class VerificationSarifFormatter {
         formatter.alerts.stream().sorted(Alert.WORST_FIRST).limit(MAX_RESULTS).toList();
     Map<String, Alert> worstAlertByRuleId = new TreeMap<>();
     reportedAlerts.forEach(alert -> worstAlertByRuleId.putIfAbsent(alert.rule().id(), alert));
-    worstAlertByRuleId.values().forEach(alert -> putRuleDescription(rules.addObject(), alert));
+    worstAlertByRuleId.values().forEach(alert -> putRuleDefinition(rules.addObject(), alert));
     ArrayNode notifications =
         run.putArray("invocations")
             .addObject()
@@ -106,19 +106,19 @@ public final class VerificationSarifFormatter {
                   + ProblemFormatter.pluralize(omittedCount, "result")
                   + " (`--json` lists all)"));
     }
-    run.putArray("results").addAll(reportedAlerts.stream().map(Alert::result).toList());
+    run.putArray("results").addAll(reportedAlerts.stream().map(Alert::sarifJson).toList());
     return JsonReportFormatter.serialize(sarifLog);
   }
 
-  /// Writes a rule's description into `node`. GitHub reads severity only from rules, so the rule
-  /// gets the severity of its worst alert.
-  private static void putRuleDescription(ObjectNode node, Alert worstAlert) {
+  /// Writes a rule's description into `ruleJson`. GitHub reads severity only from rules, so the
+  /// rule gets the severity of its worst alert.
+  private static void putRuleDefinition(ObjectNode ruleJson, Alert worstAlert) {
     SarifRule rule = worstAlert.rule();
-    node.put("id", rule.id());
-    node.putObject("shortDescription").put("text", rule.title());
-    node.putObject("fullDescription").put("text", rule.description());
-    node.putObject("help").put("text", rule.help());
-    worstAlert.risk().ifPresent(risk -> putSecuritySeverity(node, risk));
+    ruleJson.put("id", rule.id());
+    ruleJson.putObject("shortDescription").put("text", rule.title());
+    ruleJson.putObject("fullDescription").put("text", rule.description());
+    ruleJson.putObject("help").put("text", rule.help());
+    worstAlert.risk().ifPresent(risk -> putSecuritySeverity(ruleJson, risk));
   }
 
   /// Sets the `security-severity` score for `risk`. GitHub displays 9.5 as critical, 8.0 as high
@@ -195,9 +195,9 @@ public final class VerificationSarifFormatter {
           finding.path(),
           finding
               .messageDetail()
-              .filter(
-                  detail -> !(detail instanceof FindingMessageDetail.HarmlessDifferenceRuleName))
-              .map(FindingMessageDetail::text)
+              .filter(detail ->
+                  !(detail instanceof VerificationFindingDetail.HarmlessDifferenceRuleName))
+              .map(VerificationFindingDetail::text)
               .orElse(""),
           finding.executionRisk(),
           VerificationFindingFormatter.formatHeadline(finding),
@@ -214,9 +214,9 @@ public final class VerificationSarifFormatter {
     }
 
     /// Creates the alert content for a failure that is not about a specific file.
-    static AlertContent forGeneralFailure(String detail, String headline) {
+    static AlertContent forGeneralFailure(String subject, String headline) {
       // Rate the risk as `CODE`, because executable code cannot be ruled out.
-      return new AlertContent(detail, "", FileExecutionRisk.CODE, headline, List.of());
+      return new AlertContent(subject, "", FileExecutionRisk.CODE, headline, List.of());
     }
   }
 
@@ -252,7 +252,8 @@ public final class VerificationSarifFormatter {
     putPhysicalLocation(location, fileLocation);
     putFingerprints(
         result,
-        hashParts(artifact.displayName(), group.sha256(), rule.id(), content.subject()),
+        hashParts(
+            artifact.displayName(), group.checkedFileSha256OrEmpty(), rule.id(), content.subject()),
         content.distinguishingDetail());
     putSecuritySeverity(result, content.risk());
     alerts.add(new Alert(rule, Optional.of(content.risk()), result));
@@ -261,13 +262,14 @@ public final class VerificationSarifFormatter {
   /// Sets the fingerprints with which GitHub recognizes the same SARIF result across runs.
   ///
   /// @param distinguishingDetail text that tells apart several findings in the same file
-  private void putFingerprints(ObjectNode result, String findingHash, String distinguishingDetail) {
+  private void putFingerprints(
+      ObjectNode result, String identityHash, String distinguishingDetail) {
     // GitHub reads only `primaryLocationLineHash`. Its default is a hash of the lock file line,
     // which is equal for all findings of a package. Duplicates are numbered as GitHub numbers them.
-    String hash = hashParts(findingHash, distinguishingDetail);
+    String hash = hashParts(identityHash, distinguishingDetail);
     result
         .putObject("partialFingerprints")
-        .put("finding/v1", findingHash)
+        .put("finding/v1", identityHash)
         .put(
             "primaryLocationLineHash", hash + ":" + fingerprintCounts.merge(hash, 1, Integer::sum));
   }
@@ -285,12 +287,14 @@ public final class VerificationSarifFormatter {
     physicalLocation.putObject("region").put("startLine", fileLocation.line());
   }
 
-  /// Sets the level and message of `node`. Escapes brackets and braces, which SARIF treats as links
-  /// and placeholders.
-  private static void putMessage(ObjectNode node, String level, List<String> lines) {
+  /// Sets the level and message of `resultOrNotification`. Escapes brackets and braces, which SARIF
+  /// treats as links and placeholders.
+  private static void putMessage(
+      ObjectNode resultOrNotification, String level, List<String> lines) {
     String text =
         lines.stream().map(DisplayTextSanitizer::escape).collect(Collectors.joining("\n"));
-    node.put("level", level)
+    resultOrNotification
+        .put("level", level)
         .putObject("message")
         .put("text", text.replaceAll("[\\\\\\[\\]]", "\\\\$0").replaceAll("[{}]", "$0$0"));
   }

@@ -27,8 +27,8 @@ import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.LoosenedSettingsReport;
 import org.asaman.proof.result.LoosenedVerificationSetting;
+import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
@@ -40,8 +40,8 @@ import org.asaman.proof.result.WheelPublisherIdentity;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Formats the summary at the top of a verification report, such as how many wheels match and what
@@ -49,8 +49,8 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 record VerificationSummaryFormatter(
     VerificationRunResult run,
     VerificationResultCounts counts,
-    List<String> lines,
-    Set<Hint> hints) {
+    List<String> outputLines,
+    Set<Hint> outputHints) {
   private static final int MAX_LISTED_CAPABILITIES = 12;
 
   private static final Hint BUILD_YOURSELF_HINT =
@@ -71,7 +71,7 @@ record VerificationSummaryFormatter(
   }
 
   private void addLocalWheelSummary(Path wheelDirectory) {
-    lines.add(
+    outputLines.add(
         "%s of %s equal to the wheels in %s, file by file; no source was compared%s"
             .formatted(
                 resultsWithStatus(PolicyDecisionStatus.PASSES).count(),
@@ -88,7 +88,7 @@ record VerificationSummaryFormatter(
     List<WheelVerificationResult> unprovenWheels =
         passingResults().filter(VerificationSummaryFormatter::hasUnprovenMachineCode).toList();
     addTotals();
-    lines.addAll(LocalWheelProvenanceFormatter.formatLines(run.results()));
+    outputLines.addAll(BuildInputOriginFormatter.formatLines(run.results()));
     addWheelCountLine(
         unprovenWheels.size(),
         "the machine code of %s is not proven to match the source",
@@ -144,8 +144,8 @@ record VerificationSummaryFormatter(
     allResults().forEach(this::addPublisherChange);
     allResults()
         .filter(wheel -> wheel.isAltered() && !VerificationResultCounts.isNonPackageFailure(wheel))
-        .forEach(wheel -> lines.add("not the published file: " + wheel.displayName()));
-    for (WheelWithPolicyDecisions entry : run.evaluatedWheels()) {
+        .forEach(wheel -> outputLines.add("not the published file: " + wheel.displayName()));
+    for (WheelVerificationVerdict entry : run.evaluatedWheels()) {
       VerificationResultLabel label = entry.result().wheelComparison().label();
       entry
           .wheelDecision()
@@ -166,21 +166,21 @@ record VerificationSummaryFormatter(
                     && quickCheck.hasMachineCode())
             .toList();
     Predicate<WheelVerificationResult> isOnlyBinary =
-        wheel -> wheel.hasLockStatus(LocalWheelProvenance.LockStatus.PUBLISHED);
+        wheel -> wheel.hasLockStatus(BuildInputOrigin.LockStatus.PUBLISHED);
     addReleaseList(
         "machine code and bundled libraries are not proven, only checked by hash: ",
         uncheckedWheels.stream().filter(isOnlyBinary));
     List<WheelVerificationResult> wheelsWithSdist =
         uncheckedWheels.stream().filter(isOnlyBinary.negate()).toList();
     if (!wheelsWithSdist.isEmpty()) {
-      lines.add(
+      outputLines.add(
           "%s hold%s machine code, which was not checked: %s"
               .formatted(
                   pluralize(wheelsWithSdist.size(), "wheel"),
                   wheelsWithSdist.size() == 1 ? "s" : "",
                   formatPackageNames(wheelsWithSdist.stream())));
-      hints.add(Hint.of("to check machine code, run `asaman verify` with `--machine-code`"));
-      hints.add(BUILD_YOURSELF_HINT);
+      outputHints.add(Hint.of("to check machine code, run `asaman verify` with `--machine-code`"));
+      outputHints.add(BUILD_YOURSELF_HINT);
     }
     // Assume that a wheel without an sdist contains machine code if it has a platform tag.
     String packagesWithoutSdist =
@@ -190,9 +190,9 @@ record VerificationSummaryFormatter(
                     wheel.hasCause(VerificationResultCause.NO_SDIST)
                         && wheel.artifact().isPlatformSpecificWheel()));
     if (!packagesWithoutSdist.isEmpty()) {
-      lines.add(
+      outputLines.add(
           "machine code without a source distribution was not checked: " + packagesWithoutSdist);
-      hints.add(
+      outputHints.add(
           Hint.of("build such a package from its repository, unless you trust its publisher"));
     }
   }
@@ -210,14 +210,14 @@ record VerificationSummaryFormatter(
         .forEach(wheel ->
             wheel.localRebuild().manylinuxImage().ifPresent(image -> addImageHint(wheel, image)));
     if (allResults().anyMatch(wheel -> wheel.hasCause(VerificationResultCause.NOT_PROVEN))) {
-      hints.add(BUILD_YOURSELF_HINT);
+      outputHints.add(BUILD_YOURSELF_HINT);
     }
   }
 
   private void addImageHint(WheelVerificationResult wheel, String image) {
     addLineIfAbsent(
         wheel.displayName() + " reports the same compiler as the container image " + image);
-    hints.add(
+    outputHints.add(
         Hint.snippet(
             "to rebuild in such an image, fill in its REGISTRY and DIGEST and run",
             List.of(
@@ -231,18 +231,18 @@ record VerificationSummaryFormatter(
   /// Adds a totals line such as `3 of 4 wheels match their source distribution`.
   private void addTotals() {
     // Downloaded wheels in a directory of locally built wheels get a separate line.
-    Map<Boolean, List<WheelWithPolicyDecisions>> entriesByIsPublished =
+    Map<Boolean, List<WheelVerificationVerdict>> entriesByIsPublished =
         run.evaluatedWheels().stream()
             .collect(
-                Collectors.partitioningBy(entry ->
-                    entry.result().hasLockStatus(LocalWheelProvenance.LockStatus.PUBLISHED)));
+                Collectors.partitioningBy(
+                    entry -> entry.result().hasLockStatus(BuildInputOrigin.LockStatus.PUBLISHED)));
     entriesByIsPublished.forEach((isPublished, entries) -> {
       VerificationRunResult partialRun = new VerificationRunResult(entries, run.coverage());
       VerificationSummaryFormatter formatter =
           new VerificationSummaryFormatter(
-              partialRun, VerificationResultCounts.of(partialRun), lines, hints);
+              partialRun, VerificationResultCounts.of(partialRun), outputLines, outputHints);
       if (formatter.counts.wheels() > 0 || !formatter.formatNonPackageFailures().isEmpty()) {
-        lines.add(
+        outputLines.add(
             (isPublished ? "published wheels: " : "")
                 + (formatter.counts.wheels() == 0
                         && formatter
@@ -252,8 +252,8 @@ record VerificationSummaryFormatter(
                     : formatter.formatTotal()));
       }
     });
-    if (lines.isEmpty()) {
-      lines.add(formatNothingVerified());
+    if (outputLines.isEmpty()) {
+      outputLines.add(formatNothingVerified());
     }
   }
 
@@ -370,7 +370,7 @@ record VerificationSummaryFormatter(
     Set<AcceptedFinding> usedEntries = new HashSet<>();
     for (var entry :
         run.evaluatedWheels().stream()
-            .flatMap(WheelWithPolicyDecisions::acceptedViolations)
+            .flatMap(WheelVerificationVerdict::acceptedViolations)
             .toList()) {
       findings.add(List.of(entry.getValue().name(), entry.getKey().subject()));
       usedEntries.add(entry.getValue());
@@ -387,7 +387,8 @@ record VerificationSummaryFormatter(
           patternCount == 0
               ? ""
               : ", with " + pluralize(patternCount, "pattern") + " for any content";
-      lines.add("accepted in " + AcceptedFindingsFile.FILE_NAME + ": " + countText + patternSuffix);
+      outputLines.add(
+          "accepted in " + AcceptedFindingsFile.FILE_NAME + ": " + countText + patternSuffix);
     }
   }
 
@@ -404,7 +405,7 @@ record VerificationSummaryFormatter(
     int unknownCount =
         Collections.frequency(statusByRelease.values(), GitRepositoryCheckResult.Status.UNKNOWN);
     if (!groups.isEmpty()) {
-      lines.add(
+      outputLines.add(
           "%s of %s verified against %s repository%s%s"
               .formatted(
                   statusByRelease.size() - differingCount - unknownCount,
@@ -468,7 +469,7 @@ record VerificationSummaryFormatter(
       }
     }
     if (attestedOnlyCount > 0) {
-      lines.add(
+      outputLines.add(
           attestedOnlyCount
               + " of them not rebuilt here: "
               + String.join(", ", agreeingBuilders)
@@ -476,20 +477,26 @@ record VerificationSummaryFormatter(
     }
     long unconfirmedCount = resultsWithStatus(PolicyDecisionStatus.UNCONFIRMED).count();
     if (unconfirmedCount > 0) {
-      lines.add("too few of the builders that you trust confirm " + unconfirmedCount + " of them");
+      outputLines.add(
+          "too few of the builders that you trust confirm " + unconfirmedCount + " of them");
     }
     releasesByDisagreement.forEach(
-        (disagreement, wheels) -> lines.add(disagreement + " on " + wheels));
+        (disagreement, wheels) -> outputLines.add(disagreement + " on " + wheels));
   }
 
   private void addCoverage() {
     String skippedItems =
         String.join(", ", SkippedPackagesFormatter.describeSkippedItems(run.coverage()).values());
     String suffix = skippedItems.isEmpty() ? "" : "; skipped: " + skippedItems;
-    run.coverage().pythonVersion().ifPresent(python -> lines.add("for Python " + python + suffix));
+    run.coverage()
+        .pythonVersion()
+        .ifPresent(python -> outputLines.add("for Python " + python + suffix));
     for (LoosenedVerificationSetting change :
-        run.coverage().loosenedSettings().map(LoosenedSettingsReport::settings).orElse(List.of())) {
-      lines.add("review " + change.file() + ": " + change.describe());
+        run.coverage()
+            .loosenedSettings()
+            .map(LoosenedVerificationSettingsReport::settings)
+            .orElse(List.of())) {
+      outputLines.add("review " + change.file() + ": " + change.describe());
     }
   }
 
@@ -540,15 +547,17 @@ record VerificationSummaryFormatter(
             .map(VerificationFindingFormatter::formatHeadline)
             .forEach(headlines::add));
     if (!headlines.isEmpty()) {
-      lines.add(
+      outputLines.add(
           "new in "
               + releaseWheels.getFirst().displayName()
               + " (worth a review, but not necessarily harmful):");
-      headlines.stream().limit(MAX_LISTED_CAPABILITIES).forEach(line -> lines.add("  " + line));
+      headlines.stream()
+          .limit(MAX_LISTED_CAPABILITIES)
+          .forEach(line -> outputLines.add("  " + line));
     }
     if (headlines.size() > MAX_LISTED_CAPABILITIES) {
-      lines.add("  and " + (headlines.size() - MAX_LISTED_CAPABILITIES) + " more");
-      hints.add(Hint.of("to list everything that is new, pass `--json` with a file name"));
+      outputLines.add("  and " + (headlines.size() - MAX_LISTED_CAPABILITIES) + " more");
+      outputHints.add(Hint.of("to list everything that is new, pass `--json` with a file name"));
     }
   }
 
@@ -559,13 +568,13 @@ record VerificationSummaryFormatter(
   private Stream<WheelVerificationResult> passingResults() {
     return run.evaluatedWheels().stream()
         .filter(entry -> !entry.wheelDecision().fails())
-        .map(WheelWithPolicyDecisions::result);
+        .map(WheelVerificationVerdict::result);
   }
 
   private Stream<WheelVerificationResult> resultsWithStatus(PolicyDecisionStatus status) {
     return run.evaluatedWheels().stream()
         .filter(entry -> entry.wheelDecision().status() == status)
-        .map(WheelWithPolicyDecisions::result);
+        .map(WheelVerificationVerdict::result);
   }
 
   private Stream<WheelVerificationResult> quickCheckedResults(
@@ -580,21 +589,21 @@ record VerificationSummaryFormatter(
   /// is 0.
   private void addWheelCountLine(long wheelCount, String template, Hint... lineHints) {
     if (wheelCount > 0) {
-      hints.addAll(List.of(lineHints));
-      lines.add(template.replace("%s", pluralize(wheelCount, "wheel")));
+      outputHints.addAll(List.of(lineHints));
+      outputLines.add(template.replace("%s", pluralize(wheelCount, "wheel")));
     }
   }
 
   private void addReleaseList(String label, Stream<WheelVerificationResult> wheels) {
     List<String> names = wheels.map(WheelVerificationResult::displayName).distinct().toList();
     if (!names.isEmpty()) {
-      lines.add(label + String.join(", ", names));
+      outputLines.add(label + String.join(", ", names));
     }
   }
 
   private void addLineIfAbsent(String line) {
-    if (!lines.contains(line)) {
-      lines.add(line);
+    if (!outputLines.contains(line)) {
+      outputLines.add(line);
     }
   }
 }

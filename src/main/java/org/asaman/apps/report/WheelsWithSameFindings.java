@@ -29,7 +29,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationPolicyDecision;
 import org.asaman.proof.result.policy.WheelPolicyViolations;
-import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// A group of wheels from one release that have the same verification result and findings. Reports
 /// show the group as a single entry.
@@ -37,7 +37,7 @@ import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
 /// @param message the description of the failure
 /// @param findings the findings that the user has not accepted, most severe first
 public record WheelsWithSameFindings(
-    List<WheelWithPolicyDecisions> wheels,
+    List<WheelVerificationVerdict> wheels,
     VerificationPolicyDecision<?> decision,
     VerificationResultLabel resultLabel,
     Message message,
@@ -56,7 +56,7 @@ public record WheelsWithSameFindings(
     return groups.values().stream();
   }
 
-  static Stream<WheelsWithSameFindings> groupFailingWheels(List<WheelWithPolicyDecisions> entries) {
+  static Stream<WheelsWithSameFindings> groupFailingWheels(List<WheelVerificationVerdict> entries) {
     return groupBy(
             entries.stream().filter(entry -> entry.wheelDecision().fails()),
             entry -> of(List.of(entry)).groupingKey())
@@ -102,7 +102,7 @@ public record WheelsWithSameFindings(
   }
 
   static List<WheelsWithSameFindings> groupByRepositoryResult(
-      List<WheelWithPolicyDecisions> entries) {
+      List<WheelVerificationVerdict> entries) {
     return groupBy(
             entries.stream().filter(entry -> entry.repositoryDecision().isPresent()),
             entry -> List.of(entry.result().displayName(), entry.repositoryDecision()))
@@ -141,7 +141,7 @@ public record WheelsWithSameFindings(
                 .toList());
   }
 
-  private static WheelsWithSameFindings of(List<WheelWithPolicyDecisions> groupWheels) {
+  private static WheelsWithSameFindings of(List<WheelVerificationVerdict> groupWheels) {
     WheelVerificationResult wheel = groupWheels.getFirst().result();
     VerificationPolicyDecision<WheelToSdistComparisonResult> decision =
         groupWheels.getFirst().wheelDecision();
@@ -358,7 +358,7 @@ public record WheelsWithSameFindings(
   }
 
   /// Returns the SHA-256 hash of the compared wheel or sdist, or an empty string if unknown.
-  String sha256() {
+  String checkedFileSha256OrEmpty() {
     return repositoryResult()
         .map(repositoryResult -> repositoryResult.comparedFileOrEmpty().sha256())
         .orElse(artifact().sha256());

@@ -20,8 +20,8 @@ import org.asaman.formats.requirements.ProjectName;
 /// Serves downloads of wheels, sdists and wheel metadata. If `policy` is `STRICT`, unverified
 /// wheels are refused with HTTP 403.
 ///
-/// @param verifiedPaths the cached files whose hashes were already checked, so that range requests
-///   do not hash a file again
+/// @param hashCheckedFiles the cached files whose hashes were already checked, so that range
+///   requests do not hash a file again
 record FileDownloadHandler(
     ServerPackageCatalog catalog,
     UnverifiedWheelServingPolicy policy,
@@ -29,7 +29,7 @@ record FileDownloadHandler(
     DiskCacheStore store,
     WheelVerificationDatabase database,
     ServerEventLogger eventLogger,
-    Map<Digest, Path> verifiedPaths) {
+    Map<Digest, Path> hashCheckedFiles) {
   private static final String METADATA_SUFFIX = ".metadata";
   private static final int MAX_METADATA_BYTES = 16 << 20;
   private static final int DOWNLOAD_QUEUE_PRIORITY = 5;
@@ -120,7 +120,7 @@ record FileDownloadHandler(
     }
     if (cachedDigest.isPresent()) {
       HttpResponseSender.sendFile(
-          verifiedPaths.computeIfAbsent(cachedDigest.get(), store::verifiedPath),
+          hashCheckedFiles.computeIfAbsent(cachedDigest.get(), store::verifiedPath),
           request,
           response);
     } else if (request.prologue().method().equals(Method.HEAD)) {

@@ -85,7 +85,7 @@ public final class PackageIndexServer implements AutoCloseable {
   /// @param logSink receives one line of JSON per event
   public record Dependencies(
       WheelVerificationDatabase database,
-      ServerJobExecutor jobExecutor,
+      BuildAndVerifyJobExecutor jobExecutor,
       PackageIndexClient upstreamIndex,
       DiskCacheStore cache,
       Path attestationDirectory,
@@ -98,8 +98,8 @@ public final class PackageIndexServer implements AutoCloseable {
   public PackageIndexServer(
       ListenOptions listenOptions, PolicyOptions policyOptions, Dependencies dependencies) {
     ServerEventLogger log = new ServerEventLogger(dependencies.logSink());
-    UnverifiedDistributionFinder unverifiedFinder =
-        new UnverifiedDistributionFinder(
+    UnverifiedWheelAndSdistFinder unverifiedFinder =
+        new UnverifiedWheelAndSdistFinder(
             new VerificationPolicy(policyOptions.requiredMatchLevel(), policyOptions.config()),
             sha256 ->
                 dependencies

@@ -39,12 +39,12 @@ final class ServerPackageCatalog {
 
   /// The length of the verification queue at which the server stops adding new releases
   /// automatically. Wheels that clients download are still added, up to twice this length.
-  private static final int QUEUE_SOFT_LIMIT = 5_000;
+  private static final int AUTO_ENQUEUE_LIMIT = 5_000;
 
   private final PackageIndexClient upstreamIndex;
   private final WheelVerificationDatabase database;
-  private final ServerJobExecutor jobExecutor;
-  private final UnverifiedDistributionFinder unverifiedFinder;
+  private final BuildAndVerifyJobExecutor jobExecutor;
+  private final UnverifiedWheelAndSdistFinder unverifiedFinder;
   private final UnverifiedWheelServingPolicy policy;
   private final InstantSource clock;
   private final AtomicInteger cachedFileCount = new AtomicInteger();
@@ -84,7 +84,7 @@ final class ServerPackageCatalog {
 
   ServerPackageCatalog(
       PackageIndexServer.Dependencies dependencies,
-      UnverifiedDistributionFinder unverifiedFinder,
+      UnverifiedWheelAndSdistFinder unverifiedFinder,
       UnverifiedWheelServingPolicy policy) {
     this.upstreamIndex = dependencies.upstreamIndex();
     this.database = dependencies.database();
@@ -150,7 +150,7 @@ final class ServerPackageCatalog {
     }
     project = project.map(this::sanitizePage);
     project
-        .filter(_ -> database.countPending() < QUEUE_SOFT_LIMIT)
+        .filter(_ -> database.countPending() < AUTO_ENQUEUE_LIMIT)
         .ifPresent(this::enqueueNewestRelease);
     return new CachedListing(project.map(this::buildListing), now, now);
   }
@@ -298,7 +298,7 @@ final class ServerPackageCatalog {
     if (existingRow.isEmpty()
         && !isLocallyBuilt
         && file.isWheel()
-        && database.countPending() < 2 * QUEUE_SOFT_LIMIT) {
+        && database.countPending() < 2 * AUTO_ENQUEUE_LIMIT) {
       file.version(name).ifPresent(version -> enqueue(new Release(name, version), file, priority));
     }
   }

@@ -34,7 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// projects.
 record StatusPageHandler(
     WheelVerificationDatabase database,
-    UnverifiedDistributionFinder unverifiedFinder,
+    UnverifiedWheelAndSdistFinder unverifiedFinder,
     UnverifiedWheelServingPolicy policy,
     String programNameAndVersion,
     PackageIndexServer.StaticFileHandler attestationFiles,
@@ -116,7 +116,7 @@ record StatusPageHandler(
   }
 
   private ServerHomePageModel buildHomePageModel(
-      ServerBaseUrl baseUrl, VerificationResultQueries queries) {
+      ServerBaseUrl baseUrl, HomePageDatabaseQueries queries) {
     List<WheelVerificationRow> flaggedWheels =
         queries.findNonMatching().stream().filter(this::shouldFlag).toList();
     return new ServerHomePageModel(

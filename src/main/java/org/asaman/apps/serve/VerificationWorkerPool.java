@@ -30,7 +30,7 @@ final class VerificationWorkerPool implements AutoCloseable {
   private static final int MAX_VERIFY_ATTEMPTS = 5;
 
   private final WheelVerificationDatabase database;
-  private final ServerJobExecutor jobExecutor;
+  private final BuildAndVerifyJobExecutor jobExecutor;
   private final DiskCacheStore cache;
   private final ServerEventLogger log;
   private final List<Thread> threads = new ArrayList<>();
@@ -41,7 +41,7 @@ final class VerificationWorkerPool implements AutoCloseable {
 
   VerificationWorkerPool(
       WheelVerificationDatabase database,
-      ServerJobExecutor jobExecutor,
+      BuildAndVerifyJobExecutor jobExecutor,
       DiskCacheStore cache,
       ServerEventLogger log,
       int workerCount) {

@@ -544,12 +544,12 @@ where state = 'done' and report not like '%"not-proven"%'
         (row, _) -> resultMapper.readReport(row));
   }
 
-  VerificationResultQueries createRequestedWheelQueries() {
-    return new VerificationResultQueries(this, true);
+  HomePageDatabaseQueries createRequestedWheelQueries() {
+    return new HomePageDatabaseQueries(this, true);
   }
 
-  VerificationResultQueries createUnrequestedWheelQueries() {
-    return new VerificationResultQueries(this, false);
+  HomePageDatabaseQueries createUnrequestedWheelQueries() {
+    return new HomePageDatabaseQueries(this, false);
   }
 
   GitRepositoryCheckResultStore repositoryResultStore() {

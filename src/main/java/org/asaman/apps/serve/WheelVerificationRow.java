@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.RebuildCheckResult;
+import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -23,8 +23,8 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param changedAt the time of the last state change
 /// @param isRequested whether a user asked for the file, for example by downloading it
 /// @param quickCheckFailed whether the wheel could not be rebuilt and also failed `verify --quick`
-/// @param causes why the wheel differs from its rebuild; holds only the causes that the
-///   verification policy needs, while the full report has all of them
+/// @param strictFailureCauses why the wheel differs from its rebuild; holds only the causes that
+///   the verification policy needs, while the full report has all of them
 public record WheelVerificationRow(
     String sha256,
     String project,
@@ -38,7 +38,7 @@ public record WheelVerificationRow(
     boolean isRequested,
     boolean quickCheckFailed,
     boolean passesWithNotes,
-    List<VerificationResultCause> causes,
+    List<VerificationResultCause> strictFailureCauses,
     Optional<GitRepositoryCheckResult> repositoryResult) {
 
   /// Returns the verification result (such as `match`) if the wheel is done, or else the queue
@@ -62,9 +62,15 @@ public record WheelVerificationRow(
             WheelVerificationResult.of(
                 fileId(),
                 matchLevel == WheelMatchLevel.UNKNOWN
-                    ? new CheckNotRunResult(summary)
+                    ? new VerificationNotRunResult(summary)
                     : new RebuildCheckResult(
-                        matchLevel, summary, false, passesWithNotes, causes, List.of(), List.of())))
+                        matchLevel,
+                        summary,
+                        false,
+                        passesWithNotes,
+                        strictFailureCauses,
+                        List.of(),
+                        List.of())))
         .map(verificationResult ->
             repositoryResult
                 .map(verificationResult::withCommitComparison)

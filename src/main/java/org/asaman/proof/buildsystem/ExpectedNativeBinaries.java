@@ -64,23 +64,23 @@ public final class ExpectedNativeBinaries {
     return executables.contains(name);
   }
 
-  /// Returns true if this object includes every extension module and executable of `other`.
-  public boolean containsAll(ExpectedNativeBinaries other) {
-    return (mayHaveUnknownBinaries || !other.mayHaveUnknownBinaries)
-        && extensionModules.containsAll(other.extensionModules)
-        && compiledPythonModules.containsAll(other.compiledPythonModules)
-        && executables.containsAll(other.executables);
+  /// Returns true if this object includes every extension module and executable of `otherBuild`.
+  public boolean containsAll(ExpectedNativeBinaries otherBuild) {
+    return (mayHaveUnknownBinaries || !otherBuild.mayHaveUnknownBinaries)
+        && extensionModules.containsAll(otherBuild.extensionModules)
+        && compiledPythonModules.containsAll(otherBuild.compiledPythonModules)
+        && executables.containsAll(otherBuild.executables);
   }
 
   /// Returns the native source files, such as `.c` files, that are compiled in this build but not
-  /// in `other`.
-  public Stream<String> findSourcesMissingFrom(ExpectedNativeBinaries other) {
+  /// in `otherBuild`.
+  public Stream<String> findSourcesMissingFrom(ExpectedNativeBinaries otherBuild) {
     // Ignore `.pyx` files, because an sdist may ship the C files that Cython generated from them
     // instead.
     return sourceFiles.stream()
         .filter(path ->
             NATIVE_SOURCE_PATTERN.matcher(path).matches()
                 && !path.endsWith(".pyx")
-                && !other.sourceFiles.contains(path));
+                && !otherBuild.sourceFiles.contains(path));
   }
 }

@@ -15,7 +15,7 @@ import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
@@ -82,7 +82,7 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
         .forEach(path -> predictedContents.versionFiles.add(wheelSelector.toArchivePath(path)));
     if (predictedContents.isIncomplete()) {
       if (predictedContents.files().isEmpty()) {
-        DefaultLayoutPackageFinder.addDiscoveredPackages(context);
+        PythonPackageAutoDiscovery.addDiscoveredPackages(context);
       }
       predictedContents.addOptionalPackageFiles(
           context.projectFiles(), path -> !wheelSelector.isExplicitlyExcluded(path));
@@ -123,7 +123,8 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
             new HatchlingFileSelector(context, buildSettings, "sdist", false)
                 .findRelocatedFiles(wheelSelector));
     sdist.paths().forEach(path -> sdistPathByOriginalPath.put(path, path));
-    PathMappedFileTree originalLayout = new PathMappedFileTree(sdist, sdistPathByOriginalPath);
+    FileTreeWithRenamedPaths originalLayout =
+        new FileTreeWithRenamedPaths(sdist, sdistPathByOriginalPath);
     new HatchlingFileSelector(context.withFiles(originalLayout), buildSettings, "wheel", false)
         .selectFiles()
         .forEach((path, source) -> {

@@ -42,7 +42,7 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
     Predicate<String> belongsToProject =
         path ->
             !(projectFiles.tree instanceof CommitFileTree commit)
-                || !commit.isAddedByRootMove(path)
+                || !commit.isAddedFromWorkspace(path)
                 || settings.optionalString("python-source").orElse("").startsWith("..");
     TomlTableReader legacySettings = cargoManifest.tableAt("package.metadata.maturin");
     String pythonSourceRoot =

@@ -37,7 +37,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
     PredictedWheelContents predictedContents = context.predictedContents();
     predictedContents.markIncomplete();
     context.buildScripts().addEntryScript(BUILD_FILE_NAME);
-    DefaultLayoutPackageFinder.addDiscoveredPackages(context);
+    PythonPackageAutoDiscovery.addDiscoveredPackages(context);
     Map<String, PredictedWheelContents.PredictedFile> guessedWheelFiles =
         new TreeMap<>(predictedContents.files());
     predictedContents.removeIf((_, _) -> true);
@@ -81,7 +81,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
                 : PredictedWheelContents.ExpectedPresence.WITH_FOLDER);
       }
     });
-    CompiledPythonModuleFinder.markCythonModules(context);
+    CythonAndMypycModuleFinder.markCythonModules(context);
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
   }

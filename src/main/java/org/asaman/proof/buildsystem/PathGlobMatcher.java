@@ -6,9 +6,9 @@ import java.util.List;
 /// Matches paths against a glob with `*`, `?`, `[a-z]` and `**`.
 ///
 /// @param segments the glob, split at each slash
-/// @param projectFiles enforces a limit on the matching work per project, so that a malicious glob
+/// @param workLimiter enforces a limit on the matching work per project, so that a malicious glob
 ///   cannot hang the process
-record PathGlobMatcher(List<String> segments, ProjectFileReader projectFiles) {
+record PathGlobMatcher(List<String> segments, ProjectFileReader workLimiter) {
   static boolean containsWildcard(String text) {
     return text.chars()
         .anyMatch(character -> character == '*' || character == '?' || character == '[');
@@ -39,10 +39,10 @@ record PathGlobMatcher(List<String> segments, ProjectFileReader projectFiles) {
         for (int depth = depths.nextSetBit(0);
             depth >= 0 && depth < pathSegments.length;
             depth = depths.nextSetBit(depth + 1)) {
-          nextDepths.set(depth + 1, fnmatch(segments.get(i), pathSegments[depth], projectFiles));
+          nextDepths.set(depth + 1, fnmatch(segments.get(i), pathSegments[depth], workLimiter));
         }
       }
-      projectFiles.consumeSteps(20);
+      workLimiter.consumeSteps(20);
       depths = nextDepths;
     }
     return depths;
@@ -51,13 +51,13 @@ record PathGlobMatcher(List<String> segments, ProjectFileReader projectFiles) {
   /// Returns true if the text matches the wildcard pattern. As in Python's `fnmatch`, `*` also
   /// matches a slash.
   ///
-  /// @param projectFiles enforces a limit on the matching work per project
-  static boolean fnmatch(String pattern, String text, ProjectFileReader projectFiles) {
+  /// @param workLimiter enforces a limit on the matching work per project
+  static boolean fnmatch(String pattern, String text, ProjectFileReader workLimiter) {
     int patternIndex = 0;
     int indexAfterStar = -1;
     int retryTextIndex = 0;
     for (int i = 0; i < text.length(); ) {
-      projectFiles.consumeSteps(1);
+      workLimiter.consumeSteps(1);
       if (pattern.startsWith("*", patternIndex)) {
         indexAfterStar = ++patternIndex;
         retryTextIndex = i;
@@ -65,7 +65,7 @@ record PathGlobMatcher(List<String> segments, ProjectFileReader projectFiles) {
       }
       int nextPatternIndex =
           patternIndex < pattern.length()
-              ? matchCharacter(pattern, patternIndex, text.charAt(i), projectFiles)
+              ? matchCharacter(pattern, patternIndex, text.charAt(i), workLimiter)
               : -1;
       if (nextPatternIndex >= 0) {
         patternIndex = nextPatternIndex;
@@ -77,16 +77,16 @@ record PathGlobMatcher(List<String> segments, ProjectFileReader projectFiles) {
         i = ++retryTextIndex;
       }
     }
-    projectFiles.consumeSteps(pattern.length() - patternIndex);
+    workLimiter.consumeSteps(pattern.length() - patternIndex);
     return pattern.substring(patternIndex).replace("*", "").isEmpty();
   }
 
   /// Matches one character against the glob element, such as `?` or `[a-z]`, at `patternIndex`.
   ///
-  /// @param projectFiles enforces a limit on the matching work per project
+  /// @param workLimiter enforces a limit on the matching work per project
   /// @return the index of the next element, or -1 if the character does not match
   private static int matchCharacter(
-      String pattern, int patternIndex, char character, ProjectFileReader projectFiles) {
+      String pattern, int patternIndex, char character, ProjectFileReader workLimiter) {
     char patternChar = pattern.charAt(patternIndex);
     if (patternChar == '\\' && patternIndex + 1 < pattern.length()) {
       return pattern.charAt(patternIndex + 1) == character ? patternIndex + 2 : -1;
@@ -94,7 +94,7 @@ record PathGlobMatcher(List<String> segments, ProjectFileReader projectFiles) {
     if (patternChar != '[') {
       return patternChar == '?' || patternChar == character ? patternIndex + 1 : -1;
     }
-    projectFiles.consumeSteps(pattern.length());
+    workLimiter.consumeSteps(pattern.length());
     boolean isNegated = pattern.startsWith("!", patternIndex + 1);
     int classStart = patternIndex + (isNegated ? 2 : 1);
     int classEnd = pattern.indexOf(']', classStart + 1);

@@ -62,7 +62,7 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
           context.buildScripts().addEntryScript(script);
           predictedContents.markIncomplete();
           predictedContents.nativeBinaries.inferFromNativeSources(projectFiles);
-          CompiledPythonModuleFinder.markModulesFromBuildScripts(context);
+          CythonAndMypycModuleFinder.markModulesFromBuildScripts(context);
         });
     DeclaredProjectMetadata metadata = PoetryMetadataReader.read(context.pyproject());
     return context.backendModule().equals("poetry_dynamic_versioning")

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 
 /// The files that a project's wheel should install according to the build settings, each mapped to
 /// the source file that it is copied from.
@@ -153,10 +153,10 @@ public final class PredictedWheelContents {
   }
 
   /// Returns a view of the source tree in which each predicted file appears at its installed path.
-  public PathMappedFileTree toInstalledTree(FileTree sourceTree) {
+  public FileTreeWithRenamedPaths toInstalledTree(FileTree sourceTree) {
     NavigableMap<String, String> sourceByInstalledPath = new TreeMap<>();
     files.forEach((path, entry) -> sourceByInstalledPath.put(path, entry.sourcePath()));
-    return new PathMappedFileTree(sourceTree, sourceByInstalledPath);
+    return new FileTreeWithRenamedPaths(sourceTree, sourceByInstalledPath);
   }
 
   /// Returns true if the wheel may contain more files than predicted, for example because a custom

@@ -99,9 +99,9 @@ public final class ProjectBuildScripts {
 
   /// Returns true if the build scripts mention the name in their code, ignoring comments and
   /// docstrings.
-  public boolean mentionsInCode(String name) {
+  public boolean mentionsInCode(String word) {
     scanPendingScripts();
-    return wordsInCode.contains(name);
+    return wordsInCode.contains(word);
   }
 
   /// Returns true if the build scripts may modify files before the backend copies the files into

@@ -20,19 +20,19 @@ final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
           .tableAt("packages")
           .toStringMap()
           .forEach((wheelPath, sourcePath) ->
-              DefaultLayoutPackageFinder.addModuleOrPackage(context, sourcePath, wheelPath, true));
+              PythonPackageAutoDiscovery.addModuleOrPackage(context, sourcePath, wheelPath, true));
     } else {
       wheelSettings
           .strings("packages")
           .forEach(sourcePath ->
-              DefaultLayoutPackageFinder.addModuleOrPackage(
+              PythonPackageAutoDiscovery.addModuleOrPackage(
                   context,
                   sourcePath,
                   ArchiveMemberPaths.fileName(ArchiveMemberPaths.normalize(sourcePath)),
                   true));
     }
     if (predictedContents.files().isEmpty()) {
-      DefaultLayoutPackageFinder.addDiscoveredPackages(context);
+      PythonPackageAutoDiscovery.addDiscoveredPackages(context);
     }
     predictedContents.addPackageDirectory(
         wheelSettings.optionalString("install-dir").orElse(context.moduleName()),
@@ -64,7 +64,7 @@ final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
         .forEach(context.buildScripts()::addHelperScript);
     predictedContents.nativeBinaries.mayHaveUnknownBinaries =
         !wheelSettings.has("cmake") || wheelSettings.isTrue("cmake") || settings.has("overrides");
-    CompiledPythonModuleFinder.markCythonModules(context);
+    CythonAndMypycModuleFinder.markCythonModules(context);
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
   }

@@ -576,7 +576,7 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
         value ->
             value instanceof StringValue(String text)
                 ? PartiallyKnownList.of(List.of(text.split("")))
-                : new SetupPyValueToListConverter(projectFiles).flattenToStrings(value);
+                : new SetupPyArgumentFlattener(projectFiles).flattenToStrings(value);
     PartiallyKnownList<String> excludePatterns = toPatterns.apply(excludeArgument);
     PartiallyKnownList<String> includePatterns =
         toPatterns.apply(includeArgument.isNoneOrAbsent() ? new StringValue("*") : includeArgument);

@@ -28,11 +28,11 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
     context.buildScripts().addEntryScript("setup.py");
-    MergedSetuptoolsOptions options =
-        new MergedSetuptoolsOptions(context.projectFiles(), context.pyproject());
-    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(context.projectFiles());
+    SetuptoolsProjectOptions options =
+        new SetuptoolsProjectOptions(context.projectFiles(), context.pyproject());
+    SetupPyArgumentFlattener flattener = new SetupPyArgumentFlattener(context.projectFiles());
     PartiallyKnownList<String> commands =
-        converter.flatMapEntries(
+        flattener.flatMapEntries(
             options.get("cmdclass"), (name, _) -> PartiallyKnownList.of(List.of(name)));
     boolean hasCustomBuildCode =
         options.mayHaveUnknownArguments()
@@ -45,7 +45,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
     // The commands from `versioneer.get_cmdclass()` only write the version file, so they do not
     // count as custom build commands.
     boolean usesVersioneer =
-        converter.collectReachableValues(options.get("cmdclass")).stream()
+        flattener.collectReachableValues(options.get("cmdclass")).stream()
             .anyMatch(new SetupPyExpressionValue.Symbol("versioneer.get_cmdclass")::isSameAs);
     List<String> customBuildCommands =
         commands.possibleItems().stream()
@@ -56,7 +56,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
     new SetuptoolsFileSelector(
             context, options, !customBuildCommands.stream().allMatch("build_ext"::equals))
         .addSelectedFiles();
-    new SetuptoolsExtensionModuleFinder(context, options)
+    new SetuptoolsNativeBinaryFinder(context, options)
         .recordNativeBinaries(
             options.mayHaveUnknownArguments()
                 || options.hasOption("distclass")
@@ -85,13 +85,13 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   }
 
   private static void addVersionFiles(
-      BuildSimulationContext context, MergedSetuptoolsOptions options) {
+      BuildSimulationContext context, SetuptoolsProjectOptions options) {
     Set<String> versionFiles = context.predictedContents().versionFiles;
     Stream.of("versionfile_source", "versionfile_build")
         .flatMap(key -> options.setupCfg.option("versioneer", key).stream())
         .map(ArchiveMemberPaths::normalize)
         .forEach(versionFiles::add);
-    new SetupPyValueToListConverter(context.projectFiles())
+    new SetupPyArgumentFlattener(context.projectFiles())
         .collectReachableStrings(options.get("use_scm_version")).stream()
             .map(ArchiveMemberPaths::normalize)
             .forEach(versionFiles::add);
@@ -157,10 +157,10 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   }
 
   static DeclaredProjectMetadata readMetadata(
-      ProjectFileReader projectFiles, MergedSetuptoolsOptions options) {
-    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);
+      ProjectFileReader projectFiles, SetuptoolsProjectOptions options) {
+    SetupPyArgumentFlattener flattener = new SetupPyArgumentFlattener(projectFiles);
     PartiallyKnownList<DeclaredRequirement> extraRequirements =
-        converter.flatMapEntries(
+        flattener.flatMapEntries(
             options.get("extras_require"),
             (extra, lines) ->
                 readRequirements(projectFiles, lines)
@@ -169,15 +169,15 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
                             ? requirement.withMarker("extra != ''")
                             : requirement.forExtra(extra)));
     PartiallyKnownList<String> entryPoints =
-        converter.mergeAlternatives(
+        flattener.mergeAlternatives(
             options.get("entry_points").alternatives().stream()
                 .map(value ->
                     value instanceof SetupPyExpressionValue.StringValue(String text)
                         ? PartiallyKnownList.of(EntryPoints.parseLeniently(text).toList())
-                        : converter.flatMapEntries(
+                        : flattener.flatMapEntries(
                             value,
                             (group, lines) ->
-                                converter
+                                flattener
                                     .flattenToStrings(lines)
                                     .flatMap(text ->
                                         EntryPoints.parseLeniently("[" + group + "]\n" + text))))
@@ -222,9 +222,9 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   /// that it refers to.
   private static PartiallyKnownList<DeclaredRequirement> readRequirements(
       ProjectFileReader projectFiles, SetupPyExpressionValue value) {
-    SetupPyValueToListConverter converter = new SetupPyValueToListConverter(projectFiles);
+    SetupPyArgumentFlattener flattener = new SetupPyArgumentFlattener(projectFiles);
     PartiallyKnownList<DeclaredRequirement> requirements =
-        converter.flattenToStrings(value).flatMap(DeclaredRequirement::parseRequirementsFile);
+        flattener.flattenToStrings(value).flatMap(DeclaredRequirement::parseRequirementsFile);
     if (!requirements.mayHaveUnknownItems()
         && requirements.possibleItems().stream().allMatch(DeclaredRequirement::isValid)) {
       return requirements;
@@ -232,7 +232,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
     return requirements
         .plus(PartiallyKnownList.unknown())
         .plus(
-            PartiallyKnownList.of(converter.collectReachableStrings(value))
+            PartiallyKnownList.of(flattener.collectReachableStrings(value))
                 .asUncertain()
                 .flatMap(text ->
                     DeclaredRequirement.parseRequirementsFile(

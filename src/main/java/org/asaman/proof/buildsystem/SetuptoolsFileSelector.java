@@ -25,8 +25,8 @@ final class SetuptoolsFileSelector {
   private final BuildSimulationContext context;
   private final ProjectFileReader projectFiles;
   private final PredictedWheelContents predictedContents;
-  private final MergedSetuptoolsOptions options;
-  private final SetupPyValueToListConverter converter;
+  private final SetuptoolsProjectOptions options;
+  private final SetupPyArgumentFlattener converter;
   private final boolean hasCustomCommands;
   private final Map<String, String> packageDirs;
 
@@ -35,13 +35,13 @@ final class SetuptoolsFileSelector {
   private final Set<String> optionalPackages = new HashSet<>();
 
   SetuptoolsFileSelector(
-      BuildSimulationContext context, MergedSetuptoolsOptions options, boolean hasCustomCommands) {
+      BuildSimulationContext context, SetuptoolsProjectOptions options, boolean hasCustomCommands) {
     this.hasCustomCommands = hasCustomCommands;
     this.context = context;
     this.options = options;
     projectFiles = context.projectFiles();
     predictedContents = context.predictedContents();
-    converter = new SetupPyValueToListConverter(projectFiles);
+    converter = new SetupPyArgumentFlattener(projectFiles);
     packageDirs = new HashMap<>(options.discoveredPackageDirs);
   }
 
@@ -125,14 +125,14 @@ final class SetuptoolsFileSelector {
 
   private void addConventionalPackages() {
     if (packageDirs.containsKey("")) {
-      DefaultLayoutPackageFinder.addDiscoveredPackages(
+      PythonPackageAutoDiscovery.addDiscoveredPackages(
           context, List.of(ArchiveMemberPaths.normalize(packageDirs.get(""))));
     } else {
-      DefaultLayoutPackageFinder.addDiscoveredPackages(context);
+      PythonPackageAutoDiscovery.addDiscoveredPackages(context);
     }
     packageDirs.forEach((name, path) -> {
       if (!name.isEmpty()) {
-        DefaultLayoutPackageFinder.addModuleOrPackage(context, path, name.replace('.', '/'), false);
+        PythonPackageAutoDiscovery.addModuleOrPackage(context, path, name.replace('.', '/'), false);
       }
     });
   }

@@ -11,7 +11,7 @@ final class UnknownBuildBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
     context.buildScripts().addEntryScript("setup.py");
-    DefaultLayoutPackageFinder.addDiscoveredPackages(context);
+    PythonPackageAutoDiscovery.addDiscoveredPackages(context);
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
   }

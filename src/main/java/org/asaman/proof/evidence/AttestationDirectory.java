@@ -66,29 +66,29 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
   /// rebuild's result, also adds or removes the attestation that the wheel passed verification.
   ///
   /// @param recipe the inputs and settings of the rebuild
-  public void addRebuildProvenance(
+  public void recordRebuild(
       RebuildRecipe recipe,
       RebuiltWheelInfo rebuiltWheel,
-      SlsaProvenance.PublishedWheelComparison publishedWheel,
+      SlsaProvenance.PublishedWheelComparison comparison,
       Optional<TrustedBuilderResults> otherBuilderResults) {
-    WheelName wheel = WheelName.parse(publishedWheel.fileName());
+    WheelName wheel = WheelName.parse(comparison.fileName());
     String path =
         attestationPath(
             wheel, SlsaProvenance.BuildType.REBUILD.label, author.shortId(), author.fileSuffix());
     String text =
         author.serialize(
-            SlsaProvenance.createRebuildStatement(recipe, rebuiltWheel, publishedWheel, author));
+            SlsaProvenance.createRebuildStatement(recipe, rebuiltWheel, comparison, author));
     write(path, text);
     TrustedBuilderResults.AttestationStoreFile localProvenance =
         new TrustedBuilderResults.AttestationStoreFile(path, Digest.ofUtf8(text).hash());
-    if (publishedWheel.result().compareTo(WheelMatchLevel.EQUIVALENT) <= 0) {
-      addVerificationSummary(
+    if (comparison.result().compareTo(WheelMatchLevel.EQUIVALENT) <= 0) {
+      updateVerificationSummary(
           wheel,
-          publishedWheel.sha256(),
-          Optional.of(publishedWheel.result()),
+          comparison.sha256(),
+          Optional.of(comparison.result()),
           Optional.of(localProvenance),
           otherBuilderResults,
-          publishedWheel.repositoryCheck());
+          comparison.repositoryCheck());
     } else {
       deleteVerificationSummary(wheel);
     }
@@ -117,14 +117,14 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
   /// if `repositoryCheck` did not succeed.
   ///
   /// @param rebuildResult the result of the local rebuild, if there was one
-  /// @param localProvenance the provenance file of that rebuild
+  /// @param rebuildAttestation the provenance file of that rebuild
   /// @param repositoryCheck the result of comparing the release with its Git repository, if that
   ///   was done
-  public void addVerificationSummary(
+  public void updateVerificationSummary(
       WheelName wheel,
       String sha256,
       Optional<WheelMatchLevel> rebuildResult,
-      Optional<TrustedBuilderResults.AttestationStoreFile> localProvenance,
+      Optional<TrustedBuilderResults.AttestationStoreFile> rebuildAttestation,
       Optional<TrustedBuilderResults> otherBuilderResults,
       Optional<GitRepositoryCheckResult> repositoryCheck) {
     if (repositoryCheck
@@ -138,7 +138,7 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
             wheel,
             sha256,
             rebuildResult,
-            localProvenance,
+            rebuildAttestation,
             otherBuilderResults,
             repositoryCheck,
             author);

@@ -42,17 +42,17 @@ import org.asaman.proof.result.WheelMatchLevel;
 /// Downloads and validates attestations: signed build results from third-party builders that the
 /// user trusts.
 ///
-/// @param requiredLevel how closely a builder's wheel must match the wheel being verified
-/// @param checksMachineCode true to accept a builder's proof that differing machine code is
-///   equivalent
+/// @param requiredMatchLevel how closely a builder's wheel must match the wheel being verified
+/// @param acceptsEquivalentMachineCode true to accept a builder's proof that differing machine code
+///   is equivalent
 /// @param attestationSink receives the bytes of valid attestations, so that they can be republished
 /// @param unreachableBuilders collects the names of builders to skip after a failed download
 /// @param buildersWithAttestations collects the names of builders that returned at least one
 ///   attestation
 public record TrustedAttestationFetcher(
     TrustedBuildersConfig trustConfig,
-    WheelMatchLevel requiredLevel,
-    boolean checksMachineCode,
+    WheelMatchLevel requiredMatchLevel,
+    boolean acceptsEquivalentMachineCode,
     VerificationStrictness strictness,
     PackageIndexClient indexClient,
     Consumer<byte[]> attestationSink,
@@ -61,13 +61,13 @@ public record TrustedAttestationFetcher(
     ProgressListener listener) {
   public TrustedAttestationFetcher(
       TrustedBuildersConfig trustConfig,
-      WheelMatchLevel requiredLevel,
+      WheelMatchLevel requiredMatchLevel,
       PackageIndexClient indexClient,
       Consumer<byte[]> attestationSink,
       ProgressListener listener) {
     this(
         trustConfig,
-        requiredLevel,
+        requiredMatchLevel,
         false,
         VerificationStrictness.NOTES_FAIL,
         indexClient,
@@ -78,11 +78,11 @@ public record TrustedAttestationFetcher(
   }
 
   public TrustedAttestationFetcher withCheckOptions(
-      boolean checksMachineCode, VerificationStrictness newStrictness) {
+      boolean acceptsEquivalentMachineCode, VerificationStrictness newStrictness) {
     return new TrustedAttestationFetcher(
         trustConfig,
-        requiredLevel,
-        checksMachineCode,
+        requiredMatchLevel,
+        acceptsEquivalentMachineCode,
         newStrictness,
         indexClient,
         attestationSink,
@@ -112,12 +112,12 @@ public record TrustedAttestationFetcher(
 
   /// An attestation's claim that machine code is equivalent is trusted only from this version of
   /// asaman's verification rules onwards. Older versions made that claim wrongly in some cases.
-  private static final int MIN_RULES_FOR_MACHINE_CODE = 9;
+  private static final int MIN_RULES_VERSION_FOR_MACHINE_CODE = 9;
 
   /// If the user has not locked the build dependencies, an attestation must use at least this
   /// version of asaman's verification rules. Older versions let the wheel's producer choose the
   /// build dependencies, even malicious ones.
-  private static final int MIN_RULES_FOR_UNLOCKED_BUILD = 10;
+  private static final int MIN_RULES_VERSION_WITHOUT_LOCK = 10;
 
   /// Identifies the wheel to fetch attestations for, and the inputs that the wheel must have been
   /// built from.
@@ -155,13 +155,13 @@ public record TrustedAttestationFetcher(
                     wheel.sha256(),
                     wheel.source().orElseThrow(),
                     Optional.empty())))
-        .orElse(new TrustedBuilderResults(trustConfig.quorum(), requiredLevel, List.of()));
+        .orElse(new TrustedBuilderResults(trustConfig.quorum(), requiredMatchLevel, List.of()));
   }
 
   public TrustedBuilderResults collectBuilderResults(WheelQuery query) {
     return new TrustedBuilderResults(
         trustConfig.quorum(),
-        requiredLevel,
+        requiredMatchLevel,
         trustConfig.builders().stream()
             .filter(builder -> builder.isTrustedFor(query.wheel().name()))
             .filter(builder ->
@@ -310,7 +310,8 @@ public record TrustedAttestationFetcher(
                   && !VerificationStrictness.NOTES_FAIL.trustsRulesVersion(
                       comparison.rulesVersion()));
       result =
-          checksMachineCode && comparison.rulesVersion() >= MIN_RULES_FOR_MACHINE_CODE
+          acceptsEquivalentMachineCode
+                  && comparison.rulesVersion() >= MIN_RULES_VERSION_FOR_MACHINE_CODE
               ? attestedLevel
               : attestedLevel.withoutMachineCodeProof();
       String summary =
@@ -375,7 +376,7 @@ public record TrustedAttestationFetcher(
             .isPresent(),
         AttestationRejectionReason.SETTINGS);
     rejectUnless(
-        provenance.rulesVersion() >= MIN_RULES_FOR_UNLOCKED_BUILD
+        provenance.rulesVersion() >= MIN_RULES_VERSION_WITHOUT_LOCK
             || expectedInputs.lockedPins().isPresent(),
         AttestationRejectionReason.RECORD_ALONE);
   }

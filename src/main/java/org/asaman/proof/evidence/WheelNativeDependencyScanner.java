@@ -296,12 +296,12 @@ final class WheelNativeDependencyScanner {
 
   /// Adds a shared library file from the wheel to the SBOM.
   ///
-  /// @param bundledLibrary the build's record of where the library was copied from, if any
+  /// @param libraryOrigin the build's record of where the library was copied from, if any
   /// @param declaredLibraries the libraries already listed for the wheel, which are not added again
   private void addBundledLibrary(
       ZipArchive archive,
       ZipMember member,
-      Optional<BuildRecord.Graft> bundledLibrary,
+      Optional<BuildRecord.Graft> libraryOrigin,
       List<SbomComponent> declaredLibraries)
       throws IOException {
     byte[] content = readForScanning(archive, member);
@@ -323,7 +323,7 @@ final class WheelNativeDependencyScanner {
     // Take the version from the system package that supplied the library, or else from strings in
     // the file.
     SbomComponent library =
-        bundledLibrary
+        libraryOrigin
             .flatMap(BuildRecord.Graft::owner)
             .map(systemPackage ->
                 enrichComponent(

@@ -45,13 +45,13 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.result.DependencyToVerify;
-import org.asaman.proof.result.LoosenedSettingsReport;
 import org.asaman.proof.result.LoosenedVerificationSetting;
+import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 
 /// Reads the earlier versions of the lock and requirements files for `verify --since`. If a file
 /// cannot be compared reliably, all of its dependencies count as new.
 public final class BaselineLockFileReader {
-  private final EarlierLockFileRevision baseline;
+  private final LockFileBaseline baseline;
   private final PythonInterpreter python;
   private final GroupAndExtraSelection commandLineSelection;
   private final Set<Release> otherPlatformReleases;
@@ -66,7 +66,7 @@ public final class BaselineLockFileReader {
   /// @param otherPlatformReleases the releases in the current lock files that are installed only on
   ///   other platforms
   public BaselineLockFileReader(
-      EarlierLockFileRevision baseline,
+      LockFileBaseline baseline,
       PythonInterpreter python,
       GroupAndExtraSelection commandLineSelection,
       Set<Release> otherPlatformReleases,
@@ -92,7 +92,7 @@ public final class BaselineLockFileReader {
                 .resolveSibling("")
                 .toRealPath()
                 .resolve(String.valueOf(absolutePath.getFileName()));
-        EarlierLockFileRevision.FileSnapshot snapshot =
+        LockFileBaseline.FileSnapshot snapshot =
             baseline.extractAtMergeBase(
                 currentFile, scratch.path().toRealPath(), deduplicatingListener);
         List<DependencyToVerify> inputBaseline =
@@ -124,7 +124,7 @@ public final class BaselineLockFileReader {
     }
     baselineDependencies.removeIf(dependency -> releasesToRecheck.contains(dependency.release()));
     return new LockFileChangeDetector(
-        new LoosenedSettingsReport(baseline.reference(), List.copyOf(loosenedSettings)),
+        new LoosenedVerificationSettingsReport(baseline.reference(), List.copyOf(loosenedSettings)),
         baselineDependencies,
         baselineLines,
         baselineDirectLines);
@@ -176,7 +176,7 @@ public final class BaselineLockFileReader {
   private List<DependencyToVerify> readBaselineFromRevision(
       InterpreterFilteredRequirements input,
       Path currentFile,
-      EarlierLockFileRevision.FileSnapshot snapshot)
+      LockFileBaseline.FileSnapshot snapshot)
       throws IOException {
     ProjectConfig currentConfig =
         UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(currentFile));
@@ -233,7 +233,7 @@ public final class BaselineLockFileReader {
   private ProjectSettingsComparer compareSettings(
       ProjectConfig baselineConfig,
       ProjectConfig currentConfig,
-      EarlierLockFileRevision.FileSnapshot snapshot) {
+      LockFileBaseline.FileSnapshot snapshot) {
     Path file =
         Path.of(
             currentConfig.file().isEmpty()
@@ -279,14 +279,14 @@ public final class BaselineLockFileReader {
         : input;
   }
 
-  /// Returns true if the current lock files install the release in `baselineLine` only on other
-  /// platforms.
+  /// Returns true if the current lock files install the release in `earlierRequirement` only on
+  /// other platforms.
   ///
-  /// @param baselineLine a requirement from the earlier lock file
-  private boolean isStillForOtherPlatform(RequirementLine baselineLine) {
+  /// @param earlierRequirement a requirement from the earlier lock file
+  private boolean isStillForOtherPlatform(RequirementLine earlierRequirement) {
     // A package that now applies to this platform counts as new, because it could not be rebuilt
     // here before.
-    return DependencyToVerify.of(baselineLine)
+    return DependencyToVerify.of(earlierRequirement)
         .filter(dependency -> otherPlatformReleases.contains(dependency.release()))
         .isPresent();
   }
@@ -386,7 +386,7 @@ public final class BaselineLockFileReader {
 
   private List<DependencyToVerify> warnBaselineUnreadable(
       InterpreterFilteredRequirements input,
-      EarlierLockFileRevision.FileSnapshot snapshot,
+      LockFileBaseline.FileSnapshot snapshot,
       AsamanException cause) {
     return treatAllAsNew(
         input,

@@ -78,7 +78,7 @@ public record InstallableWheelFinder(
       List<UnavailableDistributionFile> missing,
       Map<String, String> yanked) {
     /// Returns a copy in which every wheel is marked as skipped because of `no-binary`.
-    public WheelSelection withoutWheels() {
+    public WheelSelection withAllWheelsSkipped() {
       return new WheelSelection(
           List.of(),
           Stream.concat(
@@ -243,7 +243,7 @@ public record InstallableWheelFinder(
     // Download the remaining wheels, which will not be verified, only until every locked hash is
     // matched to a file.
     List<Hash> unmatchedHashes =
-        new ArrayList<>(LockFileHashCheck.findUnmatchedHashes(dependency, files));
+        new ArrayList<>(LockFileHashCheck.findUnmatchedBareHashes(dependency, files));
     for (int i = 0; i < files.size() && !unmatchedHashes.isEmpty(); i++) {
       if (files.get(i).mayHaveAnyHash(unmatchedHashes)) {
         files.set(i, withComputedHashes(files.get(i), dependency));
@@ -272,16 +272,17 @@ public record InstallableWheelFinder(
   }
 
   /// Returns the files that belong to the release, including local versions: `==1.0` also matches
-  /// `1.0+local`. Throws if `files` is empty.
-  private List<DistributionFile> filterByRelease(Release release, List<DistributionFile> files) {
-    if (files.isEmpty()) {
+  /// `1.0+local`. Throws if `projectFiles` is empty.
+  private List<DistributionFile> filterByRelease(
+      Release release, List<DistributionFile> projectFiles) {
+    if (projectFiles.isEmpty()) {
       throw AsamanException.notFound(
           release.name().value(),
           "in the index",
           Hint.of("check its name and which index is configured"));
     }
     VersionSpecifierSet specifier = VersionSpecifierSet.pinnedTo(release.version());
-    return files.stream()
+    return projectFiles.stream()
         .filter(file ->
             InstallableWheelNameMatcher.parseVersion(file, release.name())
                 .filter(specifier::contains)

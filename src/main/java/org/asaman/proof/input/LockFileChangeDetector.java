@@ -13,7 +13,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.result.DependencyToVerify;
-import org.asaman.proof.result.LoosenedSettingsReport;
+import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 
 /// Decides which dependencies `verify --since` can skip because they are unchanged from an earlier
 /// lock file, the baseline. A requirement without hashes is compared by version.
@@ -25,7 +25,7 @@ import org.asaman.proof.result.LoosenedSettingsReport;
 ///   version
 /// @param skippableUrlLines a Git or URL dependency is skipped if it matches one of these
 public record LockFileChangeDetector(
-    LoosenedSettingsReport loosenedSettings,
+    LoosenedVerificationSettingsReport loosenedSettings,
     List<DependencyToVerify> skippableDependencies,
     List<RequirementLine> baselineLines,
     List<RequirementLine> skippableUrlLines) {

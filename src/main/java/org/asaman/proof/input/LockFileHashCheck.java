@@ -69,7 +69,7 @@ record LockFileHashCheck(
             new UnavailableDistributionFile(name, lockedHashes, unconfiguredIndex));
       }
     }
-    List<Hash> unmatchedHashes = findUnmatchedHashes(dependency, indexFiles);
+    List<Hash> unmatchedHashes = findUnmatchedBareHashes(dependency, indexFiles);
     if (!unmatchedHashes.isEmpty()) {
       if (unconfiguredIndex.isEmpty()
           && (hasOnlyUnlockedFiles(indexFiles, dependency)
@@ -114,7 +114,7 @@ record LockFileHashCheck(
 
   /// Returns the dependency's locked hashes that match none of `files`. Considers only hashes that
   /// are locked without a file name, as in `requirements.txt`.
-  static List<Hash> findUnmatchedHashes(
+  static List<Hash> findUnmatchedBareHashes(
       DependencyToVerify dependency, List<DistributionFile> files) {
     Set<Hash> matchedHashes = new HashSet<>();
     files.forEach(file -> matchedHashes.addAll(file.hashes()));

@@ -84,7 +84,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
       case WheelToVerify.Published published -> findByHashes(published);
       case WheelToVerify.OnDisk onDisk ->
           onDisk
-              .sdist()
+              .unpublishedSdist()
               .map(sdist ->
                   new WheelAndSdist(
                       Optional.of(UnpublishedSdistFinder.importLocalFile(onDisk.path(), store)),
@@ -184,7 +184,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
   /// Returns the SHA-256 that a local wheel must have: the hash of the published wheel with the
   /// same name. For a release that is not uploaded yet, returns the local file's hash.
   public Optional<String> findExpectedSha256(WheelToVerify.OnDisk wheel) {
-    return wheel.sdist().isPresent()
+    return wheel.unpublishedSdist().isPresent()
         ? Optional.of(wheel.digest().hash())
         : findPublishedSha256(wheel.name());
   }

@@ -67,7 +67,7 @@ public final class VerifyCommandArgumentParser {
   }
 
   /// Selects the lock or requirements files of the project in `directory` for verification.
-  public static VerifyTargets parseProject(Path directory) {
+  public static VerifyTargets findProjectTargets(Path directory) {
     VerifyCommandArgumentParser parser = new VerifyCommandArgumentParser();
     parser.addProject(directory);
     return parser.build();

@@ -49,7 +49,7 @@ public record VerifyTargets(
     List<VirtualEnvironment> environments,
     List<WheelVerificationResult> unverifiableResults,
     List<VerificationScope.SkippedItem> skippedPackages,
-    Optional<EarlierLockFileRevision> baseline,
+    Optional<LockFileBaseline> baseline,
     ResolvedInputs resolvedInputs) {
 
   /// The information gathered from reading the lock and requirements files.
@@ -65,7 +65,7 @@ public record VerifyTargets(
       Set<ProjectName> noBinaryProjects,
       Map<Path, Map<String, List<RequirementLine>>> requirementsByFile,
       Set<Path> readFiles,
-      Optional<LockFileChangeDetector> baselineDiff) {
+      Optional<LockFileChangeDetector> changeDetector) {
     static final ResolvedInputs NONE =
         new ResolvedInputs(Set.of(), Set.of(), Map.of(), Set.of(), Optional.empty());
 
@@ -106,7 +106,7 @@ public record VerifyTargets(
 
   /// Returns a copy that verifies only the dependencies that were added or changed since
   /// `newBaseline`.
-  public VerifyTargets withBaseline(EarlierLockFileRevision newBaseline) {
+  public VerifyTargets withBaseline(LockFileBaseline newBaseline) {
     return new VerifyTargets(
         dependencyFiles,
         pipedFiles,
@@ -207,8 +207,8 @@ public record VerifyTargets(
                 .orElse(true));
   }
 
-  public Optional<LockFileChangeDetector> baselineDiff() {
-    return resolvedInputs.baselineDiff();
+  public Optional<LockFileChangeDetector> changeDetector() {
+    return resolvedInputs.changeDetector();
   }
 
   /// Returns true if the directory is named `dist`, where a project's own sdist and wheels are
@@ -225,13 +225,13 @@ public record VerifyTargets(
     return wheelsAndRecipes.stream()
         .anyMatch(target ->
             target instanceof WheelToVerify.OnDisk file
-                && file.sdist().isPresent()
+                && file.unpublishedSdist().isPresent()
                 && file.name().fileName().equals(wheel.filename())
                 && file.digest().hash().equals(wheel.sha256()));
   }
 
   /// Returns the wheels in this run that asaman built, including those from `asaman sync`.
-  public List<WheelWithBuildRecord> locallyBuiltWheels(SyncCommandFileCheckResults syncResults) {
+  public List<WheelWithBuildRecord> locallyBuiltWheels(SyncOutputValidationResult syncResults) {
     return Stream.concat(
             wheelsWithRecords.stream(),
             syncResults.wheels().stream()

@@ -47,7 +47,7 @@ public final class VerifyTargetsResolver {
       new HashMap<>();
   private final Map<Path, Map<String, List<RequirementLine>>> requirementsByFile = new HashMap<>();
   private final Set<Path> readFiles = new HashSet<>();
-  private Optional<LockFileChangeDetector> baselineDiff = Optional.empty();
+  private Optional<LockFileChangeDetector> changeDetector = Optional.empty();
 
   public VerifyTargetsResolver(VerifyTargets targets) {
     this.targets = targets;
@@ -71,7 +71,11 @@ public final class VerifyTargetsResolver {
         skippedPackages,
         targets.baseline(),
         new VerifyTargets.ResolvedInputs(
-            otherPlatformReleases, noBinaryProjects, requirementsByFile, readFiles, baselineDiff));
+            otherPlatformReleases,
+            noBinaryProjects,
+            requirementsByFile,
+            readFiles,
+            changeDetector));
   }
 
   /// Collects the releases to verify from the lock and requirements files. For a package named on
@@ -163,7 +167,7 @@ public final class VerifyTargetsResolver {
       GroupAndExtraSelection selection,
       DiskCacheStore store,
       ProgressListener listener) {
-    baselineDiff =
+    changeDetector =
         targets
             .baseline()
             .map(baseline ->
@@ -171,8 +175,8 @@ public final class VerifyTargetsResolver {
                         baseline, session.python(), selection, otherPlatformReleases, listener)
                     .compare(session.inputs(), store));
     List<DependencyToVerify> unchangedDependencies =
-        baselineDiff.stream()
-            .flatMap(diff -> dependencies.stream().filter(diff::isUnchanged))
+        changeDetector.stream()
+            .flatMap(detector -> dependencies.stream().filter(detector::isUnchanged))
             .toList();
     dependencies.removeAll(unchangedDependencies);
     if (unchangedDependencies.stream().anyMatch(dependency -> dependency.hashes().isEmpty())) {
@@ -182,7 +186,7 @@ public final class VerifyTargetsResolver {
               "to catch wheels that were uploaded later, run `asaman verify` without `--since`"));
     }
     linesByUnverifiableResult.forEach((result, line) -> {
-      if (baselineDiff.filter(diff -> diff.isUnchanged(line)).isPresent()
+      if (changeDetector.filter(detector -> detector.isUnchanged(line)).isPresent()
           && unverifiableResults.removeIf(result::equals)) {
         skippedPackages.add(
             new VerificationScope.SkippedItem(

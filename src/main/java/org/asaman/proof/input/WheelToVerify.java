@@ -50,8 +50,9 @@ public sealed interface WheelToVerify {
 
   /// A local wheel file, which may differ from the published wheel of the same name.
   ///
-  /// @param sdist the sdist in the same directory; present only if the release is not published yet
-  record OnDisk(Path path, WheelName name, Optional<DistributionFile> sdist)
+  /// @param unpublishedSdist the sdist in the same directory; present only if the release is not
+  ///   published yet
+  record OnDisk(Path path, WheelName name, Optional<DistributionFile> unpublishedSdist)
       implements WheelToVerify {
     public OnDisk(Path path, WheelName name) {
       this(path, name, Optional.empty());

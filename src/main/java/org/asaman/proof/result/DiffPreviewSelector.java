@@ -101,9 +101,9 @@ public final class DiffPreviewSelector {
         finding
             .messageDetail()
             .filter(detail ->
-                detail instanceof FindingMessageDetail.AddedLine
+                detail instanceof VerificationFindingDetail.AddedLine
                     && finding.type() != FindingType.NOT_IN_COMMIT)
-            .map(FindingMessageDetail::text);
+            .map(VerificationFindingDetail::text);
     boolean isUnrecognizedInstalledFile =
         finding.type() == FindingType.INSTALLED_LAUNCHER
             || finding.type() == FindingType.INSTALLED_OWN_FILE;

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.asaman.proof.compare.machinecode.ElfComparisonSide;
 import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
-import org.asaman.proof.compare.machinecode.PublishedOrRebuiltFile;
 
 /// The result of trying to prove that a published binary is equivalent to the rebuilt binary.
 ///
@@ -22,7 +22,7 @@ import org.asaman.proof.compare.machinecode.PublishedOrRebuiltFile;
 public record MachineCodeEquivalenceReport(
     Optional<ElfEquivalenceResult.Cause> cause,
     String where,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PublishedOrRebuiltFile> side,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ElfComparisonSide> side,
     int equal,
     int rewritten,
     int functions,
@@ -63,7 +63,7 @@ public record MachineCodeEquivalenceReport(
   public String describe(String publishedLabel, String rebuiltLabel) {
     String fileLabel =
         side.map(failedSide ->
-                failedSide == PublishedOrRebuiltFile.PUBLISHED ? publishedLabel : rebuiltLabel)
+                failedSide == ElfComparisonSide.PUBLISHED ? publishedLabel : rebuiltLabel)
             .orElse("one of the files");
     List<String> parts = new ArrayList<>();
     if (functions > 0) {

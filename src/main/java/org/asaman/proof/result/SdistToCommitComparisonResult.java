@@ -2,4 +2,4 @@ package org.asaman.proof.result;
 
 /// The result of comparing an sdist with its Git commit.
 public sealed interface SdistToCommitComparisonResult extends VerificationCheckResult
-    permits GitRepositoryCheckResult, CheckNotRunResult {}
+    permits GitRepositoryCheckResult, VerificationNotRunResult {}

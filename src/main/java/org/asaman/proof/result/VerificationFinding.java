@@ -23,7 +23,7 @@ public record VerificationFinding(
     FindingType type,
     FindingCategory category,
     String path,
-    Optional<FindingMessageDetail> messageDetail,
+    Optional<VerificationFindingDetail> messageDetail,
     boolean existsInPublished,
     boolean existsInReference,
     List<ArchiveDifference> differences,
@@ -135,11 +135,11 @@ public record VerificationFinding(
         : this;
   }
 
-  public VerificationFinding withMessageDetail(FindingMessageDetail detail) {
+  public VerificationFinding withMessageDetail(VerificationFindingDetail detail) {
     return withMessageDetail(Optional.of(detail));
   }
 
-  public VerificationFinding withMessageDetail(Optional<FindingMessageDetail> detail) {
+  public VerificationFinding withMessageDetail(Optional<VerificationFindingDetail> detail) {
     return new VerificationFinding(
         type,
         category,

@@ -155,7 +155,7 @@ public final class VerificationMessageFormatter {
           "is malformed, or lists other packages' files, which uninstalling would delete";
       case MISPLACED_FILE ->
           "equals "
-              + finding.messageDetail().map(FindingMessageDetail::text).orElse("a file")
+              + finding.messageDetail().map(VerificationFindingDetail::text).orElse("a file")
               + " of the source distribution, but the project's layout does not install it here";
       case UNEXPECTED_MACHINE_CODE ->
           "is machine code that nothing in the source distribution accounts for";
@@ -165,7 +165,7 @@ public final class VerificationMessageFormatter {
       case MISSING_MODULE -> "is missing, but the source distribution has it";
       case GENERATED_FILE ->
           "does not match what a build generates from "
-              + finding.messageDetail().map(FindingMessageDetail::text).orElse("its input");
+              + finding.messageDetail().map(VerificationFindingDetail::text).orElse("its input");
       case MALFORMED_METADATA -> "is missing or malformed";
       case NOT_IN_COMMIT ->
           "is not in the commit"
@@ -174,7 +174,7 @@ public final class VerificationMessageFormatter {
                   : "");
       case CHANGED_SINCE_COMMIT -> describeChangedFile(finding, "the commit");
       case CHANGED_SINCE_ACCEPTED -> describeChangedFile(finding, "the accepted file");
-      case NEW_IN_UPDATE -> finding.messageDetail().map(FindingMessageDetail::text).orElse("");
+      case NEW_IN_UPDATE -> finding.messageDetail().map(VerificationFindingDetail::text).orElse("");
       case ONLY_IN_COMMIT -> "is missing, but the commit has it";
       case NOT_DECLARED_IN_COMMIT ->
           "differs from what the commit declares" + formatDetailSuffix(finding);
@@ -191,9 +191,9 @@ public final class VerificationMessageFormatter {
       case INSTALLED_PYTHON -> "is not the environment's base Python";
       case INSTALLED_BYTECODE ->
           "is not the bytecode of "
-              + finding.messageDetail().map(FindingMessageDetail::text).orElse("its module");
+              + finding.messageDetail().map(VerificationFindingDetail::text).orElse("its module");
       case OTHER_BUILDER -> describeBuilderMismatch(finding);
-      case UNNAMED -> finding.messageDetail().map(FindingMessageDetail::text).orElse("");
+      case UNNAMED -> finding.messageDetail().map(VerificationFindingDetail::text).orElse("");
       case RECORD -> "lists different hashes";
       case ARCHIVE -> describeArchiveDifferences(finding);
     };
@@ -205,7 +205,7 @@ public final class VerificationMessageFormatter {
         ? "is a binary that a rebuild does not produce (it may need a build option)"
         : finding
                 .messageDetail()
-                .filter(FindingMessageDetail.RelatedFilePath.class::isInstance)
+                .filter(VerificationFindingDetail.RelatedFilePath.class::isInstance)
                 .map(sourceFile ->
                     "is not among the files that the source installs, though the source has "
                         + sourceFile.text())
@@ -218,7 +218,7 @@ public final class VerificationMessageFormatter {
   private static String describeChangedMachineCode(VerificationFinding finding) {
     return finding
         .messageDetail()
-        .map(FindingMessageDetail::text)
+        .map(VerificationFindingDetail::text)
         .map(detail ->
             detail.startsWith(UNREADABLE_CODE_PREFIX)
                 ? "differs from the rebuilt file, and " + detail
@@ -243,7 +243,7 @@ public final class VerificationMessageFormatter {
             Collectors.joining(
                 ", ",
                 "is different for the trusted builder "
-                    + finding.messageDetail().map(FindingMessageDetail::text).orElse("")
+                    + finding.messageDetail().map(VerificationFindingDetail::text).orElse("")
                     + " (",
                 ")"));
   }
@@ -264,7 +264,7 @@ public final class VerificationMessageFormatter {
             .findFirst();
     if (finding
         .messageDetail()
-        .filter(FindingMessageDetail.AddedLine.class::isInstance)
+        .filter(VerificationFindingDetail.AddedLine.class::isInstance)
         .filter(line -> !isBinarySnippet(line.text(), differences))
         .isPresent()) {
       return "has a line that is not in "
@@ -344,7 +344,7 @@ public final class VerificationMessageFormatter {
   private static String formatDetailSuffix(VerificationFinding finding) {
     return finding
         .messageDetail()
-        .map(FindingMessageDetail::text)
+        .map(VerificationFindingDetail::text)
         .map(detail -> ": " + detail)
         .orElse("");
   }

@@ -21,7 +21,7 @@ public record VerificationScope(
     List<SkippedItem> skippedItems,
     List<String> skippedGroups,
     boolean hasNoDependencies,
-    Optional<LoosenedSettingsReport> loosenedSettings,
+    Optional<LoosenedVerificationSettingsReport> loosenedSettings,
     Optional<Path> wheelDirectory,
     boolean isQuickCheck) {
   public static final VerificationScope NONE =
@@ -43,7 +43,7 @@ public record VerificationScope(
   }
 
   public VerificationScope withLoosenedSettingsAndQuickMode(
-      Optional<LoosenedSettingsReport> newLoosenedSettings, boolean isQuickMode) {
+      Optional<LoosenedVerificationSettingsReport> newLoosenedSettings, boolean isQuickMode) {
     return new VerificationScope(
         pythonVersion,
         skippedItems,

@@ -8,7 +8,7 @@ import org.asaman.formats.problem.Message;
 
 /// The result of comparing a wheel with its sdist, with or without a rebuild.
 public sealed interface WheelToSdistComparisonResult extends VerificationCheckResult
-    permits RebuildCheckResult, QuickVerificationResult, CheckNotRunResult {
+    permits RebuildCheckResult, QuickVerificationResult, VerificationNotRunResult {
   /// Creates the result of comparing a wheel with its rebuild. A `matchLevel` of `UNKNOWN` means
   /// that the comparison did not run.
   static WheelToSdistComparisonResult of(
@@ -18,7 +18,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
       List<String> remarks,
       List<VerificationFinding> findings) {
     return matchLevel == WheelMatchLevel.UNKNOWN
-        ? new CheckNotRunResult(summary, causes, remarks, findings)
+        ? new VerificationNotRunResult(summary, causes, remarks, findings)
         : new RebuildCheckResult(
             matchLevel,
             summary,
@@ -45,7 +45,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
             ? message.oneLine()
             : VerificationMessageFormatter.toSummary(message);
     return matchLevel == WheelMatchLevel.UNKNOWN
-        ? new CheckNotRunResult(summary, causes, remarks, List.of(), Optional.of(message))
+        ? new VerificationNotRunResult(summary, causes, remarks, List.of(), Optional.of(message))
         : new RebuildCheckResult(
             matchLevel, summary, false, false, causes, remarks, List.of(), Optional.of(message));
   }
@@ -137,6 +137,6 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
   }
 
   default WheelToSdistComparisonResult withFindings(List<VerificationFinding> newFindings) {
-    return new CheckNotRunResult(summary(), causes(), remarks(), newFindings, explanation());
+    return new VerificationNotRunResult(summary(), causes(), remarks(), newFindings, explanation());
   }
 }

@@ -9,8 +9,8 @@ import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
 /// The combined results of all checks on one wheel.
 ///
@@ -33,7 +33,7 @@ public record WheelVerificationResult(
     return new WheelVerificationResult(
         artifact,
         wheelComparison,
-        new CheckNotRunResult(""),
+        new VerificationNotRunResult(""),
         wheelComparison instanceof QuickVerificationResult quickResult
             ? Optional.of(quickResult)
             : Optional.empty(),
@@ -44,7 +44,7 @@ public record WheelVerificationResult(
   }
 
   public static WheelVerificationResult unknown(DistributionFileId artifact, String reason) {
-    return of(artifact, new CheckNotRunResult(reason));
+    return of(artifact, new VerificationNotRunResult(reason));
   }
 
   public static WheelVerificationResult unknown(DistributionFileId artifact, Message reason) {
@@ -59,7 +59,7 @@ public record WheelVerificationResult(
         dependencyLocation.baseUrl().isEmpty() ? List.of() : List.of(dependencyLocation.baseUrl());
     return of(
         DistributionFileId.of(name, version),
-        new CheckNotRunResult(
+        new VerificationNotRunResult(
             "does not come from an index, so it cannot be verified",
             List.of(VerificationResultCause.DIRECT_REFERENCE),
             urls,
@@ -92,7 +92,7 @@ public record WheelVerificationResult(
   /// Returns the result of comparing the wheel with its sdist. If no rebuild was possible, falls
   /// back to the direct comparison of their files.
   public WheelToSdistComparisonResult effectiveWheelComparison() {
-    return wheelComparison instanceof CheckNotRunResult && quickCheck.isPresent()
+    return wheelComparison instanceof VerificationNotRunResult && quickCheck.isPresent()
         ? quickCheck.get()
         : wheelComparison;
   }
@@ -114,7 +114,7 @@ public record WheelVerificationResult(
   /// Returns true if the wheel was compared directly with a commit because the release has no
   /// sdist.
   public boolean isComparedWithCommit() {
-    return wheelComparison instanceof CheckNotRunResult
+    return wheelComparison instanceof VerificationNotRunResult
         && !isAltered()
         && repositoryCheck()
             .flatMap(GitRepositoryCheckResult::comparedFile)
@@ -258,7 +258,7 @@ public record WheelVerificationResult(
 
   /// Returns true if the wheel has the given status in the project's lock files, such as
   /// `NOT_IN_LOCK`.
-  public boolean hasLockStatus(LocalWheelProvenance.LockStatus lockStatus) {
+  public boolean hasLockStatus(BuildInputOrigin.LockStatus lockStatus) {
     return localRebuild
         .provenance()
         .filter(inputs -> inputs.lockStatus() == lockStatus)
@@ -268,10 +268,7 @@ public record WheelVerificationResult(
   /// Returns true if the user built this wheel, as opposed to downloading it from an index.
   public boolean isUsersOwnWheel() {
     return publication.status() == WheelPublicationInfo.Status.NOT_YET
-        || localRebuild
-            .provenance()
-            .filter(LocalWheelProvenance::isForLocallyBuiltWheel)
-            .isPresent();
+        || localRebuild.provenance().filter(BuildInputOrigin::isForLocallyBuiltWheel).isPresent();
   }
 
   /// Creates the failed result for a file written by `asaman sync`, such as a wheel, that does not

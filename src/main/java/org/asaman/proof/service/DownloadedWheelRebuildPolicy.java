@@ -10,9 +10,9 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.proof.evidence.SbomWheelEntry;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
 
@@ -24,8 +24,8 @@ final class DownloadedWheelRebuildPolicy {
   private final Map<String, NativeCodeVerificationExemption> exemptionsByFileName = new HashMap<>();
 
   DownloadedWheelRebuildPolicy(
-      List<WheelsFromSyncCommand.OnlyBinaryWheel> wheels, VerifyOptions options) {
-    for (WheelsFromSyncCommand.OnlyBinaryWheel wheel : wheels) {
+      List<WheelsFromAsamanSync.OnlyBinaryWheel> wheels, VerifyOptions options) {
+    for (WheelsFromAsamanSync.OnlyBinaryWheel wheel : wheels) {
       String fileName = wheel.name().fileName();
       Optional<NativeCodeVerificationExemption> exemption =
           options.mustRebuildAllNativePackages()
@@ -85,7 +85,6 @@ final class DownloadedWheelRebuildPolicy {
         result
             .localRebuild()
             .withProvenance(
-                LocalWheelProvenance.forPublishedWheel(
-                    LocalWheelProvenance.LockStatus.PUBLISHED, sdist)));
+                BuildInputOrigin.forPublishedWheel(BuildInputOrigin.LockStatus.PUBLISHED, sdist)));
   }
 }

@@ -15,17 +15,17 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
 /// Plans the verification of a published wheel that `asaman sync` downloaded instead of building.
 /// The project's lock file determines which wheel and sdist are acceptable.
-record DownloadedWheelVerificationPlanner(WheelsFromSyncCommand.OnlyBinaryWheel wheel) {
+record DownloadedWheelVerificationPlanner(WheelsFromAsamanSync.OnlyBinaryWheel wheel) {
 
   /// Checks the wheel against the lock file's hashes, and returns a plan for the remaining
   /// verification.
@@ -117,8 +117,8 @@ record DownloadedWheelVerificationPlanner(WheelsFromSyncCommand.OnlyBinaryWheel 
                 wheelId(), "has no source distribution, and your settings allow it by its hash")
             .withLocalRebuild(
                 LocalRebuildSummary.NONE.withProvenance(
-                    LocalWheelProvenance.forPublishedWheel(
-                        LocalWheelProvenance.LockStatus.HASH_ONLY, Optional.empty()))));
+                    BuildInputOrigin.forPublishedWheel(
+                        BuildInputOrigin.LockStatus.HASH_ONLY, Optional.empty()))));
   }
 
   private ReleaseVerificationPlan createRejectionPlan(String reason) {

@@ -15,14 +15,14 @@ import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.diff.TextLineComparer;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
-import org.asaman.proof.result.policy.PolicyViolation;
 import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationPolicyViolation;
 
 /// Diffs a flagged file against the version that the user accepted earlier, so that the user needs
 /// to review only the new changes.
@@ -42,14 +42,14 @@ record FileChangesSinceLastReviewFinder(
       return result;
     }
     Map<VerificationFinding, VerificationFinding> replacements = new HashMap<>();
-    Map<String, Optional<ReleaseFilesWithGitBlobIds>> archives = new HashMap<>();
+    Map<String, Optional<SdistOrWheelWithGitBlobIds>> archives = new HashMap<>();
     Function<String, Optional<FileTree>> openArchive =
         filename ->
             archives
                 .computeIfAbsent(filename, _ -> fetchArchive(ProjectName.of(projectName), filename))
-                .map(ReleaseFilesWithGitBlobIds::files);
+                .map(SdistOrWheelWithGitBlobIds::files);
     try {
-      for (PolicyViolation violation :
+      for (VerificationPolicyViolation violation :
           AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
               List.of(policy.evaluate(result)))) {
         if (violation.subject() instanceof AcceptedFinding.File currentFile
@@ -74,7 +74,7 @@ record FileChangesSinceLastReviewFinder(
         }
       }
     } finally {
-      archives.values().forEach(archive -> archive.ifPresent(ReleaseFilesWithGitBlobIds::close));
+      archives.values().forEach(archive -> archive.ifPresent(SdistOrWheelWithGitBlobIds::close));
     }
     return result.mapFindings(findings ->
         findings.stream()
@@ -125,13 +125,13 @@ record FileChangesSinceLastReviewFinder(
         .flatMap(tree::readBytes);
   }
 
-  private Optional<ReleaseFilesWithGitBlobIds> fetchArchive(ProjectName project, String filename) {
+  private Optional<SdistOrWheelWithGitBlobIds> fetchArchive(ProjectName project, String filename) {
     return ExceptionTranslator.tryFind(() ->
         fetcher.index().listFilesUnfiltered(project).stream()
             .filter(file -> file.filename().equals(filename))
             .findFirst()
             .map(file ->
-                ReleaseFilesWithGitBlobIds.read(
+                SdistOrWheelWithGitBlobIds.read(
                     filename,
                     fetcher.store().verifiedPath(fetcher.download(project, file)),
                     fetcher.store())));

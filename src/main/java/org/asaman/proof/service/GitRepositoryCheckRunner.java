@@ -31,7 +31,6 @@ import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
@@ -39,6 +38,7 @@ import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
@@ -88,7 +88,7 @@ final class GitRepositoryCheckRunner {
             .findFirst()
             .orElse(ProjectConfig.NONE);
     rebuilders =
-        options.isQuickCheck() || options.rebuildPolicy() == LocalRebuildPolicy.NEVER
+        options.isQuickCheck() || options.rebuildPolicy() == WhenToRebuildWheelLocally.NEVER
             ? List.of()
             : session.rebuilders();
   }
@@ -116,10 +116,10 @@ final class GitRepositoryCheckRunner {
                   when sdistCheckResult.hasCause(VerificationResultCause.FROM_COMMIT) ->
                   List.of(
                       VerificationFinding.of(FindingType.BROKEN_SDIST, buildComparer.fileName()));
-              case CheckNotRunResult _
+              case VerificationNotRunResult _
                   when !sdistCheckResult.hasCause(VerificationResultCause.NO_SDIST) ->
                   buildComparer.createNotBuiltNote("the wheel was not rebuilt");
-              case CheckNotRunResult _, RebuildCheckResult _ ->
+              case VerificationNotRunResult _, RebuildCheckResult _ ->
                   buildComparer.compare(sdistCheckResult.localRebuild());
             });
       }

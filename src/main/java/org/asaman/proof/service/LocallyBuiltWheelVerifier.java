@@ -33,19 +33,19 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.diff.ArchiveComparer;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
-import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
 import org.asaman.proof.stress.NondeterminismFindingFormatter;
 import org.asaman.proof.stress.WheelReproducibilityResult;
 import org.asaman.proof.stress.WheelReproducibilityVerifier;
@@ -58,8 +58,8 @@ record LocallyBuiltWheelVerifier(
     WheelBuildService buildService,
     PackageIndexClient index,
     Optional<TrustedAttestationFetcher> attestationFetcher,
-    LocalRebuildPolicy rebuildPolicy,
-    IdentityHashMap<WheelRebuildRequest, WheelsFromSyncCommand.LocallyBuiltWheel> syncedWheels,
+    WhenToRebuildWheelLocally rebuildPolicy,
+    IdentityHashMap<WheelRebuildRequest, WheelsFromAsamanSync.LocallyBuiltWheel> syncedWheels,
     ProgressListener listener) {
   private static final Message MISSING_SDIST_MESSAGE =
       Message.of(
@@ -78,7 +78,7 @@ record LocallyBuiltWheelVerifier(
       WheelWithBuildRecord wheel = request.wheel();
       Optional<WheelReproducibilityResult> earlierRebuild =
           Optional.ofNullable(syncedWheels.get(request))
-              .flatMap(WheelsFromSyncCommand.LocallyBuiltWheel::rebuildResult);
+              .flatMap(WheelsFromAsamanSync.LocallyBuiltWheel::rebuildResult);
       Optional<WheelVerificationResult> earlyResult =
           findInputMismatch(request)
               .map(outcome ->
@@ -209,8 +209,8 @@ record LocallyBuiltWheelVerifier(
                 .filter(line -> line.pinsSdist() && line.hashes().contains(sdistHash))
                 .isPresent()
             || (request.isFromIndex() && request.wheel().isSdistOnIndex(index));
-    return rebuildPolicy == LocalRebuildPolicy.NEVER
-            || (rebuildPolicy == LocalRebuildPolicy.MISSING
+    return rebuildPolicy == WhenToRebuildWheelLocally.NEVER
+            || (rebuildPolicy == WhenToRebuildWheelLocally.MISSING
                 && isKnownSdist
                 && builderResults.reachesQuorum())
         ? Optional.of(
@@ -294,7 +294,7 @@ record LocallyBuiltWheelVerifier(
       differencesByMember.forEach((path, differences) ->
           findings.add(
               new VerificationFinding(FindingType.OTHER_BUILDER, path, true, true, differences)
-                  .withMessageDetail(new FindingMessageDetail.BuilderName(builderName))));
+                  .withMessageDetail(new VerificationFindingDetail.BuilderName(builderName))));
       return result.withWheelComparison(result.wheelComparison().withFindings(findings));
     } catch (AsamanException _) {
       return result; // The builder's file is not a valid wheel, so there is nothing to compare.
@@ -338,7 +338,7 @@ record LocallyBuiltWheelVerifier(
           request.wheel(),
           rebuildResult,
           Optional.ofNullable(syncedWheels.get(request))
-              .map(WheelsFromSyncCommand.LocallyBuiltWheel::hints)
+              .map(WheelsFromAsamanSync.LocallyBuiltWheel::hintsIfModified)
               .orElse(List.of()));
     }
     if (rebuildResult.problem().isPresent()) {
@@ -400,19 +400,19 @@ record LocallyBuiltWheelVerifier(
       LocalRebuildSummary rebuildSummary,
       Optional<BuildRecord> rebuildRecord) {
     ExpectedBuildInputs expectedInputs = request.expected();
-    LocalWheelProvenance.LockStatus lockStatus =
+    BuildInputOrigin.LockStatus lockStatus =
         expectedInputs.lockedPins().isPresent()
-            ? LocalWheelProvenance.LockStatus.LOCK
+            ? BuildInputOrigin.LockStatus.LOCK
             : expectedInputs.line().isPresent()
-                ? LocalWheelProvenance.LockStatus.SOURCE_ONLY
+                ? BuildInputOrigin.LockStatus.SOURCE_ONLY
                 : request.inputs().isEmpty()
-                    ? LocalWheelProvenance.LockStatus.NO_LOCK
-                    : LocalWheelProvenance.LockStatus.NOT_IN_LOCK;
+                    ? BuildInputOrigin.LockStatus.NO_LOCK
+                    : BuildInputOrigin.LockStatus.NOT_IN_LOCK;
     return WheelVerificationResult.of(
             DistributionFileId.of(expectedInputs.wheel(), request.wheel().digest().hash()), outcome)
         .withLocalRebuild(
             rebuildSummary.withProvenance(
-                new LocalWheelProvenance(
+                new BuildInputOrigin(
                     lockStatus,
                     expectedInputs.authoritativeFile().toString(),
                     request.wheel().unpinnedOptions(expectedInputs),

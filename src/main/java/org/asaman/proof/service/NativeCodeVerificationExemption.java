@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelTag;
-import org.asaman.proof.check.rules.AllowExpectedNativeBinaryRule;
-import org.asaman.proof.check.rules.NeverLoadedFileDetector;
+import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
+import org.asaman.proof.check.rules.NonRuntimeFileDetector;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
-import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.QuickVerificationResult;
@@ -43,7 +43,7 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
   /// Returns an exemption from verification for the wheel's native binaries. Returns empty unless
   /// the wheel has binaries and the user listed the package in `only-binary`.
   static Optional<NativeCodeVerificationExemption> forWheel(
-      WheelsFromSyncCommand.OnlyBinaryWheel wheel) {
+      WheelsFromAsamanSync.OnlyBinaryWheel wheel) {
     if (!wheel.isNamedInSettings()
         || wheel.name().tags().stream().anyMatch(WheelTag::isAnyPlatform)) {
       return Optional.empty();
@@ -51,7 +51,7 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
     try (WheelFileTree tree = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
       Set<String> binaryPaths =
           tree.paths().stream()
-              .filter(path -> AllowExpectedNativeBinaryRule.isMachineCode(tree, path))
+              .filter(path -> AllowDeclaredNativeBinaryRule.isMachineCode(tree, path))
               .collect(Collectors.toSet());
       return binaryPaths.isEmpty()
           ? Optional.empty()
@@ -112,7 +112,7 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
     }
     return isInPackage
         && finding.executionRisk() == FileExecutionRisk.DATA
-        && (isAdded || NeverLoadedFileDetector.isStubOrCompilerInput(path));
+        && (isAdded || NonRuntimeFileDetector.isStubOrCompilerInput(path));
   }
 
   /// Returns true if a binary outside the wheel's Python packages belongs to the project, judging

@@ -21,7 +21,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.update.NewRiskyBehaviorDetector;
+import org.asaman.proof.check.update.RiskyPackageUpdateDetector;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
@@ -123,7 +123,7 @@ final class PublishedWheelVerificationRunner {
                 targets.dependencies(),
                 dependency ->
                     ReleaseVerificationPlan.forDependency(dependency, this::selectWheels)
-                        .withoutUnchangedWheels(targets.baselineDiff())));
+                        .withoutUnchangedWheels(targets.changeDetector())));
     targets.wheelsAndRecipes().forEach(wheel -> plans.add(ReleaseVerificationPlan.forWheel(wheel)));
     skippedItems.addAll(targets.skippedPackages());
     plans.forEach(plan -> skippedItems.addAll(plan.skippedItems()));
@@ -182,12 +182,12 @@ final class PublishedWheelVerificationRunner {
     InstallableWheelFinder.WheelSelection selection = wheelListCache.selectWheels(dependency);
     return targets.resolvedInputs().noBinaryProjects().contains(dependency.release().name())
             && selection.wheels().stream().allMatch(wheel -> wheel.source().isPresent())
-        ? selection.withoutWheels()
+        ? selection.withAllWheelsSkipped()
         : selection;
   }
 
   private Optional<DependencyToVerify> findBaselineDependency(Release release) {
-    return targets.baselineDiff().flatMap(diff -> diff.findReplacedDependency(release));
+    return targets.changeDetector().flatMap(diff -> diff.findReplacedDependency(release));
   }
 
   /// Returns the results with a finding for each risky capability, such as network access, that a
@@ -195,7 +195,7 @@ final class PublishedWheelVerificationRunner {
   private List<WheelVerificationResult> addNewCapabilityFindings(
       List<ReleaseVerificationPlan> plans, List<WheelVerificationResult> results)
       throws InterruptedException {
-    if (targets.baselineDiff().isEmpty()) {
+    if (targets.changeDetector().isEmpty()) {
       return results;
     }
     Map<String, WheelToVerify.Published> wheels = new HashMap<>();
@@ -216,13 +216,13 @@ final class PublishedWheelVerificationRunner {
                   ? List.of()
                   : findBaselineDependency(wheel.release())
                       .map(baselineDependency ->
-                          new NewRiskyBehaviorDetector(fetcher)
-                              .findNewBehaviors(
+                          new RiskyPackageUpdateDetector(fetcher)
+                              .findNewCapabilities(
                                   wheel,
                                   baselineDependency.release(),
                                   () -> wheelListCache.selectWheels(baselineDependency).wheels()))
                       .orElse(List.of());
-          JvmHeapTrimmer.trim();
+          JvmHeapTrimmer.collectGarbageIfHeapGrew();
           return result.withPublication(
               result
                   .publication()

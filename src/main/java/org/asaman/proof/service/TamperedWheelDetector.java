@@ -12,9 +12,9 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.ArchiveDifference;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -97,6 +97,6 @@ final class TamperedWheelDetector {
         : new VerificationFinding(FindingType.CHANGED_FILE, path, true, true, differences)
             .withMessageDetail(
                 VerificationFinding.findFirstAddedLine(differences)
-                    .map(FindingMessageDetail.AddedLine::new));
+                    .map(VerificationFindingDetail.AddedLine::new));
   }
 }

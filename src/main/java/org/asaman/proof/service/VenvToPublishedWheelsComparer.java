@@ -20,7 +20,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.NormalizedWheelFileList;
-import org.asaman.proof.check.rules.FindingExcerptLoader;
+import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.check.venv.InstalledWheelComparer;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.check.venv.VenvFileVerifier;
@@ -29,12 +29,12 @@ import org.asaman.proof.check.venv.WheelFileHashes;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
@@ -136,7 +136,7 @@ record VenvToPublishedWheelsComparer(
               ? classifyInstalledChanges(
                   wheelResult, fileVerifier.listFindings(release), unownedFileFindings)
               : wheelResult.withWheelComparison(
-                  new CheckNotRunResult(
+                  new VerificationNotRunResult(
                       "has no published wheel to compare its installed files with")));
     }
     for (Release seed : seedWheels.keySet()) {
@@ -289,7 +289,7 @@ record VenvToPublishedWheelsComparer(
     WheelToSdistComparisonResult previousOutcome = wheelResult.wheelComparison();
     List<VerificationFinding> findings =
         new ArrayList<>(
-            FindingExcerptLoader.attachExcerptsFromEnvironment(
+            SuspiciousFileExcerptLoader.attachExcerptsFromEnvironment(
                 changes, environment.sitePackages(), environment.root()));
     String summary = VerificationMessageFormatter.summarizeWorstFinding(findings);
     findings.addAll(

@@ -16,8 +16,8 @@ import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
 
 /// Writes signed attestations for wheel verification results.
 ///
@@ -48,7 +48,7 @@ public record VerificationAttestationWriter(
         builderVotes -> copyBuilderAttestations(builderVotes, attestationDirectory));
     if (rebuildSummary.rebuiltWheel().isPresent()
         && wheelResult.publication().status() == WheelPublicationInfo.Status.PUBLISHED) {
-      attestationDirectory.addRebuildProvenance(
+      attestationDirectory.recordRebuild(
           rebuildSummary.recipe().orElseThrow(),
           rebuildSummary.rebuiltWheel().get(),
           new SlsaProvenance.PublishedWheelComparison(
@@ -72,12 +72,12 @@ public record VerificationAttestationWriter(
     } else if (locallyBuiltWheel.isPresent()) {
       rebuildSummary
           .provenance()
-          .flatMap(LocalWheelProvenance::rebuildRecord)
+          .flatMap(BuildInputOrigin::rebuildRecord)
           .ifPresent(record ->
               attestationDirectory.addBuildProvenance(record, locallyBuiltWheel.get().wheel()));
     } else if (!wheelResult.isAltered()
         && builderResults.filter(TrustedBuilderResults::wasReproducedByOthers).isPresent()) {
-      attestationDirectory.addVerificationSummary(
+      attestationDirectory.updateVerificationSummary(
           artifact.wheelName().orElseThrow(),
           artifact.sha256(),
           Optional.empty(),
@@ -105,8 +105,8 @@ public record VerificationAttestationWriter(
   /// Returns true if the result is for a wheel that was downloaded into the user's wheelhouse
   /// instead of built, as with `only-binary`.
   public boolean isDownloadedWheelInWheelhouse(WheelVerificationResult wheelResult) {
-    return wheelResult.hasLockStatus(LocalWheelProvenance.LockStatus.PUBLISHED)
-        || wheelResult.hasLockStatus(LocalWheelProvenance.LockStatus.HASH_ONLY)
+    return wheelResult.hasLockStatus(BuildInputOrigin.LockStatus.PUBLISHED)
+        || wheelResult.hasLockStatus(BuildInputOrigin.LockStatus.HASH_ONLY)
         || (!locallyBuiltWheels.isEmpty()
             && !wheelResult.artifact().filename().isEmpty()
             && findLocallyBuiltWheel(wheelResult).isEmpty());

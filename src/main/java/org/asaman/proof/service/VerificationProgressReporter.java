@@ -13,7 +13,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
-import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// Reports the status of each release to a [ProgressListener] while verification is running.
 record VerificationProgressReporter(ProgressListener listener, VerificationPolicy policy) {
@@ -23,7 +23,7 @@ record VerificationProgressReporter(ProgressListener listener, VerificationPolic
     results
         .map(policy::evaluate)
         .filter(decision -> decision.fails() && decision.acceptedViolations().findAny().isEmpty())
-        .map(WheelWithPolicyDecisions::result)
+        .map(WheelVerificationVerdict::result)
         .filter(result -> result.wheelComparison().label() == VerificationResultLabel.UNEXPLAINED)
         .findFirst()
         .map(result ->

@@ -29,7 +29,7 @@ public record VerifyOptions(
     boolean checksMachineCode,
     boolean hasExplicitRequireOption,
     int maxBuildAttempts,
-    LocalRebuildPolicy rebuildPolicy,
+    WhenToRebuildWheelLocally rebuildPolicy,
     Optional<TrustedBuildersConfig> trustedBuilders,
     VerificationPolicy policy) {
   public static final int DEFAULT_MAX_BUILD_ATTEMPTS = 24;
@@ -60,7 +60,7 @@ public record VerifyOptions(
         checksMachineCode,
         true,
         DEFAULT_MAX_BUILD_ATTEMPTS,
-        LocalRebuildPolicy.ALWAYS,
+        WhenToRebuildWheelLocally.ALWAYS,
         Optional.empty(),
         policy);
   }

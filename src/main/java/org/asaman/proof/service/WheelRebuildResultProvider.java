@@ -13,7 +13,7 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.proof.check.rebuild.PerReleaseRebuildCache;
 import org.asaman.proof.check.rebuild.RebuildInterpreterSelector;
-import org.asaman.proof.check.rebuild.RebuildingWheelVerifier;
+import org.asaman.proof.check.rebuild.WheelRebuildVerifier;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
@@ -30,10 +30,10 @@ import org.asaman.proof.service.cache.WheelRebuildResultCache;
 /// Obtains a wheel's rebuild result from trusted builders' attestations, from the local cache, or
 /// by rebuilding the wheel.
 record WheelRebuildResultProvider(
-    RebuildingWheelVerifier rebuildVerifier,
+    WheelRebuildVerifier rebuildVerifier,
     WheelRebuildResultCache cache,
     Optional<TrustedAttestationFetcher> attestationFetcher,
-    LocalRebuildPolicy rebuildPolicy,
+    WhenToRebuildWheelLocally rebuildPolicy,
     Map<WheelToVerify, Lazy<TrustedBuilderResults>> builderResultCache) {
   static WheelRebuildResultProvider create(
       WheelBuildService.RebuildSession session,
@@ -63,7 +63,7 @@ record WheelRebuildResultProvider(
                 .toString()
             + defaultRebuilder.requestedCutoff().map(date -> " as of " + date).orElse("");
     return new WheelRebuildResultProvider(
-        new RebuildingWheelVerifier(
+        new WheelRebuildVerifier(
             fetcher.store(),
             fetcher,
             new RebuildInterpreterSelector(session.rebuilders()),
@@ -86,8 +86,8 @@ record WheelRebuildResultProvider(
         new ConcurrentHashMap<>());
   }
 
-  /// Returns the wheel's rebuild result, and rebuilds locally if the [LocalRebuildPolicy] requires
-  /// it.
+  /// Returns the wheel's rebuild result, and rebuilds locally if the [WhenToRebuildWheelLocally]
+  /// requires it.
   ///
   /// @param quickCheck the result of comparing the wheel's files with the sdist, which helps to
   ///   avoid needless build attempts
@@ -109,7 +109,7 @@ record WheelRebuildResultProvider(
                   rebuildVerifier.fetcher().findPublisher(published.get().name()),
                   Optional.empty()));
     }
-    return rebuildPolicy == LocalRebuildPolicy.NEVER
+    return rebuildPolicy == WhenToRebuildWheelLocally.NEVER
         ? rebuildVerifier.withoutBuilds().rebuildAndCompare(wheel, releaseCache, Set.of())
         : rebuildUnlessCached(wheel, releaseCache, quickCheck)
             .withBuilderAndLocalResults(builderResults.get());
@@ -168,8 +168,8 @@ record WheelRebuildResultProvider(
   }
 
   private boolean shouldSkipLocalRebuild(TrustedBuilderResults builderResults) {
-    return rebuildPolicy == LocalRebuildPolicy.NEVER
-        || (rebuildPolicy == LocalRebuildPolicy.MISSING
+    return rebuildPolicy == WhenToRebuildWheelLocally.NEVER
+        || (rebuildPolicy == WhenToRebuildWheelLocally.MISSING
             && builderResults.reachesQuorum()
             && !(rebuildVerifier.checksMachineCode()
                 && builderResults.quorumMatchLevel() == WheelMatchLevel.COMPILED));

@@ -31,7 +31,7 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.service.cache.QuickCheckResultCache;
+import org.asaman.proof.service.cache.WheelToSdistComparisonCache;
 
 /// Downloads wheels and compares their files with their sdists, without running a build. Implements
 /// `asaman verify --quick`.
@@ -42,13 +42,13 @@ final class WheelToSdistQuickCheck {
 
   private final PublishedDistributionFetcher fetcher;
   private final DiskCacheStore store;
-  private final QuickCheckResultCache cache;
+  private final WheelToSdistComparisonCache cache;
   private final Semaphore comparisonPermits = new Semaphore(MAX_CONCURRENT_COMPARISONS);
 
   WheelToSdistQuickCheck(PublishedDistributionFetcher fetcher, String asamanVersion) {
     this.fetcher = fetcher;
     this.store = fetcher.store();
-    this.cache = new QuickCheckResultCache(store, asamanVersion);
+    this.cache = new WheelToSdistComparisonCache(store, asamanVersion);
   }
 
   private record FetchedSdist(String filename, Digest digest) {}

@@ -124,7 +124,7 @@ record WheelVerificationPipeline(
           quickCheck
               .check(pendingWheelsByPlan.get(i))
               .forEach((wheel, result) -> quickResults.put(wheel, adjustQuickResult.apply(result)));
-          JvmHeapTrimmer.trim();
+          JvmHeapTrimmer.collectGarbageIfHeapGrew();
           return plans.get(i);
         };
 

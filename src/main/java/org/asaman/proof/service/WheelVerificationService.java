@@ -40,11 +40,11 @@ import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.PublishedDistributionFetcher;
-import org.asaman.proof.input.SyncCommandFileCheckResults;
+import org.asaman.proof.input.SyncOutputValidationResult;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.VerifyTargetsResolver;
 import org.asaman.proof.input.WheelToVerify;
-import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
@@ -53,7 +53,7 @@ import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
 
@@ -70,7 +70,7 @@ public record WheelVerificationService(
   ///
   /// @param syncOutput further wheels to verify, written by `asaman sync`, and the failures already
   ///   found in its output
-  public ResultWithTargets verify(VerifyTargets targets, SyncCommandFileCheckResults syncOutput)
+  public ResultWithTargets verify(VerifyTargets targets, SyncOutputValidationResult syncOutput)
       throws InterruptedException {
     validateOptions(targets, syncOutput);
     BuildRequest request = options.buildRequest();
@@ -89,7 +89,7 @@ public record WheelVerificationService(
     }
     if (targets.needsIndex()) {
       if (!options.isQuickCheck()
-          && (options.rebuildPolicy() == LocalRebuildPolicy.ALWAYS
+          && (options.rebuildPolicy() == WhenToRebuildWheelLocally.ALWAYS
               || options.trustedBuilders().isEmpty())) {
         buildService.requireSandbox(request);
       }
@@ -111,7 +111,7 @@ public record WheelVerificationService(
             runner
                 .computeCoverage(session.inputs(), results)
                 .withLoosenedSettingsAndQuickMode(
-                    targets.baselineDiff().map(LockFileChangeDetector::loosenedSettings),
+                    targets.changeDetector().map(LockFileChangeDetector::loosenedSettings),
                     options.isQuickCheck());
       }
     }
@@ -124,7 +124,7 @@ public record WheelVerificationService(
         options.policy().evaluate(deduplicateResults(results), coverage), targets);
   }
 
-  private void validateOptions(VerifyTargets targets, SyncCommandFileCheckResults syncOutput) {
+  private void validateOptions(VerifyTargets targets, SyncOutputValidationResult syncOutput) {
     throwUsageIf(
         options.isQuickCheck()
             && (!targets.wheelsWithRecords().isEmpty()
@@ -148,7 +148,7 @@ public record WheelVerificationService(
 
   private List<WheelVerificationResult> verifyLocallyBuiltWheels(
       VerifyTargets targets,
-      SyncCommandFileCheckResults syncOutput,
+      SyncOutputValidationResult syncOutput,
       Supplier<ExpectedBuildInputsFinder> expectedInputsFinder)
       throws InterruptedException {
     List<WheelVerificationResult> results = new ArrayList<>();
@@ -159,7 +159,7 @@ public record WheelVerificationService(
               .verifyWheelsWithBuildRecord(
                   targets.wheelsWithRecords(), expectedInputsFinder.get()));
     }
-    for (WheelsFromSyncCommand wheels : syncOutput.wheels()) {
+    for (WheelsFromAsamanSync wheels : syncOutput.wheels()) {
       results.addAll(
           new WheelVerificationService(
                   buildService, options, WheelBuildService.deduplicateMessages(listener))
@@ -181,7 +181,7 @@ public record WheelVerificationService(
     return resolver.build();
   }
 
-  private List<WheelVerificationResult> verifySyncedWheels(WheelsFromSyncCommand wheels)
+  private List<WheelVerificationResult> verifySyncedWheels(WheelsFromAsamanSync wheels)
       throws InterruptedException {
     DownloadedWheelRebuildPolicy onlyBinarySelector =
         new DownloadedWheelRebuildPolicy(wheels.publishedWheels(), options);
@@ -191,12 +191,13 @@ public record WheelVerificationService(
         VerificationPythonFinder.Scope.allIf(
             options.policy().requiresRepository() || onlyBinarySelector.needsAnyRebuild());
     try (WheelBuildService.RebuildSession session =
-        buildService.openRebuildSession(wheels.request(), wheels.input(), pythonScope, listener)) {
+        buildService.openRebuildSession(
+            wheels.buildRequest(), wheels.input(), pythonScope, listener)) {
       InstallableWheelFinder wheelFinder = createWheelFinder(session);
       List<ReleaseVerificationPlan> plans = new ArrayList<>();
-      IdentityHashMap<WheelRebuildRequest, WheelsFromSyncCommand.LocallyBuiltWheel>
+      IdentityHashMap<WheelRebuildRequest, WheelsFromAsamanSync.LocallyBuiltWheel>
           builtWheelsByRequest = new IdentityHashMap<>();
-      for (WheelsFromSyncCommand.LocallyBuiltWheel wheel : wheels.builtWheels()) {
+      for (WheelsFromAsamanSync.LocallyBuiltWheel wheel : wheels.builtWheels()) {
         plans.add(ReleaseVerificationPlan.forRebuildRequest(wheel.rebuildRequest()));
         builtWheelsByRequest.put(wheel.rebuildRequest(), wheel);
       }
@@ -228,11 +229,14 @@ public record WheelVerificationService(
 
   /// Compares the published wheels that `asaman sync` downloaded with their sdists, as `asaman
   /// verify --quick` does.
-  public List<WheelWithPolicyDecisions> quickCheckPublishedWheels(WheelsFromSyncCommand wheels)
+  public List<WheelVerificationVerdict> quickCheckPublishedWheels(WheelsFromAsamanSync wheels)
       throws InterruptedException {
     try (WheelBuildService.RebuildSession session =
         buildService.openRebuildSession(
-            wheels.request(), wheels.input(), VerificationPythonFinder.Scope.TARGET, listener)) {
+            wheels.buildRequest(),
+            wheels.input(),
+            VerificationPythonFinder.Scope.TARGET,
+            listener)) {
       InstallableWheelFinder wheelFinder = createWheelFinder(session);
       List<ReleaseVerificationPlan> plans =
           ParallelTasks.mapIo(
@@ -421,7 +425,7 @@ public record WheelVerificationService(
 
   private WheelVerificationPipeline createPipeline(
       WheelBuildService.RebuildSession session,
-      IdentityHashMap<WheelRebuildRequest, WheelsFromSyncCommand.LocallyBuiltWheel>
+      IdentityHashMap<WheelRebuildRequest, WheelsFromAsamanSync.LocallyBuiltWheel>
           builtWheelsByRequest) {
     PublishedDistributionFetcher fetcher =
         new PublishedDistributionFetcher(buildService.store(), session.index());

@@ -14,7 +14,7 @@ import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 
 /// A wheel in the user's wheelhouse that has no `.build.json` file. asaman writes that file for
 /// every wheel it builds, so this wheel is assumed to come from the index.
@@ -65,17 +65,16 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
   /// Returns a copy of this wheel's result that records, for the report, whether the lock file
   /// lists the package. Results of other wheels are returned unchanged.
   WheelVerificationResult addLockStatus(WheelVerificationResult result) {
-    LocalWheelProvenance.LockStatus lockStatus =
+    BuildInputOrigin.LockStatus lockStatus =
         expectedInputs.line().isEmpty()
-            ? LocalWheelProvenance.LockStatus.NOT_IN_LOCK
-            : LocalWheelProvenance.LockStatus.PUBLISHED;
+            ? BuildInputOrigin.LockStatus.NOT_IN_LOCK
+            : BuildInputOrigin.LockStatus.PUBLISHED;
     return result.artifact().filename().equals(wheel.name().fileName())
             && !result.hasCause(VerificationResultCause.OTHER_INPUTS)
         ? result.withLocalRebuild(
             result
                 .localRebuild()
-                .withProvenance(
-                    LocalWheelProvenance.forPublishedWheel(lockStatus, Optional.empty())))
+                .withProvenance(BuildInputOrigin.forPublishedWheel(lockStatus, Optional.empty())))
         : result;
   }
 }

@@ -81,7 +81,7 @@ public record WheelReproducibilityVerifier(
 
   /// Returns findings that blame the differences between two wheels on the build inputs that
   /// changed, such as the compiler. Blames `fallbackCause` if no input changed.
-  private static List<NondeterminismFinding> attributeDifferences(
+  private static List<NondeterminismFinding> explainDifferences(
       List<BuildInputDifference> inputDifferences,
       BuildDifferenceCause fallbackCause,
       Map<String, ArchiveDifference> differences) {
@@ -107,7 +107,7 @@ public record WheelReproducibilityVerifier(
 
     /// The rebuilds to list in the result. Excludes the extra rebuilds that search for the cause of
     /// a difference.
-    private final List<RebuildSummary> completedRebuilds = new ArrayList<>();
+    private final List<RebuildSummary> rebuildsToReport = new ArrayList<>();
 
     /// Messages for the user: build warnings, and the reasons why some conditions could not be
     /// varied.
@@ -150,7 +150,7 @@ public record WheelReproducibilityVerifier(
           return checkWithVariations();
         }
       }
-      completedRebuilds.add(new RebuildSummary("nothing", builtWheel.digest().hash()));
+      rebuildsToReport.add(new RebuildSummary("nothing", builtWheel.digest().hash()));
       notes.addAll(builtWheel.recordedWarnings());
       return createResult(originalBuild, List.of(), Optional.empty());
     }
@@ -164,7 +164,7 @@ public record WheelReproducibilityVerifier(
           release.version().toString(),
           wheel.fileName(),
           wheel.digest().hash(),
-          completedRebuilds,
+          rebuildsToReport,
           causes,
           causesWithoutAsaman,
           notes,
@@ -184,11 +184,11 @@ public record WheelReproducibilityVerifier(
       RebuildResult.Wheel expectedBuild =
           new RebuildResult.Wheel(
               fileName, rebuilder.store().putFile(expectedWheel.wheel()), builtWheel.rawDigest());
-      completedRebuilds.add(new RebuildSummary("nothing", builtWheel.digest().hash()));
-      completedRebuilds.add(
+      rebuildsToReport.add(new RebuildSummary("nothing", builtWheel.digest().hash()));
+      rebuildsToReport.add(
           comparer.summarizeRebuild("nothing", rebuilder.rebuildUnchanged(builtWheel)));
       List<NondeterminismFinding> causes =
-          attributeDifferences(
+          explainDifferences(
               BuildInputComparer.findDifferences(
                   expectedWheel.record(), rebuilder.createRecord(builtWheel)),
               BuildDifferenceCause.RANDOMNESS,
@@ -213,9 +213,9 @@ public record WheelReproducibilityVerifier(
                 remoteBuilder,
                 builtWheel,
                 phaseName -> reportPhase(builderLabel + ": " + phaseName));
-        completedRebuilds.add(comparer.summarizeRebuild(builderLabel, rebuildResult));
+        rebuildsToReport.add(comparer.summarizeRebuild(builderLabel, rebuildResult));
         causes.addAll(
-            attributeDifferences(
+            explainDifferences(
                 BuildInputComparer.findDifferences(
                     rebuilder.createRecord(builtWheel),
                     rebuilder.createRecord(builtWheel, remoteBuilder)),
@@ -244,7 +244,7 @@ public record WheelReproducibilityVerifier(
           return checkWithVariations(BuildConditionVariation.REQUIRED_FOR_REPRODUCIBILITY, "");
         }
       } catch (VariedConditionsWheelRebuilder.FakeClockTimeoutException _) {
-        completedRebuilds.clear();
+        rebuildsToReport.clear();
         notes.clear();
         fakeClockUnavailableReason = Optional.of("its build hangs with libfaketime");
       }
@@ -269,7 +269,7 @@ public record WheelReproducibilityVerifier(
       }
       Set<BuildConditionVariation> variations = new TreeSet<>(supportedVariations);
       variations.retainAll(requestedVariations);
-      List<NondeterminismFinding> causes = findCauses(variations);
+      List<NondeterminismFinding> causes = findNondeterminismCauses(variations);
       Optional<List<NondeterminismFinding>> causesWithoutAsaman =
           checksWithoutAsaman && !builtWheel.source().isFolder()
               ? Optional.of(findCausesWithoutAsaman())
@@ -280,7 +280,7 @@ public record WheelReproducibilityVerifier(
 
     /// Rebuilds the wheel twice with the given variations, and returns the causes of any
     /// differences. An empty list means that the wheel is reproducible.
-    List<NondeterminismFinding> findCauses(Set<BuildConditionVariation> variations)
+    List<NondeterminismFinding> findNondeterminismCauses(Set<BuildConditionVariation> variations)
         throws InterruptedException {
       ReproducibilityTestRebuilder variationRunner =
           new ReproducibilityTestRebuilder(rebuilder, builtWheel, false);
@@ -291,7 +291,7 @@ public record WheelReproducibilityVerifier(
         reportPhase("rebuild " + roundNumber + "/" + ReproducibilityCheckRound.values().length);
         RebuildResult rebuildResult =
             variationRunner.rebuildWith(variations, round, false, roundNumber);
-        completedRebuilds.add(
+        rebuildsToReport.add(
             comparer.summarizeRebuild(
                 BuildConditionVariation.describe(variations, round), rebuildResult));
         firstDifferingRebuild =
@@ -309,13 +309,14 @@ public record WheelReproducibilityVerifier(
       if (canFreezeClock && causeFinder.baseline instanceof RebuildResult.Failure) {
         canFreezeClock = false;
         notes.add("building at another date was not tested: the build fails with libfaketime");
-        return findCauses(withoutVariation(BuildConditionVariation.CLOCK, variations));
+        return findNondeterminismCauses(
+            withoutVariation(BuildConditionVariation.CLOCK, variations));
       }
       List<NondeterminismFinding> variationFindings = causeFinder.findCauses(variations);
       if (!causeFinder.findEnvironmentLeaks(variationFindings).isEmpty()) {
         notes.add(
             "the number of jobs was not tested: the wheel contains environment variables of its build");
-        return findCauses(withoutVariation(BuildConditionVariation.JOBS, variations));
+        return findNondeterminismCauses(withoutVariation(BuildConditionVariation.JOBS, variations));
       }
       List<NondeterminismFinding> findings =
           new ArrayList<>(causeFinder.findBaselineNondeterminism());

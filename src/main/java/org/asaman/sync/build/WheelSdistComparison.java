@@ -16,13 +16,13 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
-import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.proof.service.WheelVerificationService;
 import org.asaman.sync.plan.PlannedWheel;
@@ -31,7 +31,7 @@ import org.asaman.sync.plan.SyncPlan;
 /// Compares each newly added `only-binary` wheel with its sdist, and warns if they differ.
 record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
   void run(SyncPlan plan) throws InterruptedException {
-    Map<Path, WheelsFromSyncCommand.OnlyBinaryWheel> added = new TreeMap<>();
+    Map<Path, WheelsFromAsamanSync.OnlyBinaryWheel> added = new TreeMap<>();
     for (PlannedWheel planned : plan.wheels()) {
       if (planned.published().isPresent() && !planned.line().listsOnlyWheels()) {
         planned
@@ -58,7 +58,7 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
                   engine.program(), build, build.packages().selection(), false, policy),
               _ -> {})
           .quickCheckPublishedWheels(
-              new WheelsFromSyncCommand(
+              new WheelsFromAsamanSync(
                   build,
                   plan.project().targets().getFirst().input(),
                   List.of(),
@@ -74,7 +74,7 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
     }
   }
 
-  private void warn(WheelWithPolicyDecisions decided) {
+  private void warn(WheelVerificationVerdict decided) {
     WheelVerificationResult result = decided.result();
     List<VerificationFinding> findings =
         decided.wheelDecision().remainingResult().findings().stream()

@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.proof.check.venv.InstalledFirstPartyProject;
+import org.asaman.proof.check.venv.InstalledUserProject;
 import org.asaman.proof.check.venv.VenvDifferences;
 import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
@@ -145,7 +145,7 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
   private static long lastChange(LocalProjectFolder folder) {
     return (folder.editable()
             ? configFiles(folder)
-            : InstalledFirstPartyProject.listFilesAndDirectories(folder.path()))
+            : InstalledUserProject.listFilesAndDirectories(folder.path()))
         .mapToLong(file -> file.toFile().lastModified())
         .max()
         .orElse(0);

@@ -21,7 +21,7 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
@@ -128,9 +128,9 @@ public record PlannedWheel(
   }
 
   /// Returns what `verify wheels` needs to check this `only-binary` wheel.
-  public WheelsFromSyncCommand.OnlyBinaryWheel toVerify(boolean stated, boolean rebuilds) {
+  public WheelsFromAsamanSync.OnlyBinaryWheel toVerify(boolean stated, boolean rebuilds) {
     WheelFile file = chosenWheel();
-    return new WheelsFromSyncCommand.OnlyBinaryWheel(
+    return new WheelsFromAsamanSync.OnlyBinaryWheel(
         line, file.file(), file.name(), file.digest().hash(), stated, rebuilds);
   }
 

@@ -15,14 +15,14 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.proof.input.EarlierLockFileRevision;
-import org.asaman.proof.input.SyncCommandFileCheckResults;
+import org.asaman.proof.input.LockFileBaseline;
+import org.asaman.proof.input.SyncOutputValidationResult;
 import org.asaman.proof.input.VerifyTargets;
-import org.asaman.proof.input.WheelsFromSyncCommand;
-import org.asaman.proof.result.LoosenedSettingsReport;
+import org.asaman.proof.input.WheelsFromAsamanSync;
+import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.VerificationScope;
-import org.asaman.proof.service.LocalRebuildPolicy;
 import org.asaman.proof.service.VerifyOptions;
+import org.asaman.proof.service.WhenToRebuildWheelLocally;
 import org.asaman.sync.build.BuildResults;
 import org.asaman.sync.build.BuildStep;
 import org.asaman.sync.plan.PlanRestrictions;
@@ -45,17 +45,17 @@ public final class ProjectVerifier {
 
   private final WheelBuildService engine;
   private final VerifyOptions options;
-  private final Optional<EarlierLockFileRevision> since;
+  private final Optional<LockFileBaseline> since;
   private final ProgressListener listener;
   private final GeneratedFileErrors errors = new GeneratedFileErrors();
-  private final List<WheelsFromSyncCommand> wheels = new ArrayList<>();
+  private final List<WheelsFromAsamanSync> wheels = new ArrayList<>();
   private final Set<VerificationScope.SkippedItem> unchanged = new LinkedHashSet<>();
   private final List<SyncPlan> plans = new ArrayList<>();
 
   public ProjectVerifier(
       WheelBuildService engine,
       VerifyOptions options,
-      Optional<EarlierLockFileRevision> since,
+      Optional<LockFileBaseline> since,
       ProgressListener listener) {
     this.engine = engine;
     this.options = options;
@@ -74,7 +74,7 @@ public final class ProjectVerifier {
     WheelVerifier verifier = new WheelVerifier(committed, storage, trusted, planner, errors);
 
     BuildResults results = BuildResults.start(verifier.planFromScratch(options));
-    if (!options.isQuickCheck() && options.rebuildPolicy() != LocalRebuildPolicy.NEVER) {
+    if (!options.isQuickCheck() && options.rebuildPolicy() != WhenToRebuildWheelLocally.NEVER) {
       results = new BuildStep(engine, planner, verifier.rebuilds()).run(results);
     }
     SyncPlan plan = results.plan();
@@ -91,7 +91,7 @@ public final class ProjectVerifier {
   /// What was found in the wheel folders.
   ///
   /// @param targets also has the wheels that `asaman sync` did not build, for a separate check
-  public record Result(SyncCommandFileCheckResults synced, VerifyTargets targets) {}
+  public record Result(SyncOutputValidationResult synced, VerifyTargets targets) {}
 
   /// Verifies these wheel folders, and the generated files of their projects.
   public Result run(List<SyncOutputFolder> folders, VerifyTargets targets)
@@ -108,7 +108,7 @@ public final class ProjectVerifier {
       targets = new GeneratedFileComparer(folder, errors, listener).compare(inputs, targets);
     }
     return new Result(
-        new SyncCommandFileCheckResults(wheels, errors.results(), coverage()), targets);
+        new SyncOutputValidationResult(wheels, errors.results(), coverage()), targets);
   }
 
   /// Returns the project, or records an error if `sync --locked` would refuse its generated files.
@@ -153,7 +153,8 @@ public final class ProjectVerifier {
     boolean empty = plans.stream().allMatch(plan -> plan.wheels().isEmpty());
     return new VerificationScope(targets, List.copyOf(unchanged), List.of(), empty)
         .withLoosenedSettingsAndQuickMode(
-            since.map(baseline -> new LoosenedSettingsReport(baseline.reference(), List.of())),
+            since.map(baseline ->
+                new LoosenedVerificationSettingsReport(baseline.reference(), List.of())),
             false);
   }
 }

@@ -28,7 +28,7 @@ import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.proof.input.EarlierLockFileRevision;
+import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -49,7 +49,7 @@ record TrustedRevision(
     List<RequirementLine> lines) {
 
   static TrustedRevision read(
-      Optional<EarlierLockFileRevision> since,
+      Optional<LockFileBaseline> since,
       SyncProject project,
       DiskCacheStore store,
       ProgressListener listener) {
@@ -60,7 +60,7 @@ record TrustedRevision(
     }
     Path input = project.request().input();
     try (ScratchFolder scratch = store.createScratchFolder("since")) {
-      EarlierLockFileRevision.FileSnapshot copy =
+      LockFileBaseline.FileSnapshot copy =
           since
               .get()
               .extractAtRevision(
@@ -81,7 +81,7 @@ record TrustedRevision(
 
   /// Returns empty if the revision is unreadable, or if a setting that affects all wheels changed.
   private static Optional<TrustedRevision> read(
-      EarlierLockFileRevision.FileSnapshot copy, SyncProject project) {
+      LockFileBaseline.FileSnapshot copy, SyncProject project) {
     SyncRequest request = project.request();
     Path input = copy.file();
     Path verified = OutputFormat.REQUIREMENTS.beside(input);

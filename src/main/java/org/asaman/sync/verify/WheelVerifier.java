@@ -30,10 +30,10 @@ import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelTag;
-import org.asaman.proof.input.WheelsFromSyncCommand;
+import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.VerificationScope;
-import org.asaman.proof.service.LocalRebuildPolicy;
 import org.asaman.proof.service.VerifyOptions;
+import org.asaman.proof.service.WhenToRebuildWheelLocally;
 import org.asaman.sync.build.BuildPurpose;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.plan.PlannedWheel;
@@ -87,7 +87,7 @@ final class WheelVerifier {
   SyncPlan planFromScratch(VerifyOptions options) throws InterruptedException {
     boolean signed =
         options.trustedBuilders().isPresent()
-            && options.rebuildPolicy() != LocalRebuildPolicy.ALWAYS;
+            && options.rebuildPolicy() != WhenToRebuildWheelLocally.ALWAYS;
     SyncPlan plan =
         committed.withFetched(
             storage.isOutsideGit() ? committed.placeholders() : List.of(),
@@ -124,9 +124,9 @@ final class WheelVerifier {
   }
 
   /// Returns the comparison result of each wheel, and records an error for a wheel without one.
-  WheelsFromSyncCommand results(SyncPlan plan, Consumer<VerificationScope.SkippedItem> unchanged) {
-    List<WheelsFromSyncCommand.LocallyBuiltWheel> own = new ArrayList<>();
-    List<WheelsFromSyncCommand.OnlyBinaryWheel> published = new ArrayList<>();
+  WheelsFromAsamanSync results(SyncPlan plan, Consumer<VerificationScope.SkippedItem> unchanged) {
+    List<WheelsFromAsamanSync.LocallyBuiltWheel> own = new ArrayList<>();
+    List<WheelsFromAsamanSync.OnlyBinaryWheel> published = new ArrayList<>();
     Set<WheelRebuilds.Key> seen = new HashSet<>();
     for (PlannedWheel planned : plan.wheels()) {
       Release release = planned.lockedRelease();
@@ -176,11 +176,11 @@ final class WheelVerifier {
         errors.add(release, e.problem());
       }
     }
-    return new WheelsFromSyncCommand(
+    return new WheelsFromAsamanSync(
         project.request().build(), project.targets().getFirst().input(), own, published);
   }
 
-  private Optional<WheelsFromSyncCommand.LocallyBuiltWheel> own(PlannedWheel planned) {
+  private Optional<WheelsFromAsamanSync.LocallyBuiltWheel> own(PlannedWheel planned) {
     SyncRequest request = project.request();
     Optional<WheelRebuilds.Rebuild> rebuild = rebuilds.of(planned);
     Optional<WheelWithBuildRecord> wheel =
@@ -207,7 +207,7 @@ final class WheelVerifier {
     BuildRequest build =
         request.build().withRequirementsAndSettings(List.of(), request.build().settings());
     return Optional.of(
-        new WheelsFromSyncCommand.LocallyBuiltWheel(
+        new WheelsFromAsamanSync.LocallyBuiltWheel(
             WheelRebuildRequest.of(
                 wheel.get(), expected, build, pythons.get(), List.of(planned.target().input())),
             rebuild.flatMap(WheelRebuilds.Rebuild::verdict),
@@ -227,7 +227,7 @@ final class WheelVerifier {
         : List.of(DELETE_WHEEL_HINT, SyncedProjectHints.THEN_SYNC);
   }
 
-  private Optional<WheelsFromSyncCommand.OnlyBinaryWheel> published(PlannedWheel planned) {
+  private Optional<WheelsFromAsamanSync.OnlyBinaryWheel> published(PlannedWheel planned) {
     Release release = planned.lockedRelease();
     Optional<WheelFile> file =
         rebuilds.fileInFolder(planned).or(() -> planned.wheel().filter(WheelFile::exists));

@@ -107,7 +107,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void keepsUnchangedFileAcceptedAfterPackageUpgrade() throws IOException {
+  void needsNoSecondReviewOfUnchangedFileAfterUpgrade() throws IOException {
     publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE, "other.py", "third = 3\n"));
     assertThat(verifyExpectingExitCode(1, "--quick")).contains("--accept").doesNotContain("allow");
     acceptFindings();
@@ -127,7 +127,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void reportsAcceptedLibraryAgainWhenRenamedOrMoved() throws IOException {
+  void requiresNewReviewWhenBundledLibraryIsRenamedOrMoved() throws IOException {
     publishRelease("1.0", Map.of("tool.libs/libssl-1a2b3c4d.so.1.1.1k", EXTRA_MODULE_SOURCE));
     verifyExpectingExitCode(0, "--accept", "--reason", "a known library");
     publishRelease("1.1", Map.of("tool.libs/libssl-5e6f7a8b.so.1.1.1k", EXTRA_MODULE_SOURCE));
@@ -139,7 +139,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void exportsAuditReportWithExitCode0AfterAcceptingFindings() throws IOException {
+  void passesAuditOnceFindingsAreAccepted() throws IOException {
     publishRelease("1.0", Map.of("extra.py", EXTRA_MODULE_SOURCE));
     Path key =
         Files.writeString(tempDir.resolve("key.pem"), SigningKey.generate().toPem(new char[0]));
@@ -161,7 +161,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void reportsAcceptedWheelFileAgainWhenItsSourceChanges() throws IOException {
+  void requiresNewReviewWhenSourceFileChanges() throws IOException {
     publishRelease("1.0", Map.of("tool.py", SinglePackageIndexFixture.TAMPERED_MODULE));
     acceptFindings();
     publishAndPin(
@@ -173,7 +173,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void revokesAcceptanceWhenModuleOfSameNameChanges() throws IOException {
+  void requiresNewReviewWhenShadowedModuleChanges() throws IOException {
     publishRelease("1.0", Map.of("tool/__init__.py", EXTRA_MODULE_SOURCE));
     acceptFindings();
     publishAndPin(
@@ -243,7 +243,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void savesAcceptedFindingEvenIfEarlierRebuildPassed() throws IOException {
+  void ignoresCachedRebuildWhenSavingAcceptedFindings() throws IOException {
     SdistBuilder source =
         new SdistBuilder("tool", "1.0")
             .file("tool.py", SinglePackageIndexFixture.CLEAN_MODULE)
@@ -303,7 +303,7 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  void reportsNativeLibraryUpdateThatRunsShellCommands() throws Exception {
+  void reportsShellCommandAddedToNativeLibrary() throws Exception {
     publishRelease(
         "1.0", Map.of("_fast.so", compileSharedLibrary("int answer(void) { return 42; }")));
     commit();

@@ -373,7 +373,7 @@ final class AsamanCommandTest {
   }
 
   @Test
-  void exitsWith2AndOneErrorOnInvalidUsage() {
+  void exitsWith2OnInvalidArguments() {
     for (String[] invalidArguments :
         new String[][] {
           {"--nonsense"},

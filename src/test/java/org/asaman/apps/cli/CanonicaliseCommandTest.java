@@ -180,7 +180,7 @@ final class CanonicaliseCommandTest {
   /// Anyone with write access to the directory can replace the input with a symlink while asaman
   /// runs. The symlink's target may be secret, and must not be copied into the output.
   @Test
-  void doesNotLeakSecretWhenInputIsReplacedBySymlink() throws Exception {
+  void doesNotFollowSymlinkThatReplacesInputFileMidRun() throws Exception {
     Path inputSdist = writeSdist("given", 1, false, "answer = 42\n");
     Path secretSdist = writeSdist("secret", 1, false, "password = 42\n");
     String output = run(secretSdist.toString(), "-o", tempDir.resolve("out").toString()).out();

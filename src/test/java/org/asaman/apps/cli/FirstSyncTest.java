@@ -150,7 +150,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void reusesWheelsBuiltBeforeEarlierSyncFailed() {
+  void reusesBuiltWheelsWhenFailedSyncIsRetried() {
     // The first backend fails before the build lock is written, and the second one after that.
     String workingRequirement = publishRelease("good", "");
     writeRequirements(workingRequirement, publishRelease("early", "assert False"));
@@ -207,7 +207,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void suggestsRerunningCommandThatWroteOutdatedLockFile() {
+  void suggestsRightCommandForUpdatingStaleLockFile() {
     fixture.writeRequirements(fixture.publishSdist("demo", "1.0"));
     assertExitCode(0, fixture.lock());
     fixture.writeRequirements(fixture.publishSdist("other", "1.0"));
@@ -227,7 +227,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void printsNoBackupNoticeWhenRemovingRebuildableWheel() {
+  void doesNotMentionBackupWhenDeletedWheelCanBeRebuilt() {
     writeRequirements(publishRelease("demo", ""));
     assertExitCode(0, sync());
     writeRequirements(publishRelease("other", ""));
@@ -235,7 +235,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void printsSavedSettingsBeforeBuildsStart() {
+  void announcesChangesToSettingsFileBeforeBuilding() {
     writeRequirements(publishRelease("broken", "def build_wheel(*args, **options): assert False"));
     Commands.Result result = sync("-v");
     assertThat(assertExitCode(1, result)).containsOnlyOnce("wrote to ");
@@ -267,7 +267,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void addsMissingBuildDependencyEvenIfNewerThanSdist() {
+  void addsMissingBuildDependencyRegardlessOfReleaseDate() {
     fixture.publishWheel("six-1.0-py3-none-any.whl", "six", "1.0", "2025-01-01T00:00:00Z");
     writeRequirements(publishRelease("needy", "import six"));
 
@@ -435,7 +435,7 @@ final class FirstSyncTest {
   }
 
   @Test
-  void doesNotSaveAutomaticFixForPackageOutsideRequirements() throws IOException {
+  void doesNotAutoFixFailingBuildDependency() throws IOException {
     fixture.publishWheel("six", "1.0");
     Path tool = new SdistBuilder("marker", "1.0").backend("import six").write(tempDir);
     fixture.index.add(

@@ -69,7 +69,7 @@ class HintsTest {
               "execution/remote/\\w+|RemoteServerOptions|BuildActionRunner",
               "build stress lock serve"),
           mapFilesToCommands(
-              "GroupAndExtraOptions|SkippedDependencyReport",
+              "DependencyGroupsAndExtrasOptions|SkippedDependencyReport",
               "build stress lock bundle verify generate"),
           mapFilesToCommands("AttestationSigningOptions", "build stress verify"),
           mapFilesToCommands("ReportFileWriter", "stress verify evidence diff"),
@@ -77,7 +77,7 @@ class HintsTest {
               "WheelVerificationService|VenvToPublishedWheelsComparer|WheelsWithSameFindings|VerificationResultCause|VerificationMessageFormatter|AcceptFindingsOptions",
               "verify"),
           mapFilesToCommands(
-              "SinceGitRevisionOption|EarlierLockFileRevision|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
+              "VerifyChangesSinceRevisionOption|LockFileBaseline|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
               "verify evidence"),
           mapFilesToCommands(
               "VerifyMachineCodeOption|SkippedRequirementCollector", "verify evidence serve"));
@@ -185,7 +185,7 @@ class HintsTest {
   }
 
   @Test
-  void detectsSuggestionsOfUnknownCommandsAndOptions() {
+  void detectsHintThatNamesUnknownCommandOrOption() {
     assertThat(
             findInvalidSuggestions(
                 "use --raw, or run asaman lock --quick, or run asaman pin", "build verify"))

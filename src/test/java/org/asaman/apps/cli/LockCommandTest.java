@@ -204,7 +204,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void rejectsTruncatedLockFileWithOneError() {
+  void rejectsTruncatedLockFile() {
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.lock());
     String originalLock = fixture.readLockFile();
@@ -427,7 +427,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void regeneratesCorruptLockFileWithUpgradeOption() {
+  void replacesCorruptLockFileWhenUpgrading() {
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.lock());
     String originalLock = fixture.readLockFile();

@@ -175,7 +175,7 @@ final class LockFileEntryValidationTest {
   }
 
   @Test
-  void buildsFromLockWithWarningWhenIndexIsOffline() {
+  void warnsInsteadOfFailingWhenIndexIsOffline() {
     assertPasses(fixture.buildFixture.lock());
     fixture.close();
     assertPasses(

@@ -92,7 +92,7 @@ final class LockFileMatchesSettingsTest {
   }
 
   @Test
-  void warnsWhenDependencyViolatesExcludeNewerDuration() {
+  void warnsWhenLockedDependencyIsYoungerThanMinimumAge() {
     fixture.write("uv.toml", "exclude-newer = '7 days'\n");
     assertExitCode(0, fixture.sync());
     assertThat(assertExitCode(0, fixture.verify())).doesNotContain("exclude-newer");
@@ -112,7 +112,7 @@ final class LockFileMatchesSettingsTest {
 
   @ParameterizedTest
   @CsvSource({"UV_NO_CONFIG, 1", "UV_EXCLUDE_NEWER, 2025-01-01"})
-  void doesNotLetEnvironmentOverrideProjectCutoffDate(String name, String value) {
+  void prefersExcludeNewerInUvTomlOverEnvVariables(String name, String value) {
     fixture.write("uv.toml", "exclude-newer = '2020-01-01'\n");
     assertExitCode(
         1,
@@ -122,7 +122,7 @@ final class LockFileMatchesSettingsTest {
   }
 
   @Test
-  void warnsWhenLockViolatesCutoffDateFromEnvironment() {
+  void warnsWhenLockViolatesUvExcludeNewerEnvVariable() {
     Commands commands = createRunnerWithVariable("UV_EXCLUDE_NEWER", "2020-01-01");
     assertExitCode(
         0,

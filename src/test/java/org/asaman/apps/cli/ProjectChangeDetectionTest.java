@@ -82,7 +82,7 @@ final class ProjectChangeDetectionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"refs/remotes/origin/trunk", "stable", "20240131", "HEAD~1", "@^"})
-  void printsBaseCommitForUnambiguousGitRevision(String revision) throws Exception {
+  void printsCommitThatGitRevisionResolvesTo(String revision) throws Exception {
     String baseCommit = commitOnTopOfBase();
     fixture.runShell("git tag origin/trunk; git tag stable HEAD~; git tag 20240131 HEAD~");
     assertExitCode(0, fixture.verify("--since", revision), "comparing with commit " + baseCommit);

@@ -97,8 +97,7 @@ final class StressCommandTest {
           time        | files["x.txt"] = str(os.stat("data/a").st_mtime)
           randomness  | files["x.txt"] = tempfile.mkdtemp()
           """)
-  void findsCauseOfNondeterminismInBuildWithoutAsaman(String cause, String code)
-      throws IOException {
+  void explainsWhyPipStyleBuildIsNotReproducible(String cause, String code) throws IOException {
     JsonNode wheel = runStress(0, new Suspect("suspect", code), "--naked");
     assertThat(wheel.path("verdict").asString()).isEqualTo("reproducible");
     assertThat(readCauses(wheel, "causes")).isEmpty();
@@ -138,7 +137,7 @@ final class StressCommandTest {
           path,home            | files["x.txt"] = os.getcwd() + os.path.expanduser("~")
           hostname,timezone    | if socket.gethostname() != "asaman" and time.timezone: files["x.txt"] = "both"
           """)
-  void findsTwoCausesOfNondeterminismInBuildWithoutAsaman(String expectedCauses, String code)
+  void findsTwoReasonsWhyPipStyleBuildIsNotReproducible(String expectedCauses, String code)
       throws IOException {
     JsonNode wheel = runStress(0, new Suspect("suspect", code), "--naked");
     assertThat(readCauses(wheel, "naked")).containsExactly(expectedCauses.split(","));
@@ -222,7 +221,7 @@ final class StressCommandTest {
   /// Checks that `asaman stress` tests exactly the files that `asaman build --release` would
   /// produce.
   @Test
-  void producesSameHashesAsReleaseBuild() throws Exception {
+  void producesSameWheelAndSdistAsBuildCommand() throws Exception {
     // This backend records the Git branch, as setuptools-scm does. A release build hides the
     // branch, so the hashes match only if `asaman stress` hides it too.
     Path project =

@@ -111,7 +111,7 @@ final class TamperedBuildInputsPropertyTest {
   }
 
   @Test
-  void neverBuildsTamperedWheelFromMutatedLockFile() throws IOException {
+  void neverBuildsUnexpectedWheelAfterRandomLockFileEdits() throws IOException {
     BuildArtifacts cleanBuild = fixture.buildWithSettings("");
     BuildArtifacts olderToolBuild = fixture.buildWithDependencies("tool==1.0", "lib");
     List<BuildArtifacts> builds =

@@ -83,7 +83,7 @@ final class TamperedSyncOutputTest {
         "cp " + DEMO_BUILD_RECORD + " wheels/closed-1.0-py3-none-any.whl.build.json",
         "cp " + DEMO_BUILD_RECORD + " wheels/gone-1.0-py3-none-any.whl.build.json"
       })
-  void doesNotTrustBuildMetadataNextToWheels(String script) throws Exception {
+  void ignoresTamperedBuildRecordsInWheelsDirectory(String script) throws Exception {
     fixture.runShell(script);
     assertThat(collectCommandOutputs()).isEqualTo(originalCommandOutputs);
     assertThat(generateSbom()).isEqualTo(originalSbom);
@@ -96,14 +96,14 @@ final class TamperedSyncOutputTest {
   }
 
   @Test
-  void ignoresForgedBuildMetadataInProjectFromOlderAsaman() throws Exception {
+  void ignoresForgedBuildRecordWhenSyncOutputHasLegacyFormat() throws Exception {
     fixture.runShell(REMOVE_WHEEL_COMMENTS_SCRIPT + "; sed -i s/tool/forged/ " + DEMO_BUILD_RECORD);
     assertThat(collectCommandOutputs()).isEqualTo(originalCommandOutputs);
     assertThat(generateSbom()).isEqualTo(originalSbom);
   }
 
   @Test
-  void findsWheelsBuiltWithGivenTransitiveDependency() throws Exception {
+  void findsWheelsAffectedByTransitiveBuildDependency() throws Exception {
     fixture.buildFixture.publishSdist("maker", "1.0", "tool");
     fixture.write(
         "requirements.txt",
@@ -184,7 +184,7 @@ final class TamperedSyncOutputTest {
   }
 
   @Test
-  void reportsBuildDependenciesAsUnknownWithoutLockOrMetadata() throws Exception {
+  void reportsBuildDependenciesAsUnknownWhenRecordsAreDeleted() throws Exception {
     fixture.runShell("rm " + LOCK_FILE + " " + DEMO_BUILD_RECORD);
     assertThat(
             assertExitCode(

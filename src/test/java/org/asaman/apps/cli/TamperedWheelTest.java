@@ -267,7 +267,7 @@ final class TamperedWheelTest {
   }
 
   @Test
-  void detectsAddedFileWithExclamationMarkInPath() {
+  void detectsAddedFileDisguisedAsNestedArchiveEntry() {
     fixture.publishWheel(
         fixture.tamperAndUpdateRecord(files -> put(files, "tool/core.py!/x.py", "import os\n")));
     assertThat(fixture.verify("tool==1.0").exitCode()).isEqualTo(ExitCode.FAILED);
@@ -275,7 +275,7 @@ final class TamperedWheelTest {
   }
 
   @Test
-  void acceptsWheelThatDiffersOnlyInFileName(@TempDir Path separateDir) throws IOException {
+  void doesNotTreatChangedWheelFileNameAsTampering(@TempDir Path separateDir) throws IOException {
     try (PublishedWheelFixture separateFixture = new PublishedWheelFixture(separateDir)) {
       String name = "tool-1.0-py2-none-any.whl";
       separateFixture.index.add("tool", name, separateFixture.originalWheel());

@@ -125,7 +125,7 @@ final class VerifyAgainstGitRepositoryTest {
   }
 
   @Test
-  void comparesSdistOfLocallyBuiltWheelWithCommit() throws Exception {
+  void detectsLocalWheelBuiltFromTamperedSdist() throws Exception {
     fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
     SinglePackageIndexFixture.IndexFile sdist =
         fixture.releaseFixture.createSdist(release.backend("print('more')"));

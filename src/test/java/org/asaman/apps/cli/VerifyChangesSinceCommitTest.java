@@ -209,7 +209,7 @@ class VerifyChangesSinceCommitTest {
   }
 
   @Test
-  void acceptsOldLockFileAsBaselineWithoutGit() throws Exception {
+  void comparesWithOldLockFileInsteadOfGitCommit() throws Exception {
     String currentLockFile = write("uv.lock", formatLockFile("uv.lock"));
     assertThat(verify("uv.lock", write("uv.lock.old", formatLockFile("uv.lock"))).path("wheels"))
         .isEmpty();

@@ -89,7 +89,7 @@ final class VerifyCommandTest {
   }
 
   @Test
-  void reportsPublisherFromIndexProvenance() {
+  void reportsWhoPublishedWheelAccordingToIndex() {
     publishWithProvenance(PublishedWheelFixture.WHEEL_FILE_NAME, "2025-01-02", "someone/tool");
     Result result = fixture.verify("tool==1.0");
     assertThat(result.exitCode()).as(result.err()).isZero();
@@ -231,7 +231,7 @@ final class VerifyCommandTest {
   }
 
   @Test
-  void continuesAfterReleaseWithoutSdist() {
+  void verifiesRemainingPackagesWhenOneHasNoSdist() {
     fixture.publishWheel(fixture.originalWheel());
     fixture.index.add("alone", "alone-1.0-py3-none-any.whl", fixture.originalWheel());
     Result result = fixture.verify("alone==1.0", "tool==1.0");
@@ -392,7 +392,7 @@ final class VerifyCommandTest {
   }
 
   @Test
-  void reportsWheelAsUnverifiableWhenPythonVersionIsMissing() throws IOException {
+  void reportsWheelAsUnverifiableIfRequiredPythonIsNotInstalled() throws IOException {
     Path localWheel = tempDir.resolve("tool-1.0-cp34-cp34-linux_x86_64.whl");
     Files.write(localWheel, fixture.originalWheel());
     Result result = fixture.verify(localWheel.toString());
@@ -447,7 +447,7 @@ final class VerifyCommandTest {
   }
 
   @Test
-  void reportsGitAndUnpinnedRequirementsAsUnverifiable() throws IOException {
+  void reportsUnpinnedRequirementOrGitUrlAsUnverifiable() throws IOException {
     fixture.publishWheel(fixture.originalWheel());
     Path file = tempDir.resolve("requirements.txt");
     Files.writeString(file, "-e .\ntool==1.0\na @ git+https://h.invalid/a.git@v1\nother\n");

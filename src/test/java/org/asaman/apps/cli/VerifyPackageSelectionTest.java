@@ -66,7 +66,7 @@ final class VerifyPackageSelectionTest {
   }
 
   @Test
-  void distinguishesEmptyFileFromProjectWithoutDependencies() throws IOException {
+  void rejectsEmptyRequirementsFileButAcceptsEmptyLock() throws IOException {
     assertThat(verifyFromStdin("").err()).contains("standard input: the file lists no package");
     var uvExportResult =
         verifyFromStdin(
@@ -133,7 +133,7 @@ final class VerifyPackageSelectionTest {
   }
 
   @Test
-  void prefersPythonOptionOverPythonVersionFile() throws IOException {
+  void prefersCommandLinePythonOverPythonVersionFile() throws IOException {
     write(".python-version", "3.99\n");
     String lock = write("pylock.toml", "lock-version = '1.0'\npackages = []\n");
     assertThat(fixture.run("verify", lock, "--python", "python3").exitCode()).isZero();

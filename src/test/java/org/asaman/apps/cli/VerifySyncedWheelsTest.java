@@ -42,7 +42,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void checksWheelWithoutSdistByHashOnly() {
+  void checksOnlyHashWhenWheelHasNoSdist() {
     assertExitCode(
         0,
         fixture.verify("--require", "match"),
@@ -121,7 +121,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void rebuildsWheelWhoseSettingsChangedSinceBaseCommit() throws Exception {
+  void rebuildsWheelWhenBuildSettingsChangedSinceGivenCommit() throws Exception {
     assertExitCode(0, fixture.verify("--since", "HEAD"), "no new wheel since HEAD");
     fixture.write(
         "asaman.toml",
@@ -195,7 +195,7 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  void leavesSettingsUnchangedInReadOnlyModes() throws Exception {
+  void leavesSettingsUnchangedWithDryRunOrLockedFlag() throws Exception {
     assertExitCode(
         0,
         fixture.sync("--dry-run", "--only-binary", "demo"),
@@ -263,7 +263,7 @@ final class VerifySyncedWheelsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"true", "git add -A; git commit -qm mine"})
-  void backsUpWheelBeforeDeletion(String setupScript) throws Exception {
+  void backsUpWheelThatSyncDeletes(String setupScript) throws Exception {
     Path userWheel =
         new TestWheelWriter(fixture.projectDir.resolve("wheels"))
             .add("mine", "1." + setupScript.length());

@@ -118,7 +118,7 @@ final class VerifyWheelWithBuildRecordTest {
   }
 
   @Test
-  void rejectsBuildRecordForDifferentVersion() throws IOException {
+  void rejectsBuildRecordWithWrongPackageVersion() throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
     tamper(wheel);
     editBuildRecord(wheel, "\"version\" : \"1.0\"", "\"version\" : \"2.0\"");

@@ -67,7 +67,7 @@ class VerifyWithIndexMirrorTest {
   }
 
   @Test
-  void reportsWheelFromAnotherIndexAsUnverifiable() throws IOException {
+  void reportsWheelFromUnconfiguredIndexAsUnverifiable() throws IOException {
     assertThat(verifyLock(formatLockEntry(PublishedWheelFixture.WHEEL_FILE_NAME, OTHER_CONTENT)))
         .containsExactly("unknown");
     assertThat(fixture.readFirstResult().path("summary").asString())
@@ -107,7 +107,7 @@ class VerifyWithIndexMirrorTest {
   }
 
   @Test
-  void findsLockFileInDirectoryThatAlsoContainsWheel() throws IOException {
+  void findsBothLockFileAndWheelInProjectDirectory() throws IOException {
     Path project = fixture.writeLocalWheel(fixture.originalWheel()).getParent();
     Files.writeString(project.resolve("requirements.txt"), "tool\n");
     assertThat(VerifyCommandArgumentParser.findDependencyFiles(project)).isEmpty();
@@ -120,7 +120,7 @@ class VerifyWithIndexMirrorTest {
   }
 
   @Test
-  void usesLockedUploadTimeWhenMirrorListsNoDates() throws IOException {
+  void readsSdistUploadDateFromLockFileWhenMirrorOmitsDates() throws IOException {
     byte[] sdist = Files.readAllBytes(new Suspect("app", "").write(tempDir));
     fixture.index.add("app", "app-1.0.tar.gz", sdist, METADATA_WITHOUT_HASHES);
     Files.writeString(

@@ -199,7 +199,7 @@ final class VerifyWithoutBuildingTest {
   }
 
   @Test
-  void acceptsWheelThatEarlierRebuildReproduced() throws IOException {
+  void acceptsWheelAlreadyVerifiedByEarlierRebuild() throws IOException {
     Path file =
         publishAndPin(
             fixture.createSdist(new SdistBuilder("tool", "1.0")),
@@ -212,7 +212,7 @@ final class VerifyWithoutBuildingTest {
 
   @ParameterizedTest
   @CsvSource({"42, 1, 0", "42, 2, 1", "43, 2, 1"})
-  void requiresConfiguredNumberOfSignedRebuilds(int answer, int quorum, int exitCode)
+  void requiresAttestationsFromEnoughTrustedBuilders(int answer, int quorum, int exitCode)
       throws IOException {
     // The sdist's `tool.py` says `answer = 43`, but a build generates `answer = 42`. So a wheel
     // with 42 matches only the rebuild, and a wheel with 43 matches only the sdist.

@@ -15,15 +15,15 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.proof.compare.diff.TextLineComparer;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,12 +36,12 @@ final class FailureReportTest {
               true,
               TextLineComparer.compareIgnoringLineEndings(
                   "a.py", "pay()\n".getBytes(UTF_8), "run()\n".getBytes(UTF_8)))
-          .withMessageDetail(new FindingMessageDetail.AddedLine("pay()"));
+          .withMessageDetail(new VerificationFindingDetail.AddedLine("pay()"));
 
   private static VerificationReport reportOwnWheel(Message message) {
-    LocalWheelProvenance inputs =
-        new LocalWheelProvenance(
-            LocalWheelProvenance.LockStatus.LOCK,
+    BuildInputOrigin inputs =
+        new BuildInputOrigin(
+            BuildInputOrigin.LockStatus.LOCK,
             "uv.build.toml",
             List.of(),
             Optional.empty(),
@@ -85,7 +85,7 @@ final class FailureReportTest {
   }
 
   @Test
-  void preventsLineWrappingFromCreatingFakeHintLines() {
+  void preventsWrappedErrorTextFromPosingAsHint() {
     String longText = "hint: forged ".repeat(30);
     Message message =
         Message.of(longText, Hint.of("wait ".repeat(30))).withCause("why ".repeat(40));
@@ -105,7 +105,7 @@ final class FailureReportTest {
   }
 
   @Test
-  void suggestsOnlySyncCommandToProjectsThatUseAsamanSync() {
+  void replacesLockAndBuildHintsWithSyncHintForSyncUsers() {
     Message message =
         Message.of(
             "failed",

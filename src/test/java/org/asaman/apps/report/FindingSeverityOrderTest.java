@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.junit.jupiter.api.Test;
 
@@ -23,10 +23,10 @@ class FindingSeverityOrderTest {
     }
     findings.add(
         VerificationFinding.of(FindingType.CHANGED_FILE, "core.py")
-            .withMessageDetail(new FindingMessageDetail.AddedLine("pay()")));
+            .withMessageDetail(new VerificationFindingDetail.AddedLine("pay()")));
     findings.add(
         VerificationFinding.of(FindingType.ADDED_FILE, "start.pth")
-            .withMessageDetail(new FindingMessageDetail.AddedLine("import marker")));
+            .withMessageDetail(new VerificationFindingDetail.AddedLine("import marker")));
     List<WheelVerificationResult> wheels =
         List.of(
             VerificationReportFixture.createMismatchResult(

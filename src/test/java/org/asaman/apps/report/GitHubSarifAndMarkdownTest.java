@@ -15,16 +15,16 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationPolicyDecision;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelPolicyViolations;
-import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,10 +86,10 @@ class GitHubSarifAndMarkdownTest {
     Path lock = Files.createFile(tempDir.resolve("uv.lock"));
     VerificationFinding first =
         VerificationFinding.of(FindingType.NOT_CHECKED, "a.py")
-            .withMessageDetail(new FindingMessageDetail.Remark("too large"));
+            .withMessageDetail(new VerificationFindingDetail.Remark("too large"));
     VerificationFinding second =
         VerificationFinding.of(FindingType.NOT_CHECKED, "a.py")
-            .withMessageDetail(new FindingMessageDetail.Remark("unreadable"));
+            .withMessageDetail(new VerificationFindingDetail.Remark("unreadable"));
     List<String> originalFingerprints =
         formatSarifRun(
                 tempDir,
@@ -159,9 +159,9 @@ class GitHubSarifAndMarkdownTest {
         IntStream.range(0, 11)
             .mapToObj(i ->
                 VerificationFinding.of(FindingType.ADDED_FILE, i + longText + ".pth")
-                    .withMessageDetail(new FindingMessageDetail.AddedLine(longText)))
+                    .withMessageDetail(new VerificationFindingDetail.AddedLine(longText)))
             .toList();
-    List<WheelWithPolicyDecisions> entries = new ArrayList<>();
+    List<WheelVerificationVerdict> entries = new ArrayList<>();
     VerificationConfig.AllowEntry allowEntry =
         new VerificationConfig.AllowEntry(
             ProjectName.of("a"),
@@ -175,7 +175,7 @@ class GitHubSarifAndMarkdownTest {
           VerificationReportFixture.createMismatchResult(i + longText, findings);
       entries.add(VerificationReportFixture.DEFAULT_POLICY.evaluate(wheel));
       entries.add(
-          new WheelWithPolicyDecisions(
+          new WheelVerificationVerdict(
               wheel,
               new VerificationPolicyDecision<>(
                   PolicyDecisionStatus.ALLOWED,

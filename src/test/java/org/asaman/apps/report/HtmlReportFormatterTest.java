@@ -38,7 +38,7 @@ class HtmlReportFormatterTest {
   }
 
   @Test
-  void definesJavaScriptLabelForEveryReportedEnumValue() {
+  void hasDisplayLabelForEveryEnumValueInReport() {
     String script = Jsoup.parse(HtmlReportFormatter.render("{}")).select("script").last().data();
     Stream<Object> enumValues =
         Stream.of(

@@ -29,7 +29,7 @@ class JsonReportFormatterTest {
   }
 
   @Test
-  void includesRebuildsAndCausesForNonReproducibleWheel() {
+  void explainsWhyWheelIsNotReproducible() {
     JsonNode wheel = formatAndParse(createNonReproducibleResult("six")).path("wheels").path(0);
     assertThat(wheel.propertyNames())
         .containsExactly(
@@ -60,7 +60,7 @@ class JsonReportFormatterTest {
   }
 
   @Test
-  void includesErrorAndEmptyListsForUnbuildableWheel() {
+  void includesBuildErrorForUnbuildableWheel() {
     WheelReproducibilityResult result =
         new WheelReproducibilityResult(
             "orjson",

@@ -9,12 +9,12 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -67,7 +67,7 @@ final class VerificationFixSuggesterTest {
 
   @ParameterizedTest
   @EnumSource(FindingType.class)
-  void givesNoHintWhenUserCanWaiveTheFailure(FindingType findingType) {
+  void suggestsNoFixForFindingThatUserHasAccepted(FindingType findingType) {
     List<VerificationFinding> findings =
         List.of(VerificationFinding.of(findingType, "tool.py").asNote().escalateNote());
     assertThat(
@@ -89,11 +89,11 @@ final class VerificationFixSuggesterTest {
 
   @ParameterizedTest
   @EnumSource(VerificationResultCause.class)
-  void suggestsFixForEveryFailureThatUserCannotWaive(VerificationResultCause cause) {
+  void suggestsFixForEveryFailureThatCannotBeIgnored(VerificationResultCause cause) {
     assertThat(
             getHintsAfterAcceptingAll(
                 WheelVerificationResult.of(
-                    WHEEL, new CheckNotRunResult("", List.of(cause), List.of(), List.of()))))
+                    WHEEL, new VerificationNotRunResult("", List.of(cause), List.of(), List.of()))))
         .matches(
             switch (cause) {
               case NO_ANSWER -> ".*run again";

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
-import org.asaman.proof.result.LoosenedSettingsReport;
 import org.asaman.proof.result.LoosenedVerificationSetting;
+import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,7 @@ class VerificationJsonSchemaTest {
             List.of(),
             List.of(),
             false,
-            Optional.of(new LoosenedSettingsReport("main", List.of())),
+            Optional.of(new LoosenedVerificationSettingsReport("main", List.of())),
             Optional.of(Path.of("wheels")),
             false);
     JsonNode report =
@@ -55,7 +55,8 @@ class VerificationJsonSchemaTest {
         .containsExactlyInAnyOrderElementsOf(report.propertyNames());
     assertSchemaMatchesType(
         VerificationJsonFormatter.FailureGroupJson.class, schema.at("/properties/failures/items"));
-    assertSchemaMatchesType(LoosenedSettingsReport.class, schema.at("/properties/since"));
+    assertSchemaMatchesType(
+        LoosenedVerificationSettingsReport.class, schema.at("/properties/since"));
     assertSchemaMatchesType(
         VerificationScope.SkippedItem.class, schema.at("/properties/left-out/items"));
   }

@@ -43,7 +43,7 @@ final class VerificationReportFixture {
   static String formatText(VerificationReport report, boolean verbose) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     PrintStream stream = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-    new VerificationTextPrinter(
+    new VerificationReportTextPrinter(
             new Console(Map.of(), stream, stream).resultReportOutput(), false, verbose)
         .print(report);
     return bytes.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");

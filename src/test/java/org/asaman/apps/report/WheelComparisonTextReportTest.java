@@ -20,11 +20,11 @@ import org.asaman.proof.result.WheelFileOrigin;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.proof.result.policy.WheelWithPolicyDecisions;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.junit.jupiter.api.Test;
 
 class WheelComparisonTextReportTest {
-  private static WheelWithPolicyDecisions createWheelWithAddedCode(int number, String code) {
+  private static WheelVerificationVerdict createWheelWithAddedCode(int number, String code) {
     VerificationFinding finding =
         VerificationFinding.of(FindingType.ADDED_FILE, "old.py")
             .withExcerpt(
@@ -40,14 +40,14 @@ class WheelComparisonTextReportTest {
                 false)));
   }
 
-  private static String formatReport(List<WheelWithPolicyDecisions> wheels, boolean verbose) {
+  private static String formatReport(List<WheelVerificationVerdict> wheels, boolean verbose) {
     return VerificationReportFixture.formatText(
         VerificationReport.of(new VerificationRunResult(wheels, VerificationScope.NONE)), verbose);
   }
 
   @Test
   void groupsWheelsWithIdenticalFindings() {
-    List<WheelWithPolicyDecisions> wheels =
+    List<WheelVerificationVerdict> wheels =
         IntStream.range(0, 60).mapToObj(i -> createWheelWithAddedCode(i, "first()")).toList();
     assertThat(formatReport(wheels, false))
         .containsSubsequence(

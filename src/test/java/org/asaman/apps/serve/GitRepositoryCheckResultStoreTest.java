@@ -45,7 +45,7 @@ final class GitRepositoryCheckResultStoreTest {
                 ? WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL
                 : URI.create("file:/tool"),
             List.of(new Hash("sha256", SHA256)));
-    return new UnverifiedDistributionFinder(
+    return new UnverifiedWheelAndSdistFinder(
             new VerificationPolicy(
                 WheelMatchLevel.MATCH,
                 VerificationConfig.NONE.withFlagIf(

@@ -74,7 +74,7 @@ final class PackageIndexServerTest {
 
   /// A fake executor that picks each verification result from the wheel's name, without running a
   /// build.
-  private record FakeJobExecutor(PackageIndexClient index) implements ServerJobExecutor {
+  private record FakeJobExecutor(PackageIndexClient index) implements BuildAndVerifyJobExecutor {
     @Override
     public Version pythonVersion() {
       return Version.parse("3.11");

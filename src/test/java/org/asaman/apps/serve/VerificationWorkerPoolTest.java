@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class VerificationWorkerPoolTest {
-  private static final ServerJobExecutor FAILING_EXECUTOR =
-      new ServerJobExecutor() {
+  private static final BuildAndVerifyJobExecutor FAILING_EXECUTOR =
+      new BuildAndVerifyJobExecutor() {
         @Override
         public Version pythonVersion() {
           return Version.parse("3.11");

@@ -188,7 +188,7 @@ abstract class WheelVerificationDatabaseTest {
   }
 
   @Test
-  void storesBuiltWheelWithSdistHash() {
+  void recordsWhichSdistEachWheelWasBuiltFrom() {
     database.enqueue(fakeSha256(1), "tool", "1.0", "tool-1.0.tar.gz", 0);
     WheelVerificationRow source = database.claimNext("a").orElseThrow();
     byte[] wheel = {1, 0, 2};
@@ -270,7 +270,7 @@ abstract class WheelVerificationDatabaseTest {
   }
 
   @Test
-  void filtersWheelsByWhetherClientRequestedThem() {
+  void separatesWheelsThatUsersRequestedFromOtherWheels() {
     enqueueWheel(1, 5);
     enqueueWheel(2, 0);
     database.saveResult(
@@ -298,7 +298,7 @@ abstract class WheelVerificationDatabaseTest {
   }
 
   @Test
-  void hidesMachineCodeResultsWhenMachineCodeCheckIsOff() {
+  void hidesMachineCodeComparisonResultsWhenFeatureIsDisabled() {
     database.close();
     String databaseLocation = createDatabaseLocation();
     database = WheelVerificationDatabase.open(databaseLocation);

@@ -1,6 +1,6 @@
 package org.asaman.formats.requirements;
 
-import org.asaman.apps.cli.legacy.LegacyPep440QueryHandler;
+import org.asaman.apps.cli.legacy.LegacyVersionParserDebugTool;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -8,7 +8,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// given the same test cases, encoded as JSON.
 final class PypaPackagingComparison {
   private final JsonMapper json = new JsonMapper();
-  private final LegacyPep440QueryHandler pep440Command = new LegacyPep440QueryHandler();
+  private final LegacyVersionParserDebugTool pep440Command = new LegacyVersionParserDebugTool();
 
   /// Runs a test case, such as "parse this version", through asaman's parsers. Returns `{"ok":
   /// result}` or `{"error": message}`.

@@ -201,7 +201,7 @@ Requires-Dist: absent; extra ~= 'odd'
   }
 
   @Test
-  void dropsMalformedValuesOfSbomEmbeddedInWheel() throws Exception {
+  void ignoresMalformedFieldsWhenReadingSbomFromWheel() throws Exception {
     String embeddedSbom =
         """
         {"components": [7, {"name": 1}, {"name": "odd", "version": {}, "purl": "javascript:1", "cpe": "cpe:x",

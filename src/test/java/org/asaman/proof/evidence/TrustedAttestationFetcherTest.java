@@ -80,7 +80,7 @@ final class TrustedAttestationFetcherTest {
   }
 
   @Test
-  void ensuresInvalidAttestationTestFilesArePresent() throws IOException {
+  void hasAtLeast80InvalidAttestationFixtures() throws IOException {
     assertThat(invalidFixturePaths()).hasSizeGreaterThanOrEqualTo(80);
   }
 
@@ -89,18 +89,20 @@ final class TrustedAttestationFetcherTest {
   void rejectsInvalidAttestationWithSpecificErrorCode(String fixturePath) throws IOException {
     String[] parts = fixturePath.split("/");
     BuildType buildType = parts[0].equals("build") ? BuildType.BUILD : BuildType.REBUILD;
-    BuilderResult vote =
-        collectSingleVote(buildType, Files.readAllBytes(FIXTURE_DIRECTORY.resolve(fixturePath)));
-    assertThat(vote.what()).endsWith("(" + parts[1] + ")");
-    assertThat(vote.result()).isEmpty();
+    BuilderResult builderResult =
+        fetchSingleBuilderResult(
+            buildType, Files.readAllBytes(FIXTURE_DIRECTORY.resolve(fixturePath)));
+    assertThat(builderResult.what()).endsWith("(" + parts[1] + ")");
+    assertThat(builderResult.result()).isEmpty();
   }
 
   @ParameterizedTest
   @MethodSource("kinds")
   void acceptsValidAttestationFromTrustedBuilder(BuildType buildType) throws IOException {
-    BuilderResult vote = collectSingleVote(buildType, readValidAttestation(buildType));
-    assertThat(vote.what()).isEmpty();
-    assertThat(vote.result()).contains(WheelMatchLevel.MATCH);
+    BuilderResult builderResult =
+        fetchSingleBuilderResult(buildType, readValidAttestation(buildType));
+    assertThat(builderResult.what()).isEmpty();
+    assertThat(builderResult.result()).contains(WheelMatchLevel.MATCH);
   }
 
   static List<BuildType> kinds() {
@@ -108,7 +110,7 @@ final class TrustedAttestationFetcherTest {
   }
 
   @Test
-  void rejectsLegacyAttestationOfInexactRebuildInStrictMode() throws IOException {
+  void requiresOldFormatAttestationToShowExactMatchInStrictMode() throws IOException {
     for (WheelMatchLevel result : List.of(WheelMatchLevel.MATCH, WheelMatchLevel.REPACKED)) {
       InvalidAttestationGenerator generator = new InvalidAttestationGenerator(tempDir);
       writeAttestation(
@@ -116,19 +118,19 @@ final class TrustedAttestationFetcherTest {
           generator.builderKey.verifyingKey(),
           BuildType.REBUILD,
           generator.createLegacyAttestation(result));
-      TrustedAttestationFetcher collector =
-          createCollector(
+      TrustedAttestationFetcher fetcher =
+          createFetcher(
               1, createBuilder("lab", List.of(generator.builderKey.verifyingKey()), tempDir));
       TrustedAttestationFetcher.WheelQuery query =
           createQuery(BuildType.REBUILD, InvalidAttestationGenerator.WHEEL_SHA256);
       assertThat(
-              collector
+              fetcher
                   .withCheckOptions(false, VerificationStrictness.DEFAULT)
                   .collectBuilderResults(query)
                   .reachesQuorum())
           .isTrue();
       assertThat(
-              collector
+              fetcher
                   .withCheckOptions(false, VerificationStrictness.NOTES_FAIL)
                   .collectBuilderResults(query)
                   .reachesQuorum())
@@ -137,19 +139,19 @@ final class TrustedAttestationFetcherTest {
   }
 
   @Test
-  void distrustsMachineCodeComparisonByOlderAsamanVersion() throws IOException {
+  void ignoresMachineCodeEquivalenceClaimInOutdatedAttestation() throws IOException {
     InvalidAttestationGenerator generator = new InvalidAttestationGenerator(tempDir);
     writeAttestation(
         tempDir,
         generator.builderKey.verifyingKey(),
         BuildType.REBUILD,
         generator.createLegacyAttestation(WheelMatchLevel.EQUIVALENT));
-    TrustedAttestationFetcher collector =
-        createCollector(
+    TrustedAttestationFetcher fetcher =
+        createFetcher(
                 1, createBuilder("lab", List.of(generator.builderKey.verifyingKey()), tempDir))
             .withCheckOptions(true, VerificationStrictness.DEFAULT);
     assertThat(
-            collector
+            fetcher
                 .collectBuilderResults(
                     createQuery(BuildType.REBUILD, InvalidAttestationGenerator.WHEEL_SHA256))
                 .quorumMatchLevel())
@@ -160,20 +162,20 @@ final class TrustedAttestationFetcherTest {
   void rejectsOversizedAttestationFile() throws IOException {
     byte[] oversizedAttestation =
         Arrays.copyOf(readValidAttestation(BuildType.BUILD), InTotoStatement.MAX_FILE_BYTES + 100);
-    assertThat(collectSingleVote(BuildType.BUILD, oversizedAttestation).what())
+    assertThat(fetchSingleBuilderResult(BuildType.BUILD, oversizedAttestation).what())
         .endsWith("(too-large)");
   }
 
   @Test
   void reportsMismatchWhenBuilderAttestsDifferentWheelHash() throws IOException {
     writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
-    TrustedBuilderResults votes =
-        collectVotes(
+    TrustedBuilderResults builderResults =
+        fetchBuilderResults(
             BuildType.BUILD, "9".repeat(64), 1, createBuilder("lab", List.of(builderKey), tempDir));
-    assertThat(votes.reachesQuorum()).isFalse();
-    BuilderResult vote = votes.votes().getFirst();
-    assertThat(vote.result()).contains(WheelMatchLevel.DIFFERS);
-    assertThat(vote.other().orElseThrow().sha256())
+    assertThat(builderResults.reachesQuorum()).isFalse();
+    BuilderResult builderResult = builderResults.votes().getFirst();
+    assertThat(builderResult.result()).contains(WheelMatchLevel.DIFFERS);
+    assertThat(builderResult.other().orElseThrow().sha256())
         .isEqualTo(InvalidAttestationGenerator.WHEEL_SHA256);
   }
 
@@ -181,14 +183,14 @@ final class TrustedAttestationFetcherTest {
   void countsBuilderWithTwoSigningKeysOnlyOnce() throws IOException {
     writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
     writeAttestation(tempDir, otherKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
-    TrustedBuilderResults votes =
-        collectVotes(
+    TrustedBuilderResults builderResults =
+        fetchBuilderResults(
             BuildType.BUILD,
             InvalidAttestationGenerator.WHEEL_SHA256,
             2,
             createBuilder("lab", List.of(otherKey, builderKey), tempDir));
-    assertThat(votes.confirmingResults()).hasSize(1);
-    assertThat(votes.reachesQuorum()).isFalse();
+    assertThat(builderResults.confirmingResults()).hasSize(1);
+    assertThat(builderResults.reachesQuorum()).isFalse();
   }
 
   @Test
@@ -197,14 +199,16 @@ final class TrustedAttestationFetcherTest {
     writeAttestation(tempDir, builderKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
     writeAttestation(
         copyDirectory, otherKey, BuildType.BUILD, readValidAttestation(BuildType.BUILD));
-    TrustedBuilderResults votes =
-        collectVotes(
+    TrustedBuilderResults builderResults =
+        fetchBuilderResults(
             BuildType.BUILD,
             InvalidAttestationGenerator.WHEEL_SHA256,
             2,
             createBuilder("lab", List.of(builderKey), tempDir),
             createBuilder("thief", List.of(otherKey), copyDirectory));
-    assertThat(votes.confirmingResults()).extracting(BuilderResult::builder).containsExactly("lab");
+    assertThat(builderResults.confirmingResults())
+        .extracting(BuilderResult::builder)
+        .containsExactly("lab");
   }
 
   @Test
@@ -220,7 +224,8 @@ final class TrustedAttestationFetcherTest {
             Optional.empty(),
             Set.of(ProjectName.of("other")));
     assertThat(
-            collectVotes(BuildType.BUILD, InvalidAttestationGenerator.WHEEL_SHA256, 1, builder)
+            fetchBuilderResults(
+                    BuildType.BUILD, InvalidAttestationGenerator.WHEEL_SHA256, 1, builder)
                 .votes())
         .isEmpty();
   }
@@ -236,10 +241,10 @@ final class TrustedAttestationFetcherTest {
             Optional.empty(),
             Optional.empty(),
             Set.of());
-    TrustedAttestationFetcher collector = createCollector(1, unreachableBuilder);
+    TrustedAttestationFetcher fetcher = createFetcher(1, unreachableBuilder);
     for (int i = 0; i < 3; i++) {
       assertThat(
-              collector
+              fetcher
                   .collectBuilderResults(
                       createQuery(BuildType.BUILD, InvalidAttestationGenerator.WHEEL_SHA256))
                   .reachesQuorum())
@@ -268,9 +273,10 @@ final class TrustedAttestationFetcherTest {
     Files.write(file, content);
   }
 
-  private BuilderResult collectSingleVote(BuildType buildType, byte[] content) throws IOException {
+  private BuilderResult fetchSingleBuilderResult(BuildType buildType, byte[] content)
+      throws IOException {
     writeAttestation(tempDir, builderKey, buildType, content);
-    return collectVotes(
+    return fetchBuilderResults(
             buildType,
             InvalidAttestationGenerator.WHEEL_SHA256,
             1,
@@ -307,7 +313,7 @@ final class TrustedAttestationFetcherTest {
                 PackageManagerBuildConfig.NONE)));
   }
 
-  private TrustedAttestationFetcher createCollector(
+  private TrustedAttestationFetcher createFetcher(
       int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
     PackageIndexClient index =
         new PackageIndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
@@ -319,11 +325,11 @@ final class TrustedAttestationFetcherTest {
         events::add);
   }
 
-  private TrustedBuilderResults collectVotes(
+  private TrustedBuilderResults fetchBuilderResults(
       BuildType buildType,
       String sha256,
       int quorum,
       TrustedBuildersConfig.TrustedBuilder... builders) {
-    return createCollector(quorum, builders).collectBuilderResults(createQuery(buildType, sha256));
+    return createFetcher(quorum, builders).collectBuilderResults(createQuery(buildType, sha256));
   }
 }

@@ -68,7 +68,7 @@ class DiffPreviewSelectorTest {
   }
 
   @Test
-  void describesRemovedOrMovedLine() {
+  void quotesRemovedOrMovedLineInMessage() {
     assertThat(
             VerificationMessageFormatter.describeFinding(
                 createChangedFileFinding("a\n", "a\ncheck()\n")))
@@ -80,7 +80,7 @@ class DiffPreviewSelectorTest {
   }
 
   @Test
-  void describesAddedBinaryAsAbsentFromSdist() {
+  void reportsThatAddedBinaryIsNotInSdist() {
     assertThat(
             VerificationMessageFormatter.describeFinding(
                 VerificationFinding.of(FindingType.ADDED_FILE, "demo/a.so")))

@@ -103,7 +103,7 @@ class StrictVerificationModeTest {
     "'inert files differ; the same', false",
     "the same, true"
   })
-  void appliesStrictModeToResultsSavedByOlderVersions(String summary, boolean expectPass) {
+  void appliesStrictModeToResultsSavedInOldJsonFormat(String summary, boolean expectPass) {
     String json =
         WheelVerificationResultJson.serialize(
             WheelVerificationResult.of(

@@ -58,9 +58,9 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
   }
 
   /// Makes hints suggest `asaman sync` if that command manages the request's project.
-  void adaptHintsTo(BuildRequest request) {
+  void adaptHintsToProject(BuildRequest request) {
     if (request.packages().isSynced()) {
-      console.useSyncedProjectHints();
+      console.suggestSyncCommandInHints();
     }
   }
 

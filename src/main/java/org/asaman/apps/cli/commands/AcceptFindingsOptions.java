@@ -79,11 +79,11 @@ final class AcceptFindingsOptions {
       AcceptedFindingsUpdatePlanner updatePlanner,
       AcceptFindingsPrompt prompt,
       Console console) {
-    List<AcceptFindingsPrompt.PackageFindings> questions =
+    List<AcceptFindingsPrompt.PackageViolations> questions =
         VerificationReport.of(updatePlanner.evaluateAsIfUncached())
             .splitFailuresByPackage()
             .stream()
-            .map(AcceptFindingsPrompt.PackageFindings::fromReport)
+            .map(AcceptFindingsPrompt.PackageViolations::fromReport)
             .flatMap(Optional::stream)
             .toList();
     // Save each answer immediately, in case the user quits at the next question.
@@ -101,7 +101,7 @@ final class AcceptFindingsOptions {
     // compare each new finding with the previously accepted one.
     Set<ProjectName> undecidedPackages =
         questions.stream()
-            .map(AcceptFindingsPrompt.PackageFindings::name)
+            .map(AcceptFindingsPrompt.PackageViolations::name)
             .collect(Collectors.toCollection(HashSet::new));
     addedFindings.forEach(finding -> undecidedPackages.remove(finding.name()));
     Set<AcceptedFinding> droppedFindings =

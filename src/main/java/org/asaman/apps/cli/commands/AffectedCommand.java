@@ -73,7 +73,7 @@ public final class AffectedCommand extends AbstractCliCommand {
     if (searchDirectories.stream()
         .flatMap(directory -> SyncOutputFolder.find(directory).stream())
         .anyMatch(SyncOutputFolder::isSynced)) {
-      console.useSyncedProjectHints();
+      console.suggestSyncCommandInHints();
     }
     BuildInventory inventory =
         BuildInventory.read(

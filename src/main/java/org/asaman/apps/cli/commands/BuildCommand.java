@@ -116,7 +116,7 @@ public final class BuildCommand extends AbstractCliCommand {
         Hint.of("remove `--raw` and `--no-isolation`, so that others can reproduce the release"));
     repairOptions.checkUsage(keepRawWheels);
     BuildRequest request = createRequest();
-    adaptHintsTo(request);
+    adaptHintsToProject(request);
     Optional<SigningKey> key = signingOptions.readKey(console);
     throwUsageIf(
         checkReproducibility && key.isPresent(),

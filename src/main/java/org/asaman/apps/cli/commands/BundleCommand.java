@@ -65,7 +65,7 @@ public final class BundleCommand extends AbstractCliCommand {
     BuildRequest request =
         commonOptions.createRequest(
             inputOptions, WheelRepairSettings.NONE, RemoteServerOptions.NONE);
-    adaptHintsTo(request);
+    adaptHintsToProject(request);
     SortedMap<String, Digest> digestsByPath =
         runWithBuildService(
             commonOptions, (service, progress) -> service.bundle(request, bundleFile, progress));

@@ -78,7 +78,7 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
   boolean quiet;
 
   /// A normalized copy of a wheel or sdist, with a description of each change from the original.
-  private record CanonicalArchive(Path file, Digest digest, List<String> changes) {}
+  private record NormalizedArchive(Path file, Digest digest, List<String> changes) {}
 
   @Override
   public Integer call() {
@@ -97,7 +97,7 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
     int exitCode = ExitCode.OK;
     for (Path file : files) {
       try {
-        boolean changed = canonicalise(file, epochSeconds);
+        boolean changed = normalizeArchive(file, epochSeconds);
         exitCode = checkOnly && changed ? Math.max(exitCode, ExitCode.FAILED) : exitCode;
       } catch (AsamanException e) {
         console.printProblem(e.problem());
@@ -125,7 +125,7 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
 
   /// Normalizes one archive and, unless `--check` is set, writes the result. Returns true if the
   /// normalized archive differs from the original.
-  private boolean canonicalise(Path file, long epochSeconds) {
+  private boolean normalizeArchive(Path file, long entryTimestampSeconds) {
     boolean inPlace = outputDirectory.isEmpty() && !checkOnly;
     if (!Files.isRegularFile(file)) {
       throw AsamanException.badFile(
@@ -142,20 +142,20 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
     try {
       Path workDirectory = Files.createTempDirectory("asaman-");
       try {
-        CanonicalArchive canonicalArchive =
-            canonicaliseCopy(
+        NormalizedArchive normalizedArchive =
+            normalizeCopy(
                 file,
                 copyToWorkDirectory(file, workDirectory, inPlace),
                 workDirectory,
-                epochSeconds);
-        boolean changed = !canonicalArchive.changes().isEmpty();
+                entryTimestampSeconds);
+        boolean changed = !normalizedArchive.changes().isEmpty();
         if (outputDirectory.isPresent() || (inPlace && changed)) {
-          writeOutput(canonicalArchive.file(), file);
+          writeOutput(normalizedArchive.file(), file);
         }
         if (!quiet) {
           String status = !changed ? "canonical" : checkOnly ? "not canonical" : "rewritten";
-          console.printLine(status + "  " + file + "  sha256:" + canonicalArchive.digest().hash());
-          canonicalArchive.changes().forEach(change -> console.printLine("  " + change));
+          console.printLine(status + "  " + file + "  sha256:" + normalizedArchive.digest().hash());
+          normalizedArchive.changes().forEach(change -> console.printLine("  " + change));
         }
         return changed;
       } finally {
@@ -168,33 +168,33 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
 
   /// Copies `file` into a private directory, where no other user can replace it, and returns the
   /// copy's path.
-  private static Path copyToWorkDirectory(Path file, Path workDirectory, boolean rejectSymlink)
+  private static Path copyToWorkDirectory(Path file, Path workDirectory, boolean failIfSymlink)
       throws IOException {
     Path copy = Files.createDirectory(workDirectory.resolve("given")).resolve(file.getFileName());
     // Do not follow a symbolic link when rewriting in place. The link could point to a secret file,
     // whose content would then be written to `file`.
     OpenOption[] options =
-        rejectSymlink ? new OpenOption[] {LinkOption.NOFOLLOW_LINKS} : new OpenOption[0];
+        failIfSymlink ? new OpenOption[] {LinkOption.NOFOLLOW_LINKS} : new OpenOption[0];
     try (InputStream in = Files.newInputStream(file, options)) {
       long _ = Files.copy(in, copy);
     }
     return copy;
   }
 
-  private static CanonicalArchive canonicaliseCopy(
+  private static NormalizedArchive normalizeCopy(
       Path file, Path copy, Path workDirectory, long epochSeconds) {
     try {
-      return createCanonicalArchive(copy, workDirectory, epochSeconds);
+      return createNormalizedArchive(copy, workDirectory, epochSeconds);
     } catch (AsamanException e) {
       throw new AsamanException(withOriginalPath(e.problem(), copy.toString(), file.toString()), e);
     }
   }
 
-  private static CanonicalArchive createCanonicalArchive(
+  private static NormalizedArchive createNormalizedArchive(
       Path file, Path workDirectory, long epochSeconds) {
     if (CanonicalSdist.hasSdistExtension(file)) {
       CanonicalSdist sdist = CanonicalSdist.write(file, workDirectory, epochSeconds);
-      return new CanonicalArchive(sdist.file(), sdist.digest(), sdist.changes());
+      return new NormalizedArchive(sdist.file(), sdist.digest(), sdist.changes());
     }
     if (!file.toString().endsWith(".whl")) {
       throw AsamanException.badFile(
@@ -204,7 +204,7 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
     }
     try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(file, ArchiveLimits.DEFAULT)) {
       CanonicalWheel canonicalWheel = CanonicalWheel.write(wheel, workDirectory, epochSeconds);
-      return new CanonicalArchive(
+      return new NormalizedArchive(
           canonicalWheel.file(),
           canonicalWheel.digest(),
           canonicalWheel.changes().stream().map(WheelNormalizationNote::sentence).toList());
@@ -237,7 +237,7 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
 
   /// Copies the normalized archive into the `--output` directory. Without `--output`, replaces the
   /// original file.
-  private void writeOutput(Path canonicalFile, Path originalFile) {
+  private void writeOutput(Path normalizedFile, Path originalFile) {
     Path target =
         outputDirectory
             .map(directory -> directory.resolve(originalFile.getFileName()))
@@ -245,10 +245,10 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
     try {
       if (outputDirectory.isPresent()) {
         Files.createDirectories(outputDirectory.get());
-        AtomicFile.write(target, out -> Files.copy(canonicalFile, out));
+        AtomicFile.write(target, out -> Files.copy(normalizedFile, out));
         return;
       }
-      AtomicFile.replace(target, out -> Files.copy(canonicalFile, out));
+      AtomicFile.replace(target, out -> Files.copy(normalizedFile, out));
     } catch (IOException e) {
       throw AsamanException.badFile(
           target,

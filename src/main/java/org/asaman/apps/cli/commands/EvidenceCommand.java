@@ -34,7 +34,7 @@ import org.asaman.proof.evidence.SbomPythonPackage;
 import org.asaman.proof.evidence.SbomWheelEntry;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 import org.asaman.proof.service.VerificationAttestationWriter;
@@ -176,7 +176,7 @@ public final class EvidenceCommand extends VerifyCommand {
     String sha256 = wheel.artifact().sha256();
     String filename = wheel.artifact().filename();
     Optional<BuildRecord> record =
-        wheel.localRebuild().provenance().flatMap(LocalWheelProvenance::rebuildRecord);
+        wheel.localRebuild().provenance().flatMap(BuildInputOrigin::rebuildRecord);
     SbomPythonPackage sbomPackage =
         new SbomPythonPackage(
             name,
@@ -240,7 +240,7 @@ public final class EvidenceCommand extends VerifyCommand {
         .orElseGet(() ->
             SbomWheelEntry.withoutBuildInputs(
                 sbomPackage,
-                wheel.localRebuild().provenance().flatMap(LocalWheelProvenance::sdist),
+                wheel.localRebuild().provenance().flatMap(BuildInputOrigin::sdist),
                 isPublished));
   }
 }

@@ -116,7 +116,9 @@ public final class GenerateCommand extends AbstractCliCommand {
   @Option(names = "--no-dev", description = "Exclude the `dev` dependency group.")
   private boolean noDev;
 
-  @Mixin private GroupAndExtraOptions selectionOptions = new GroupAndExtraOptions();
+  @Mixin
+  private DependencyGroupsAndExtrasOptions selectionOptions =
+      new DependencyGroupsAndExtrasOptions();
 
   @Override
   public Integer call() throws InterruptedException {

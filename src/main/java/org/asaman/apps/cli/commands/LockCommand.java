@@ -130,7 +130,7 @@ public final class LockCommand extends AbstractCliCommand {
             inputOptions,
             WheelRepairSettings.NONE,
             remoteOptions.toServerOptions(console.environment()));
-    adaptHintsTo(request);
+    adaptHintsToProject(request);
     LockUpdateOptions updateOptions =
         upgradeOption
             .toLockUpdateOptions(buildDeps, bootstrapPackages, allowedBinaryPackages)

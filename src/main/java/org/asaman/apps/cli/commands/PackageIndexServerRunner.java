@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.report.VerificationReport;
-import org.asaman.apps.report.VerificationTextPrinter;
+import org.asaman.apps.report.VerificationReportTextPrinter;
+import org.asaman.apps.serve.BuildAndVerifyJobExecutor;
 import org.asaman.apps.serve.PackageIndexServer;
-import org.asaman.apps.serve.ServerJobExecutor;
 import org.asaman.apps.serve.UnverifiedWheelServingPolicy;
 import org.asaman.apps.serve.WheelVerificationDatabase;
 import org.asaman.apps.serve.WheelVerificationRow;
@@ -65,7 +65,7 @@ import org.asaman.proof.service.WheelVerificationService;
 
 /// Runs the package index server of `asaman serve`, and executes the verification and build jobs
 /// that the server queues.
-final class PackageIndexServerRunner implements ServerJobExecutor {
+final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   private static final int STARTUP_QUEUE_PRIORITY = 10;
   private static final long POLL_INTERVAL_MILLIS = 300;
 
@@ -287,7 +287,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
       options.console.printLine(
           "built from source, as the index has no wheel: " + sourceBuiltReleases);
     }
-    new VerificationTextPrinter(
+    new VerificationReportTextPrinter(
             options.console.resultReportOutput(),
             options.commonOptions.quiet,
             options.commonOptions.verbose)
@@ -363,7 +363,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
   /// Verifies one wheel, writes a signed attestation and returns the result.
   @Override
   public WheelVerificationResult verify(WheelVerificationRow wheel) throws InterruptedException {
-    try (DiskCacheStore _ = openCacheLease()) {
+    try (DiskCacheStore _ = openCacheHandle()) {
       boolean needsOnlyRepositoryCheck =
           policy.requiresRepository()
               && wheel
@@ -396,7 +396,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
 
   /// Opens a handle to the disk cache. While the handle is open, cache cleanup does not delete the
   /// files that the current job uses.
-  private DiskCacheStore openCacheLease() {
+  private DiskCacheStore openCacheHandle() {
     return DiskCacheStore.open(service.store().root());
   }
 
@@ -414,7 +414,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
 
   @Override
   public Path build(WheelVerificationRow sdistRow, Path directory) throws InterruptedException {
-    try (DiskCacheStore _ = openCacheLease()) {
+    try (DiskCacheStore _ = openCacheHandle()) {
       DistributionFile file = findFileInIndex(sdistRow);
       Digest sdistDigest =
           lookupSession
@@ -462,7 +462,7 @@ final class PackageIndexServerRunner implements ServerJobExecutor {
     if (!policy.requiresRepository()) {
       return Optional.empty();
     }
-    try (DiskCacheStore _ = openCacheLease()) {
+    try (DiskCacheStore _ = openCacheHandle()) {
       return Optional.of(
           createVerifier(servers)
               .compareSdistWithRepository(

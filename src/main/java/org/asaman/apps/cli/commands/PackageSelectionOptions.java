@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 /// The options that select which packages of a lock file are built from source, such as `--group`
 /// and `--only-binary`.
 final class PackageSelectionOptions {
-  @Mixin GroupAndExtraOptions selectionOptions = new GroupAndExtraOptions();
+  @Mixin DependencyGroupsAndExtrasOptions selectionOptions = new DependencyGroupsAndExtrasOptions();
 
   @Option(
       names = "--only-binary",
@@ -40,12 +40,12 @@ final class PackageSelectionOptions {
                 ? DependencySelectionOptions.readFor(dependencyFiles.getFirst())
                 : DependencySelectionOptions.DEFAULT);
     Set<OnlyBinaryOptionValue> onlyBinaryPackages = new TreeSet<>();
-    for (String text : GroupAndExtraOptions.dropClearedValues(onlyBinary)) {
+    for (String text : DependencyGroupsAndExtrasOptions.dropClearedValues(onlyBinary)) {
       onlyBinaryPackages.add(
           ExceptionTranslator.parseArgument(
               () -> parseOnlyBinary(text), "invalid `--only-binary`: "));
     }
-    if (!onlyBinary.contains(GroupAndExtraOptions.CLEAR_LIST_VALUE)) {
+    if (!onlyBinary.contains(DependencyGroupsAndExtrasOptions.CLEAR_LIST_VALUE)) {
       onlyBinaryPackages.addAll(previousSelection.onlyBinary());
     }
     return previousSelection.with(

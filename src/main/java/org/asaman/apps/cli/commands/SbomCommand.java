@@ -110,7 +110,7 @@ public final class SbomCommand extends AbstractCliCommand {
   public Integer call() throws InterruptedException {
 
     if (projectLayout.get().isManaged()) {
-      console.useSyncedProjectHints();
+      console.suggestSyncCommandInHints();
     }
     List<String> pythons =
         commonOptions.pythons.stream()

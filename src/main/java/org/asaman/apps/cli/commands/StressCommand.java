@@ -107,7 +107,7 @@ public final class StressCommand extends AbstractCliCommand {
         "`--remote` cannot be combined with `--vary` or `--without-asaman`",
         Hint.of("remove `--remote` to rebuild on this machine"));
     BuildRequest request = createRequest();
-    adaptHintsTo(request);
+    adaptHintsToProject(request);
     ReproducibilityCheckRunner checkRunner =
         new ReproducibilityCheckRunner(
             parseVariations(),

@@ -141,7 +141,7 @@ public final class SyncCommand extends AbstractCliCommand {
   /// Returns the project's settings as command-line arguments.
   @Override
   public List<String> readDefaultArguments() {
-    console.useSyncedProjectHints();
+    console.suggestSyncCommandInHints();
     // Skip `--output`, because `ProjectLayout.output()` already supplies the configured directory.
     return projectLayout.get().settings().options().stream()
         .filter(argument -> !argument.startsWith("--output="))

@@ -10,8 +10,8 @@ import org.asaman.apps.cli.terminal.ReportFileWriter;
 import org.asaman.apps.report.VerificationJsonFormatter;
 import org.asaman.apps.report.VerificationMarkdownFormatter;
 import org.asaman.apps.report.VerificationReport;
+import org.asaman.apps.report.VerificationReportTextPrinter;
 import org.asaman.apps.report.VerificationSarifFormatter;
-import org.asaman.apps.report.VerificationTextPrinter;
 import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Option;
 
@@ -53,7 +53,7 @@ final class VerificationReportPrinter {
       console.reserveStdout();
     }
     report.warnings().forEach(console::warning);
-    new VerificationTextPrinter(
+    new VerificationReportTextPrinter(
             console.resultReportOutput(), commonOptions.quiet, commonOptions.verbose)
         .print(report);
     switch (format) {

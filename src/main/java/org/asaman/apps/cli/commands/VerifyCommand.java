@@ -42,7 +42,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.evidence.AttestationDirectory;
-import org.asaman.proof.input.EarlierLockFileRevision;
+import org.asaman.proof.input.LockFileBaseline;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.input.VerifyTargets;
@@ -51,10 +51,10 @@ import org.asaman.proof.result.policy.ObsoleteAllowlistEntry;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.recipe.RebuildRecipe;
-import org.asaman.proof.service.LocalRebuildPolicy;
 import org.asaman.proof.service.VerificationAttestationWriter;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.proof.service.WheelVerificationService;
+import org.asaman.proof.service.WhenToRebuildWheelLocally;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.SyncOutputFolder;
 import org.asaman.sync.verified.VerifiedNotes;
@@ -140,10 +140,10 @@ public class VerifyCommand extends AbstractCliCommand {
   boolean strict;
 
   @Mixin VerifyMachineCodeOption machineCodeOption = new VerifyMachineCodeOption();
-  @Mixin GroupAndExtraOptions selectionOptions = new GroupAndExtraOptions();
+  @Mixin DependencyGroupsAndExtrasOptions selectionOptions = new DependencyGroupsAndExtrasOptions();
 
   @Mixin AcceptFindingsOptions acceptOptions = new AcceptFindingsOptions();
-  @Mixin SinceGitRevisionOption baselineOption = new SinceGitRevisionOption();
+  @Mixin VerifyChangesSinceRevisionOption baselineOption = new VerifyChangesSinceRevisionOption();
 
   @Mixin VerificationReportPrinter reportPrinter = new VerificationReportPrinter();
   @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
@@ -301,7 +301,7 @@ public class VerifyCommand extends AbstractCliCommand {
     acceptOptions.checkUsage(targets);
     if (listSyncOutputDirectories().findAny().isPresent()
         || targets.stream().anyMatch(VerifyCommand::isSyncedWheel)) {
-      console.useSyncedProjectHints();
+      console.suggestSyncCommandInHints();
     }
     VerificationPlan plan = createPlan(parseTargets(), requiredResult);
     if (!quick) {
@@ -317,9 +317,9 @@ public class VerifyCommand extends AbstractCliCommand {
   }
 
   /// Returns true if the target is a wheel in a directory that `asaman sync` manages.
-  private static boolean isSyncedWheel(String target) {
-    return target.endsWith(".whl")
-        && PortablePath.parse(target)
+  private static boolean isSyncedWheel(String argument) {
+    return argument.endsWith(".whl")
+        && PortablePath.parse(argument)
             .flatMap(wheel ->
                 ExceptionTranslator.tryGet(
                     () -> SyncOutputFolder.find(wheel.toAbsolutePath().resolveSibling(""))))
@@ -379,7 +379,7 @@ public class VerifyCommand extends AbstractCliCommand {
   private record VerificationPlan(
       VerifyTargets targets,
       Optional<AvailableWheelInventory> localWheels,
-      Optional<EarlierLockFileRevision> baseline,
+      Optional<LockFileBaseline> baseline,
       Path projectFile,
       ProjectConfig config,
       Optional<SigningKey> key,
@@ -394,7 +394,7 @@ public class VerifyCommand extends AbstractCliCommand {
             .findFirst();
     Optional<AvailableWheelInventory> localWheels =
         wheelFilter.isPresent() ? Optional.empty() : Optional.of(scanLocalWheels(parsedTargets));
-    Optional<EarlierLockFileRevision> baseline =
+    Optional<LockFileBaseline> baseline =
         baselineOption.resolveBaseline(
             !parsedTargets.dependencyFiles().isEmpty()
                 || listSyncOutputDirectories().findAny().isPresent(),
@@ -583,7 +583,7 @@ public class VerifyCommand extends AbstractCliCommand {
 
   private VerifyTargets parseTargets() {
     return targets.isEmpty()
-        ? VerifyCommandArgumentParser.parseProject(Path.of(""))
+        ? VerifyCommandArgumentParser.findProjectTargets(Path.of(""))
         : VerifyCommandArgumentParser.parse(listTargetsExceptSyncOutputs(), System.in);
   }
 
@@ -667,9 +667,9 @@ public class VerifyCommand extends AbstractCliCommand {
         "--recipes");
   }
 
-  private LocalRebuildPolicy selectRebuildPolicy() {
+  private WhenToRebuildWheelLocally selectRebuildPolicy() {
     return alwaysRebuild
-        ? LocalRebuildPolicy.ALWAYS
-        : noRebuild ? LocalRebuildPolicy.NEVER : LocalRebuildPolicy.MISSING;
+        ? WhenToRebuildWheelLocally.ALWAYS
+        : noRebuild ? WhenToRebuildWheelLocally.NEVER : WhenToRebuildWheelLocally.MISSING;
   }
 }

@@ -29,9 +29,9 @@ public final class LegacyCommandTranslator {
               "reproduce",
               LegacyReproduceWheelCommand::new,
               "survey",
-              LegacyVerifyProjectListCommand::new,
+              LegacyVerifyLatestReleasesCommand::new,
               "root",
-              _ -> new LegacyRootfsCommand(),
+              _ -> new LegacyCreateDebianRootfsCommand(),
               "debug",
               LegacyDebugCommand::new);
 

@@ -55,7 +55,7 @@ final class LegacyDebugCommand extends AbstractCliCommand {
       case "pep440" ->
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
               .lines()
-              .map(new LegacyPep440QueryHandler()::handleQuery)
+              .map(new LegacyVersionParserDebugTool()::handleQuery)
               .forEach(console::printLine);
       case "man" -> listCommandSpecs().forEach(this::writeManPage);
       case "fish" -> listCommandSpecs().forEach(this::printFishCompletions);

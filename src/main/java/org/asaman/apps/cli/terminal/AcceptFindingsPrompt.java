@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.report.VerificationReport;
-import org.asaman.apps.report.VerificationTextPrinter;
+import org.asaman.apps.report.VerificationReportTextPrinter;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationConfig;
@@ -22,7 +22,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.policy.AcceptedFindingsUpdatePlanner;
-import org.asaman.proof.result.policy.PolicyViolation;
+import org.asaman.proof.result.policy.VerificationPolicyViolation;
 
 /// The interactive prompt of `asaman verify --accept`, which shows each package's findings and asks
 /// whether to accept them.
@@ -42,15 +42,17 @@ public final class AcceptFindingsPrompt {
   }
 
   /// One package's verification findings that the user has not yet accepted.
-  public record PackageFindings(
-      ProjectName name, VerificationReport report, List<PolicyViolation> unacceptedViolations) {
-    public static Optional<PackageFindings> fromReport(VerificationReport report) {
+  public record PackageViolations(
+      ProjectName name,
+      VerificationReport report,
+      List<VerificationPolicyViolation> unacceptedViolations) {
+    public static Optional<PackageViolations> fromReport(VerificationReport report) {
       return Optional.of(
               AcceptedFindingsUpdatePlanner.findUnacceptedViolations(
                   report.run().evaluatedWheels()))
           .filter(unacceptedViolations -> !unacceptedViolations.isEmpty())
           .map(unacceptedViolations ->
-              new PackageFindings(
+              new PackageViolations(
                   ProjectName.of(report.run().results().getFirst().artifact().name()),
                   report,
                   unacceptedViolations));
@@ -83,11 +85,11 @@ public final class AcceptFindingsPrompt {
   /// @param onAccepted called after each package with the newly accepted findings, so that they can
   ///   be saved immediately
   public List<AcceptedFinding> promptForPackages(
-      List<PackageFindings> packages, Consumer<List<AcceptedFinding>> onAccepted) {
+      List<PackageViolations> packages, Consumer<List<AcceptedFinding>> onAccepted) {
     List<AcceptedFinding> allAccepted = new ArrayList<>();
-    List<PackageFindings> remainingPackages = new ArrayList<>(packages);
+    List<PackageViolations> remainingPackages = new ArrayList<>(packages);
     while (!remainingPackages.isEmpty() && !hasQuit) {
-      PackageFindings currentPackage = remainingPackages.removeFirst();
+      PackageViolations currentPackage = remainingPackages.removeFirst();
       List<AcceptedFinding> acceptedFindings =
           promptForPackage(
               currentPackage,
@@ -107,15 +109,15 @@ public final class AcceptFindingsPrompt {
   }
 
   private List<AcceptedFinding> promptForPackage(
-      PackageFindings packageFindings,
+      PackageViolations packageViolations,
       String progressLabel,
-      List<PackageFindings> similarPackages) {
-    ProjectName name = packageFindings.name();
-    List<PolicyViolation> unacceptedViolations =
-        new ArrayList<>(packageFindings.unacceptedViolations());
+      List<PackageViolations> similarPackages) {
+    ProjectName name = packageViolations.name();
+    List<VerificationPolicyViolation> unacceptedViolations =
+        new ArrayList<>(packageViolations.unacceptedViolations());
     List<AcceptedFinding> acceptedFindings = new ArrayList<>();
     console.status("");
-    printFindings(packageFindings, false);
+    printFindings(packageViolations, false);
     while (!unacceptedViolations.isEmpty() && !hasQuit) {
       Optional<String> pattern = suggestPathPattern(unacceptedViolations);
       String answer =
@@ -136,7 +138,7 @@ public final class AcceptFindingsPrompt {
             acceptedFindings.addAll(
                 promptAndAcceptAll(name, unacceptedViolations, similarPackages));
         case "s", "skip" -> unacceptedViolations.clear();
-        case "l", "all", "show", "show all" -> printFindings(packageFindings, true);
+        case "l", "all", "show", "show all" -> printFindings(packageViolations, true);
         case "p", "pattern" ->
             pattern.ifPresent(suggestedPattern ->
                 acceptedFindings.addAll(
@@ -148,9 +150,9 @@ public final class AcceptFindingsPrompt {
     return acceptedFindings;
   }
 
-  private void printFindings(PackageFindings packageFindings, boolean verbose) {
-    new VerificationTextPrinter(console.messagePrinter().toReportOutput(), true, verbose)
-        .print(packageFindings.report());
+  private void printFindings(PackageViolations packageViolations, boolean verbose) {
+    new VerificationReportTextPrinter(console.messagePrinter().toReportOutput(), true, verbose)
+        .print(packageViolations.report());
   }
 
   /// Asks the user for a reason, then accepts all findings of the package `name` and of
@@ -159,8 +161,8 @@ public final class AcceptFindingsPrompt {
   /// @param unacceptedViolations the violations of the package `name`; cleared once accepted
   private List<AcceptedFinding> promptAndAcceptAll(
       ProjectName name,
-      List<PolicyViolation> unacceptedViolations,
-      List<PackageFindings> otherPackages) {
+      List<VerificationPolicyViolation> unacceptedViolations,
+      List<PackageViolations> otherPackages) {
     otherPackages.forEach(otherPackage -> printFindings(otherPackage, false));
     List<AcceptedFinding> acceptedFindings = new ArrayList<>();
     promptForReason()
@@ -176,9 +178,10 @@ public final class AcceptFindingsPrompt {
 
   /// Suggests a path pattern for accepting similar files at once, such as `pkg/data/*.json` for the
   /// added file `pkg/data/a.json`.
-  private static Optional<String> suggestPathPattern(List<PolicyViolation> unacceptedViolations) {
+  private static Optional<String> suggestPathPattern(
+      List<VerificationPolicyViolation> unacceptedViolations) {
     return unacceptedViolations.stream()
-        .filter(PolicyViolation::canBeAcceptedByGlob)
+        .filter(VerificationPolicyViolation::canBeAcceptedByGlob)
         .flatMap(violation ->
             violation.subject()
                         instanceof AcceptedFinding.File(String path, String sha256, String source)
@@ -195,13 +198,15 @@ public final class AcceptFindingsPrompt {
   /// Lets the user accept all files that match a glob such as `pkg/data/*.json`. Returns the new
   /// entries for `asaman-accepted.toml`, and removes the matches from `unacceptedViolations`.
   private List<AcceptedFinding> promptAndAcceptPattern(
-      ProjectName name, String suggestedPattern, List<PolicyViolation> unacceptedViolations) {
+      ProjectName name,
+      String suggestedPattern,
+      List<VerificationPolicyViolation> unacceptedViolations) {
     console.status("A pattern accepts ANY content at these paths, in every later release too.");
     console.status("`*` matches part of a name, and `**` matches any directories.");
     String text = readAnswer("Pattern [" + suggestedPattern + "]: ");
     try {
       PathGlob pattern = new PathGlob(text.isEmpty() ? suggestedPattern : text);
-      List<PolicyViolation> matchingViolations =
+      List<VerificationPolicyViolation> matchingViolations =
           unacceptedViolations.stream().filter(violation -> violation.matches(pattern)).toList();
       console.status(
           "It covers "
@@ -216,7 +221,7 @@ public final class AcceptFindingsPrompt {
       }
       unacceptedViolations.removeAll(new HashSet<>(matchingViolations));
       return matchingViolations.stream()
-          .map(PolicyViolation::check)
+          .map(VerificationPolicyViolation::check)
           .distinct()
           .map(check ->
               new AcceptedFinding(

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.asaman.apps.report.JsonReportFormatter;
-import org.asaman.apps.report.TextReportOutput;
+import org.asaman.apps.report.TextReportSink;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
@@ -197,10 +197,10 @@ public final class Console {
   }
 
   /// Returns callbacks that print a text report, normally to standard output.
-  public TextReportOutput resultReportOutput() {
-    TextReportOutput output = resultPrinter().toReportOutput();
+  public TextReportSink resultReportOutput() {
+    TextReportSink output = resultPrinter().toReportOutput();
     return isSyncedProject
-        ? new TextReportOutput(
+        ? new TextReportSink(
             output.prose(),
             output.verbatim(),
             hint -> SyncedProjectHints.adaptHint(hint).ifPresent(output.hint()),
@@ -229,7 +229,7 @@ public final class Console {
 
   /// Stops later hints from suggesting `asaman build` or `asaman lock`. Call this for a project
   /// that uses `asaman sync`, which replaces both commands.
-  public void useSyncedProjectHints() {
+  public void suggestSyncCommandInHints() {
     isSyncedProject = true;
   }
 

@@ -83,8 +83,9 @@ public record InstallInstructionsFormatter(
   /// Returns the `asaman-generate` command that writes a requirements file with the hashes of the
   /// locally built wheels.
   ///
-  /// @param file the user's lock or requirements file, whose hashes match only the published files
-  private String formatGenerateCommand(Path file) {
+  /// @param dependencyFile the user's lock or requirements file, whose hashes match only the
+  ///   published files
+  private String formatGenerateCommand(Path dependencyFile) {
     List<Object> arguments = new ArrayList<>(List.of("asaman-generate"));
     if (!wheelDirectory().equals(Path.of("wheels"))) {
       arguments.addAll(List.of("-w", wheelDirectory()));
@@ -93,7 +94,7 @@ public record InstallInstructionsFormatter(
       arguments.addAll(List.of("--python", request.pythons().getFirst()));
     }
     arguments.addAll(request.packages().selection().toOptions());
-    arguments.add(file);
+    arguments.add(dependencyFile);
     return arguments.stream().map(ShellQuoter::quote).collect(Collectors.joining(" "));
   }
 

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.apps.report.TextReportOutput;
+import org.asaman.apps.report.TextReportSink;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -33,17 +33,17 @@ public record MessagePrinter(
 
   /// The narrowest terminal width to expect, in columns. Shorter lines need no wrapping, which
   /// saves querying the terminal.
-  private static final int MIN_TERMINAL_WIDTH = 40;
+  private static final int ALWAYS_FITTING_LINE_CHARS = 40;
 
   private static final int MAX_REPORT_WIDTH = 100;
 
   /// Returns callbacks that print a text report through this printer. Sentences are wrapped at 100
   /// columns, or at the terminal's width if that is smaller.
-  TextReportOutput toReportOutput() {
+  TextReportSink toReportOutput() {
     int columns = terminalWidth.getAsInt();
     int width = columns > 0 ? Math.min(columns, MAX_REPORT_WIDTH) : MAX_REPORT_WIDTH;
     MessagePrinter printer = new MessagePrinter(out, () -> width, allowsColours && columns > 0);
-    return new TextReportOutput(
+    return new TextReportSink(
         printer::status, line -> out.accept(List.of(escapeLine(line))), printer::hint, width);
   }
 
@@ -151,7 +151,7 @@ public record MessagePrinter(
   }
 
   private List<String> formatProse(String text) {
-    int width = text.length() > MIN_TERMINAL_WIDTH ? terminalWidth.getAsInt() : 0;
+    int width = text.length() > ALWAYS_FITTING_LINE_CHARS ? terminalWidth.getAsInt() : 0;
     return LineWrapper.wrapProse(DisplayTextSanitizer.escape(text), width).stream()
         .map(this::escapeLine)
         .toList();

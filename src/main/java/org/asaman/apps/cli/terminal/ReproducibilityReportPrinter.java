@@ -31,7 +31,7 @@ public record ReproducibilityReportPrinter(
     results.stream().filter(result -> !result.isReproducible()).forEach(this::printFailureDetails);
     printNotes(results);
     if (!quiet) {
-      results.forEach(this::printComparisonWithoutAsaman);
+      results.forEach(this::printComparisonWithOtherTools);
       printSummary(results);
     }
     reportWriter.writeReports(
@@ -89,7 +89,7 @@ public record ReproducibilityReportPrinter(
 
   /// Prints a table that shows which conditions, such as the clock, change the wheel when it is
   /// built with and without asaman.
-  private void printComparisonWithoutAsaman(WheelReproducibilityResult result) {
+  private void printComparisonWithOtherTools(WheelReproducibilityResult result) {
     List<NondeterminismFinding> findingsWithoutAsaman =
         result.causesWithoutAsaman().orElse(List.of());
     if (findingsWithoutAsaman.isEmpty()) {

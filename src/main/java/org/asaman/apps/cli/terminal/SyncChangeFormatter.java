@@ -75,7 +75,7 @@ public final class SyncChangeFormatter {
                   lockDiff.removed(),
                   listNewlyLockedPackages ? lockDiff.added() : Set.of(),
                   alreadyListedReleases),
-              formatChangedPins(lockDiff));
+              formatBuildInputChanges(lockDiff));
       case SyncChange.Listed(Path file, Set<Release> changedReleases) ->
           formatSection("wrote " + file, changedReleases, changedReleases, alreadyListedReleases);
       case SyncChange.Removed(Path wheel) -> Stream.of("removed " + wheel);
@@ -171,7 +171,7 @@ public final class SyncChangeFormatter {
                     .map(BuildLockStalenessReport.Difference::message)
                     .distinct()
                     .map("   "::concat),
-                preview.upgrade().stream().flatMap(SyncChangeFormatter::formatChangedPins))
+                preview.upgrade().stream().flatMap(SyncChangeFormatter::formatBuildInputChanges))
             .toList());
     addSection(lines, "would fetch, or else build", " + ", preview.fetch());
     addSection(lines, "would build", " + ", preview.build());
@@ -201,13 +201,13 @@ public final class SyncChangeFormatter {
   public static List<String> formatLockDiff(BuildLockDiff changes) {
     return Stream.concat(
             formatReleaseChanges(changes.removed(), changes.added()).stream(),
-            formatChangedPins(changes))
+            formatBuildInputChanges(changes))
         .toList();
   }
 
   /// Returns one line for each changed bundled library or setting, followed by a single line for
   /// all changed build dependencies.
-  private static Stream<String> formatChangedPins(BuildLockDiff changes) {
+  private static Stream<String> formatBuildInputChanges(BuildLockDiff changes) {
     List<String> lines = new ArrayList<>();
     List<String> buildDependencyChanges = new ArrayList<>();
     SortedSet<ProjectName> affectedPackages = new TreeSet<>();

@@ -118,10 +118,10 @@ public record DeclaredRequirement(
 
   /// Returns a copy of this requirement that applies only when the given extra is requested.
   ///
-  /// @param key a key of setuptools' `extras_require`, which may include a marker: `test`,
-  ///   `test:os_name=="nt"` or just `:os_name=="nt"`
-  public DeclaredRequirement forExtra(String key) {
-    String[] parts = key.split(":", 2);
+  /// @param extrasRequireKey a key of setuptools' `extras_require`, which may include a marker:
+  ///   `test`, `test:os_name=="nt"` or just `:os_name=="nt"`
+  public DeclaredRequirement forExtra(String extrasRequireKey) {
+    String[] parts = extrasRequireKey.split(":", 2);
     return withMarker(parts.length > 1 ? parts[1] : "")
         .withMarker(
             parts[0].isBlank() ? "" : "extra == '" + parts[0].strip().replace(' ', '_') + "'");

@@ -13,7 +13,7 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 final class BuildNondeterminismDetector {
   /// Replaces the lines that vary between builds, such as timestamps, before two files are
   /// compared.
-  private static final String VARYING_LINES_MARKER = "\n";
+  private static final String VARYING_LINES_PLACEHOLDER = "\n";
 
   private BuildNondeterminismDetector() {}
 
@@ -60,7 +60,8 @@ final class BuildNondeterminismDetector {
     return IntStream.range(0, lines.size())
         .filter(i ->
             i == 0 || stableLines.contains(lines.get(i)) || stableLines.contains(lines.get(i - 1)))
-        .mapToObj(i -> stableLines.contains(lines.get(i)) ? lines.get(i) : VARYING_LINES_MARKER)
+        .mapToObj(
+            i -> stableLines.contains(lines.get(i)) ? lines.get(i) : VARYING_LINES_PLACEHOLDER)
         .toList();
   }
 }

@@ -20,8 +20,8 @@ import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
-import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
 import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -29,10 +29,10 @@ import org.asaman.proof.result.VerificationFinding;
 /// commit's `.pyx` files in a sandbox. A file passes if the output is byte-identical.
 record CythonGeneratedFileVerifier(
     Release release,
-    ReleaseFilesWithGitBlobIds releaseFiles,
+    SdistOrWheelWithGitBlobIds releaseFiles,
     CommitFileTree commitFiles,
     PublishedWheelRebuilder rebuilder,
-    CommitDifferenceCollector collector) {
+    ReleaseToCommitDifferenceCollector collector) {
   /// Matches C and C++ file paths that Cython cannot mistake for a command-line option or a glob.
   private static final Pattern SAFE_OUTPUT_PATH = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
 
@@ -88,8 +88,8 @@ record CythonGeneratedFileVerifier(
               BuildVariant.NONE,
               outputDirectory);
       Map<String, FileContentFingerprint> generatedFingerprints;
-      try (ReleaseFilesWithGitBlobIds generatedFiles =
-          ReleaseFilesWithGitBlobIds.read(
+      try (SdistOrWheelWithGitBlobIds generatedFiles =
+          SdistOrWheelWithGitBlobIds.read(
               String.valueOf(archive.getFileName()), archive, rebuilder.store())) {
         generatedFingerprints =
             generatedFiles.files().paths().stream()
@@ -99,7 +99,7 @@ record CythonGeneratedFileVerifier(
         FileContentFingerprint fingerprint = generatedFingerprints.get(job.outputPath());
         if (fingerprint != null
             && fingerprint.equals(releaseFiles.files().fingerprint(job.outputPath()))) {
-          collector.markExplained(job.outputPath());
+          collector.markHarmless(job.outputPath());
           jobs.remove(job);
         } else if (fingerprint != null) {
           collector.findings.addUncheckedFile(

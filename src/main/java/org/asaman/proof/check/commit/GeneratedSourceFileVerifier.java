@@ -26,7 +26,7 @@ import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -34,17 +34,17 @@ import org.asaman.proof.result.VerificationFinding;
 /// the Git commit in a sandbox and comparing the output.
 record GeneratedSourceFileVerifier(
     Release release,
-    ReleaseFilesWithGitBlobIds releaseFiles,
+    SdistOrWheelWithGitBlobIds releaseFiles,
     CommitFileTree commitFiles,
     PublishedWheelRebuilder rebuilder,
-    CommitDifferenceCollector collector) {
+    ReleaseToCommitDifferenceCollector collector) {
 
   void run(ProjectConfig config) throws InterruptedException {
     Path workDirectory = rebuilder.store().createTempFolder("commit");
     try {
 
       Set<String> builtPaths = Set.of();
-      try (ReleaseFilesWithGitBlobIds builtFiles =
+      try (SdistOrWheelWithGitBlobIds builtFiles =
           build(
               rebuilder.readCommit(
                   commitFiles.commit(),
@@ -76,7 +76,7 @@ record GeneratedSourceFileVerifier(
     collector.reportBuildFailure(ProblemFormatter.lines(e.problem()).getFirst());
   }
 
-  private ReleaseFilesWithGitBlobIds build(SourcePackage source, Path workDirectory)
+  private SdistOrWheelWithGitBlobIds build(SourcePackage source, Path workDirectory)
       throws InterruptedException {
 
     // The published release is untrusted. Only its project version and its Cython version may
@@ -90,14 +90,14 @@ record GeneratedSourceFileVerifier(
     if (releaseFiles.isWheel()) {
       PublishedWheelRebuilder.RebuiltWheel builtWheel =
           rebuilder.build(source, buildDependencies, BuildVariant.NONE);
-      return ReleaseFilesWithGitBlobIds.read(
+      return SdistOrWheelWithGitBlobIds.read(
           builtWheel.fileName(),
           rebuilder.store().verifiedPath(builtWheel.digest()),
           rebuilder.store());
     }
     Path builtSdist =
         rebuilder.buildSdist(source, buildDependencies, BuildVariant.NONE, workDirectory);
-    return ReleaseFilesWithGitBlobIds.read(
+    return SdistOrWheelWithGitBlobIds.read(
         String.valueOf(builtSdist.getFileName()), builtSdist, rebuilder.store());
   }
 
@@ -126,7 +126,7 @@ record GeneratedSourceFileVerifier(
         .with(PackageSettings.DIRECTORY, ArchiveMemberPaths.normalize(projectDirectory));
   }
 
-  private void clearReproducedFindings(ReleaseFilesWithGitBlobIds builtFiles) {
+  private void clearReproducedFindings(SdistOrWheelWithGitBlobIds builtFiles) {
 
     for (VerificationFinding finding : collector.findings.sortedFindings()) {
       String path = finding.path();
@@ -145,14 +145,14 @@ record GeneratedSourceFileVerifier(
           ? !finding.existsInPublished()
           : releaseFiles.files().hasFile(path)
               && builtFingerprint.equals(releaseFiles.files().fingerprint(path))) {
-        collector.markExplained(path);
+        collector.markHarmless(path);
       } else if (builtFingerprint != null
           && readComparableMetadata(builtFiles.files(), path)
               .filter(builtMetadata ->
                   readComparableMetadata(releaseFiles.files(), path)
                       .equals(Optional.of(builtMetadata)))
               .isPresent()) {
-        collector.markExplained(path);
+        collector.markHarmless(path);
       } else if (finding.type() == FindingType.NOT_CHECKED) {
         collector.findings.addUncheckedFile(
             path,

@@ -10,7 +10,7 @@ import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
-import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
@@ -34,7 +34,7 @@ final class PkgInfoRequirementsCheck {
       SdistFileTree sdist,
       WheelFileTree commitWheel,
       Supplier<StaticallyAnalyzedProject> commitProject) {
-    PathMappedFileTree installedFiles = commitWheel.toInstalledLayout(wheelName.release());
+    FileTreeWithRenamedPaths installedFiles = commitWheel.toInstalledLayout(wheelName.release());
     byte[] pkgInfo = sdist.readBytes(PKG_INFO).orElse(new byte[0]);
     PackageMetadataHeaders headers = PackageMetadataHeaders.parse(pkgInfo);
     if (!sdist.hasFile(PKG_INFO)
@@ -49,7 +49,7 @@ final class PkgInfoRequirementsCheck {
     PublishedAndExpectedFileTrees fileTrees =
         PublishedAndExpectedFileTrees.forWheelAndRebuild(
             wheelName,
-            new PathMappedFileTree(sdist, new TreeMap<>(Map.of(METADATA, PKG_INFO))),
+            new FileTreeWithRenamedPaths(sdist, new TreeMap<>(Map.of(METADATA, PKG_INFO))),
             installedFiles,
             commitProject);
     FindingCollector findings = new FindingCollector();

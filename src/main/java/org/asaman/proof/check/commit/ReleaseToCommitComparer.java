@@ -16,8 +16,8 @@ import org.asaman.proof.check.rules.AllowVersionFromGitTagRule;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
 import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingType;
@@ -54,7 +54,7 @@ public final class ReleaseToCommitComparer {
   ///   build
   public static ComparisonResult compare(
       Release release,
-      ReleaseFilesWithGitBlobIds releaseFiles,
+      SdistOrWheelWithGitBlobIds releaseFiles,
       GitCommitTree tree,
       String projectDirectory,
       List<PublishedWheelRebuilder> rebuilders,
@@ -62,7 +62,7 @@ public final class ReleaseToCommitComparer {
       throws InterruptedException {
     CommitFileTree commit = new CommitFileTree(tree, projectDirectory, releaseFiles);
     StaticallyAnalyzedProject project = analyzeProject(commit, releaseFiles.files(), release);
-    CommitDifferenceCollector collector = new CommitDifferenceCollector();
+    ReleaseToCommitDifferenceCollector collector = new ReleaseToCommitDifferenceCollector();
     if (releaseFiles.files() instanceof WheelFileTree wheel) {
       compareWheel(WheelName.parse(releaseFiles.fileName()), wheel, project, collector.findings);
     } else if (releaseFiles.files() instanceof SdistFileTree sdist) {
@@ -158,7 +158,7 @@ public final class ReleaseToCommitComparer {
                         .filter(version -> !version.equals(release.version()))
                         .isPresent())
                 .filter(versionText ->
-                    !AllowVersionFromGitTagRule.tagOverridesVersion(project, versionText))
+                    !AllowVersionFromGitTagRule.mayTagOverrideVersion(project, versionText))
                 .map("it has the version "::concat))
         .or(() ->
             Optional.of(commit.projectDirectory() + " is not the project's own folder")

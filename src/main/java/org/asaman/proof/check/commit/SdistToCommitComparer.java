@@ -31,7 +31,7 @@ record SdistToCommitComparer(
     SdistFileTree sdist,
     CommitFileTree commit,
     StaticallyAnalyzedProject commitProject,
-    CommitDifferenceCollector collector) {
+    ReleaseToCommitDifferenceCollector collector) {
 
   void compare() {
     StaticallyAnalyzedProject sdistProject = analyzeSdist();
@@ -77,7 +77,7 @@ record SdistToCommitComparer(
     if (findingType.equals(Optional.of(FindingType.STRAY_FILE))) {
       collector.addStrayFile(path);
     } else if (findingType.isPresent()) {
-      collector.markExplained(path);
+      collector.markHarmless(path);
     } else if (collector.findings.addMetadataMismatch(fileTrees, path, path)) {
       return;
     } else if (commit.hasFile(path)) {
@@ -192,10 +192,10 @@ record SdistToCommitComparer(
 
   /// Returns true if setuptools treats the Python file as optional data, because the file is inside
   /// a directory without an `__init__.py`.
-  private boolean isSetuptoolsDataFile(PredictedWheelContents.PredictedFile module) {
+  private boolean isSetuptoolsDataFile(PredictedWheelContents.PredictedFile pythonFile) {
     return commitProject.usesAnyBackend("setuptools")
-        && module.presence() == PredictedWheelContents.ExpectedPresence.OPTIONAL
-        && ArchiveMemberPaths.ancestorDirectories(module.sourcePath()).stream()
+        && pythonFile.presence() == PredictedWheelContents.ExpectedPresence.OPTIONAL
+        && ArchiveMemberPaths.ancestorDirectories(pythonFile.sourcePath()).stream()
             .filter(directory ->
                 commitProject.predictedContents().isSourcePathInPackage(directory + "__init__.py"))
             .anyMatch(directory -> !commit.hasFile(directory + "__init__.py"));

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.proof.check.rules.FindingCollector;
-import org.asaman.proof.check.rules.FindingExcerptLoader;
+import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
@@ -25,7 +25,7 @@ public record UncommittedFileInWheelDetector(
   static UncommittedFileInWheelDetector of(
       Set<String> uncommittedPaths, FileTree releaseFiles, FileTree commitFiles) {
     Map<String, VerificationFinding> findingsByHash = new HashMap<>();
-    FindingExcerptLoader.attachExcerptsFromArchive(
+    SuspiciousFileExcerptLoader.attachExcerptsFromArchive(
             uncommittedPaths.stream()
                 .map(path ->
                     FindingCollector.attachFingerprint(

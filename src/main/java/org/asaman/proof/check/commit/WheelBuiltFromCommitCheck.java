@@ -29,13 +29,13 @@ import org.asaman.proof.check.rebuild.CachedWheelComparer;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
-import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
 /// Checks that building a release's Git commit gives the same wheel as the release itself. This
@@ -147,7 +147,7 @@ public record WheelBuiltFromCommitCheck(
       Supplier<StaticallyAnalyzedProject> project =
           new Lazy<>(() ->
               StaticallyAnalyzedProject.analyze(
-                  PathMappedFileTree.ofSubdirectory(
+                  FileTreeWithRenamedPaths.ofSubdirectory(
                       tree, ArchiveMemberPaths.toDirectoryPath(source.config().directory())),
                   release));
       findings.addAll(findDifferences(releaseWheel, commitBuild.wheel(), project));
@@ -193,7 +193,7 @@ public record WheelBuiltFromCommitCheck(
   private VerificationFinding createBrokenSdistFinding(AsamanException e) {
     return VerificationFinding.of(FindingType.BROKEN_SDIST, fileName)
         .withMessageDetail(
-            new FindingMessageDetail.Remark(
+            new VerificationFindingDetail.Remark(
                 FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(rethrowIfTransient(e)))));
   }
 
@@ -202,7 +202,7 @@ public record WheelBuiltFromCommitCheck(
     return List.of(
         VerificationFinding.of(FindingType.NOT_CHECKED, fileName)
             .withMessageDetail(
-                new FindingMessageDetail.Remark(
+                new VerificationFindingDetail.Remark(
                     FindingCollector.sanitizeDetail(
                         "no build of the commit confirms it: " + reason)))
             .asNote());

@@ -12,22 +12,22 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.check.rules.AllowExpectedNativeBinaryRule;
+import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
 import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
 import org.asaman.proof.check.rules.FindingCollector;
-import org.asaman.proof.check.rules.FindingExcerptLoader;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
+import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
-import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.WheelFileOrigin;
 import org.asaman.proof.result.WheelFileOrigin.Kind;
 
@@ -40,8 +40,8 @@ public final class WheelToSdistComparer {
   private final WheelFileTree wheel;
   private final StaticallyAnalyzedProject source;
   private final String distInfoDirectory;
-  private final PathMappedFileTree publishedFiles;
-  private final PathMappedFileTree expectedFiles;
+  private final FileTreeWithRenamedPaths publishedFiles;
+  private final FileTreeWithRenamedPaths expectedFiles;
   private final PublishedAndExpectedFileTrees fileTrees;
   private final FindingCollector findingCollector = new FindingCollector();
   private final Map<String, WheelFileOrigin> sourcesByMember = new TreeMap<>();
@@ -94,7 +94,7 @@ public final class WheelToSdistComparer {
         });
     wheel.emptyDirectories().stream()
         .filter(directory ->
-            !AllowExpectedNativeBinaryRule.isInBundledLibraryDirectory(source.release(), directory))
+            !AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(source.release(), directory))
         .forEach(directory ->
             findingCollector.add(
                 ArchiveStructureFindingFactory.createEmptyDirectoryFinding(
@@ -118,7 +118,8 @@ public final class WheelToSdistComparer {
                   : member));
     });
     List<VerificationFinding> findings =
-        FindingExcerptLoader.attachExcerptsFromArchive(findingCollector.sortedFindings(), wheel);
+        SuspiciousFileExcerptLoader.attachExcerptsFromArchive(
+            findingCollector.sortedFindings(), wheel);
     return new QuickVerificationResult(
             findings,
             List.copyOf(sourcesByMember.values()),
@@ -150,8 +151,7 @@ public final class WheelToSdistComparer {
                     explanation.sourcePath(),
                     Optional.of(explanation.ruleName())))
             .orElseGet(() ->
-                new WheelFileOrigin(
-                    member, Kind.UNEXPLAINED, reportUnexplainedFile(path, member))));
+                new WheelFileOrigin(member, Kind.UNEXPLAINED, reportMismatchedFile(path, member))));
     findingCollector.downgradeIfNeverLoaded(fileTrees, path, member);
   }
 
@@ -167,7 +167,7 @@ public final class WheelToSdistComparer {
 
   /// Records a finding for a wheel file that does not match the source. Returns the path of the
   /// corresponding source file, if there is one.
-  private Optional<String> reportUnexplainedFile(String installedPath, String zipEntryName) {
+  private Optional<String> reportMismatchedFile(String installedPath, String zipEntryName) {
     if (findingCollector.addMetadataMismatch(fileTrees, installedPath, zipEntryName)) {
       return Optional.empty();
     }
@@ -182,7 +182,7 @@ public final class WheelToSdistComparer {
               ? FindingType.FOREIGN_RECORD
               : FindingType.MALFORMED_METADATA,
           zipEntryName);
-    } else if (AllowExpectedNativeBinaryRule.isMachineCode(publishedFiles, installedPath)
+    } else if (AllowDeclaredNativeBinaryRule.isMachineCode(publishedFiles, installedPath)
         && findSourceWithSameContent(installedPath).isEmpty()) {
       findingCollector.add(FindingType.UNEXPECTED_MACHINE_CODE, zipEntryName);
     } else if (FileExecutionRisk.runsAtPythonStartup(zipEntryName)) {
@@ -207,7 +207,7 @@ public final class WheelToSdistComparer {
               .withMessageDetail(
                   relatedSource
                       .map(FindingCollector::sanitizeDetail)
-                      .map(FindingMessageDetail.RelatedFilePath::new)));
+                      .map(VerificationFindingDetail.RelatedFilePath::new)));
       return generatorInput;
     }
     return Optional.empty();

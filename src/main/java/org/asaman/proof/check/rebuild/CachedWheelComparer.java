@@ -27,8 +27,8 @@ public final class CachedWheelComparer {
       Supplier<StaticallyAnalyzedProject> source,
       DiskCacheStore cache) {
     try (ScratchFolder scratchDirectory = cache.createScratchFolder("compare")) {
-      InspectedPublishedWheel wheel =
-          InspectedPublishedWheel.inspect(
+      PublishedWheelFile wheel =
+          PublishedWheelFile.copyFromCache(
               publishedDigest, name, scratchDirectory.resolve("published"), cache);
       return new PublishedToRebuiltWheelComparer(
               cache, wheel, new SdistPathsByHash(Map.of()), source)

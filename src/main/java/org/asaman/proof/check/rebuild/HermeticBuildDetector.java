@@ -35,13 +35,10 @@ final class HermeticBuildDetector {
   /// Returns the settings to try when rebuilding a wheel with the compilers pinned in `lock`, most
   /// likely first. Returns an empty list if those compilers are for another Python or platform.
   ///
-  /// @param asamanZipEpochSeconds the timestamp of the wheel's files, if asaman appears to have
-  ///   packed the wheel
+  /// @param zipEpochSeconds the timestamp of the wheel's files, if asaman appears to have packed
+  ///   the wheel
   static List<HermeticRebuildSettings> findCandidateSettings(
-      BuildLock lock,
-      WheelName wheel,
-      boolean hasMachineCode,
-      Optional<Long> asamanZipEpochSeconds) {
+      BuildLock lock, WheelName wheel, boolean hasMachineCode, Optional<Long> zipEpochSeconds) {
     PackagePins projectPins = lock.projectEntry().pins();
     PinnedToolchain toolchain =
         lock.hermeticToolchain()
@@ -65,12 +62,12 @@ final class HermeticBuildDetector {
     // ZIP rounds timestamps down to even seconds, so restore asaman's default timestamp, which is
     // odd.
     long epoch =
-        asamanZipEpochSeconds
-            .filter(zipEpochSeconds -> zipEpochSeconds + 1 != BuildSettings.DEFAULT_EPOCH)
+        zipEpochSeconds
+            .filter(seconds -> seconds + 1 != BuildSettings.DEFAULT_EPOCH)
             .orElse(BuildSettings.DEFAULT_EPOCH);
     return Stream.concat(
             Stream.of(WheelRepairSettings.AUTO),
-            RebuildRecipeGuesser.findAuditwheelPlatform(wheel).stream())
+            WheelBuildSettingsGuesser.findAuditwheelPlatform(wheel).stream())
         .flatMap(platform ->
             Stream.of(false, true)
                 .map(strip ->

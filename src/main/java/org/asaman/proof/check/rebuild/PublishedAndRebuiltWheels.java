@@ -9,16 +9,16 @@ import java.util.function.Supplier;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.check.rules.AllowExpectedNativeBinaryRule;
+import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
 import org.asaman.proof.check.rules.AllowRebuiltBinaryDifferenceRules;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
-import org.asaman.proof.check.rules.NeverLoadedFileDetector;
+import org.asaman.proof.check.rules.NonRuntimeFileDetector;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.compare.diff.MachineCodeDiffFormatter;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
-import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.compare.machinecode.AuditwheelBundledLibraries;
 import org.asaman.proof.compare.machinecode.ElfEquivalenceProver;
@@ -51,8 +51,8 @@ final class PublishedAndRebuiltWheels {
     this.rebuilt = rebuilt;
     this.sdist = sdist;
     release = name.release();
-    PathMappedFileTree publishedFiles = published.toInstalledLayout(name.release());
-    PathMappedFileTree rebuiltFiles = rebuilt.toInstalledLayout(name.release());
+    FileTreeWithRenamedPaths publishedFiles = published.toInstalledLayout(name.release());
+    FileTreeWithRenamedPaths rebuiltFiles = rebuilt.toInstalledLayout(name.release());
     fileTrees =
         PublishedAndExpectedFileTrees.forWheelAndRebuild(
             name, publishedFiles, rebuiltFiles, source);
@@ -78,7 +78,7 @@ final class PublishedAndRebuiltWheels {
   }
 
   boolean isBundledLibraryDirectory(String directory) {
-    return AllowExpectedNativeBinaryRule.isInBundledLibraryDirectory(release, directory);
+    return AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(release, directory);
   }
 
   /// Returns a harmless explanation, such as changed line endings, for why a file differs between
@@ -97,7 +97,7 @@ final class PublishedAndRebuiltWheels {
   boolean isNeverLoaded(String member) {
     return installPathsByMember.containsKey(member)
         && !differsInType(member)
-        && NeverLoadedFileDetector.isNeverLoaded(
+        && NonRuntimeFileDetector.isNeverLoaded(
             fileTrees, installPathsByMember.getOrDefault(member, ""));
   }
 
@@ -122,7 +122,7 @@ final class PublishedAndRebuiltWheels {
   /// Returns descriptions of the suspicious symbols and strings that a binary has in the published
   /// wheel but not in the rebuilt wheel.
   List<String> findSuspiciousSymbolsAndStrings(String path) {
-    return AllowRebuiltBinaryDifferenceRules.findUnexplainedSymbolsAndStrings(
+    return AllowRebuiltBinaryDifferenceRules.findSuspiciousAdditions(
         fileTrees, installPathsByMember.getOrDefault(path, ""));
   }
 
@@ -141,7 +141,7 @@ final class PublishedAndRebuiltWheels {
             fileTrees, installPathsByMember.getOrDefault(path, ""))) {
       return finding;
     }
-    JvmHeapTrimmer.trim();
+    JvmHeapTrimmer.collectGarbageIfHeapGrew();
     byte[] publishedBytes =
         published.readBytes(path, AllowRebuiltBinaryDifferenceRules.MAX_BINARY_BYTES).orElseThrow();
     byte[] rebuiltBytes =

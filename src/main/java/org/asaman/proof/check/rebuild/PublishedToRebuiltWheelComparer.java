@@ -24,14 +24,14 @@ import org.asaman.proof.result.VerificationResultCause;
 /// Compares rebuilt wheels with one published wheel.
 record PublishedToRebuiltWheelComparer(
     DiskCacheStore cache,
-    InspectedPublishedWheel publishedWheel,
+    PublishedWheelFile publishedWheel,
     SdistPathsByHash sdist,
     Supplier<StaticallyAnalyzedProject> source) {
   /// A rebuild with more changed files than this is ranked as [RebuildSimilarityLevel#DIFFERENT].
   private static final int MAX_FILES_FOR_NEAR_MATCH = 3;
 
   /// Returns a comparer for another published wheel of the same release.
-  PublishedToRebuiltWheelComparer withPublishedWheel(InspectedPublishedWheel wheel) {
+  PublishedToRebuiltWheelComparer withPublishedWheel(PublishedWheelFile wheel) {
     return new PublishedToRebuiltWheelComparer(cache, wheel, sdist, source);
   }
 
@@ -100,7 +100,7 @@ record PublishedToRebuiltWheelComparer(
     List<VerificationFinding> findings =
         isIdentical
             ? ArchiveStructureFindingFactory.findInstallPathCollisions(wheels.published)
-            : RebuildFindingFactory.createFindings(
+            : RebuildDifferenceClassifier.createFindings(
                 wheels,
                 publishedWheel.properties(),
                 rebuiltProperties,

@@ -25,13 +25,13 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Guesses the compilers and options that a wheel's publisher used, from the traces left in the
 /// wheel's ELF binaries.
-record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modules) {
+record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binaries) {
   /// The oldest GCC version that the `manylinux_2_28` images shipped.
   private static final Version MIN_GCC_IN_MANYLINUX_2_28 = Version.parse("11");
 
   private static final int MAX_LIST_ENTRIES = 50;
 
-  static PublisherCompilerGuesser of(InspectedPublishedWheel wheel) {
+  static PublisherCompilerGuesser of(PublishedWheelFile wheel) {
     return of(wheel.name(), wheel.file());
   }
 
@@ -129,7 +129,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
 
   /// Returns the compiler settings to try with `toolchain`, most likely first.
   List<RebuildCompilerSettings> guessSettingsForToolchain(
-      PinnedToolchain toolchain, String pythonMinor) {
+      PinnedToolchain toolchain, String pythonVersion) {
     // Try Rust with and without Cargo's `--target`, because a binary does not reveal which was
     // used.
     return Stream.of(toolchain.spec().hasRust(), false)
@@ -138,7 +138,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
             new RebuildCompilerSettings(
                 toolchain.spec().toString(),
                 toolchain.packageLines(),
-                guessCompilerOptions(pythonMinor),
+                guessCompilerOptions(pythonVersion),
                 findBuildDirectory(ElfCompilerInfo::compilationDirectory),
                 findBuildDirectory(ElfCompilerInfo::pythonIncludeDirectory),
                 findBuildDirectory(ElfCompilerInfo::cargoRegistryDirectory),
@@ -150,16 +150,16 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
                     ? List.of(RebuildCompilerSettings.CompilerAdjustment.CARGO_TARGET)
                     : List.of()))
         .map(settings ->
-            anyModuleHas(ElfCompilerInfo.BuildMarker.ALIGNED_START_UP)
+            anyBinaryHas(ElfCompilerInfo.BuildMarker.ALIGNED_START_UP)
                 ? settings.withAdjustment(
                     RebuildCompilerSettings.CompilerAdjustment.PADDED_START_UP)
                 : settings)
         .map(settings ->
-            anyModuleHas(ElfCompilerInfo.BuildMarker.LONG_START_UP)
+            anyBinaryHas(ElfCompilerInfo.BuildMarker.LONG_START_UP)
                 ? settings.withAdjustment(RebuildCompilerSettings.CompilerAdjustment.LONG_START_UP)
                 : settings)
         .map(settings ->
-            anyModuleHas(ElfCompilerInfo.BuildMarker.PLAIN_BIT_COUNT) && !toolchain.spec().hasRust()
+            anyBinaryHas(ElfCompilerInfo.BuildMarker.PLAIN_BIT_COUNT) && !toolchain.spec().hasRust()
                 ? settings.withAdjustment(RebuildCompilerSettings.CompilerAdjustment.PLAIN_HELPERS)
                 : settings)
         .toList();
@@ -198,7 +198,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
   /// version in the wheel's binaries.
   Optional<String> guessManylinuxImage() {
     return findFirstValue(ElfCompilerInfo::gccVersion)
-        .filter(_ -> anyModuleHas(ElfCompilerInfo.BuildMarker.RED_HAT))
+        .filter(_ -> anyBinaryHas(ElfCompilerInfo.BuildMarker.RED_HAT))
         .map(Version::parse)
         .map(gcc ->
             switch (majorVersion(gcc)) {
@@ -219,16 +219,16 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
 
   /// Returns the Rust crates that the wheel's binaries mention, such as `serde-1.0.200`.
   List<String> crateVersions() {
-    return modules.stream()
-        .flatMap(module -> module.crateVersions().stream())
+    return binaries.stream()
+        .flatMap(binary -> binary.crateVersions().stream())
         .distinct()
         .sorted()
         .toList();
   }
 
   private List<String> cargoGitCheckouts() {
-    return modules.stream()
-        .flatMap(module -> module.cargoGitCheckouts().stream())
+    return binaries.stream()
+        .flatMap(binary -> binary.cargoGitCheckouts().stream())
         .distinct()
         .limit(MAX_LIST_ENTRIES)
         .toList();
@@ -239,7 +239,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
   List<List<String>> linkOrders() {
     // The names are in symbol table order. That is usually the link order, but some linkers list
     // files with rarely executed code first.
-    return modules.stream()
+    return binaries.stream()
         .map(ElfCompilerInfo::sourceFileStems)
         .filter(files -> files.size() > 1)
         .distinct()
@@ -250,19 +250,19 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
   /// Guesses the GCC options, such as `-O3`, that the publisher used for every binary in the wheel.
   /// Omits options that [GccOptionAllowlist] rejects.
   ///
-  /// @param pythonMinor the Python version, such as `3.12`, which determines the default options
-  List<String> guessCompilerOptions(String pythonMinor) {
+  /// @param pythonVersion the Python version, such as `3.12`, which determines the default options
+  List<String> guessCompilerOptions(String pythonVersion) {
     List<List<String>> recordedOptions =
-        modules.stream()
+        binaries.stream()
             .map(ElfCompilerInfo::gccOptions)
-            .filter(moduleOptions -> !moduleOptions.isEmpty())
+            .filter(binaryOptions -> !binaryOptions.isEmpty())
             .toList();
     String overflowOption =
-        Version.parse(pythonMinor).compareTo(Version.parse("3.12")) < 0
+        Version.parse(pythonVersion).compareTo(Version.parse("3.12")) < 0
             ? "-fwrapv"
             : "-fno-strict-overflow";
     List<String> defaultOptions =
-        anyModuleHas(ElfCompilerInfo.BuildMarker.NOT_INLINED)
+        anyBinaryHas(ElfCompilerInfo.BuildMarker.NOT_INLINED)
             ? List.of()
             : List.of("-O3", overflowOption);
     // Keep only the options common to all binaries. The project's build script adds the others
@@ -274,13 +274,13 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
     // GCC does not record -D options, so infer -DNDEBUG if Python's default flags were used or the
     // binaries have no assertions.
     if ((!recordedOptions.isEmpty() && options.contains(overflowOption))
-        || !anyModuleHas(ElfCompilerInfo.BuildMarker.ASSERTIONS)) {
+        || !anyBinaryHas(ElfCompilerInfo.BuildMarker.ASSERTIONS)) {
       options.add("-DNDEBUG");
     }
-    if (anyModuleHas(ElfCompilerInfo.BuildMarker.THREADS)) {
+    if (anyBinaryHas(ElfCompilerInfo.BuildMarker.THREADS)) {
       options.add("-pthread");
     }
-    if (anyModuleHas(ElfCompilerInfo.BuildMarker.OLD_STRINGS)) {
+    if (anyBinaryHas(ElfCompilerInfo.BuildMarker.OLD_STRINGS)) {
       options.add("-D_GLIBCXX_USE_CXX11_ABI=0");
     }
     return options;
@@ -288,9 +288,9 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
 
   /// Returns the wheel's `.py` files that mypyc compiled, in compilation order. A rebuild needs the
   /// same order, because mypyc derives its shared library's name from the list.
-  List<String> findMypycSources(Set<String> paths) {
+  List<String> findMypycSources(Set<String> wheelPaths) {
     Map<String, String> pathsByMangledName = new HashMap<>();
-    paths.stream()
+    wheelPaths.stream()
         .filter(path -> path.matches(PublisherBuildSettings.MODULE_PATH_REGEX))
         .forEach(path ->
             pathsByMangledName.put(
@@ -298,7 +298,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
                     .replace("___", "___3_")
                     .replace("/", "___"),
                 path));
-    return modules.stream()
+    return binaries.stream()
         .map(ElfCompilerInfo::mypycModules)
         .max(Comparator.comparingInt(List::size))
         .orElse(List.of())
@@ -329,8 +329,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
     return dependency.name().equals("cython");
   }
 
-  private boolean anyModuleHas(ElfCompilerInfo.BuildMarker marker) {
-    return modules.stream().anyMatch(module -> module.buildMarkers().contains(marker));
+  private boolean anyBinaryHas(ElfCompilerInfo.BuildMarker marker) {
+    return binaries.stream().anyMatch(binary -> binary.buildMarkers().contains(marker));
   }
 
   private Optional<String> findBuildDirectory(
@@ -340,6 +340,6 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> modul
   }
 
   private Optional<String> findFirstValue(Function<ElfCompilerInfo, Optional<String>> property) {
-    return modules.stream().map(property).flatMap(Optional::stream).findFirst();
+    return binaries.stream().map(property).flatMap(Optional::stream).findFirst();
   }
 }

@@ -123,7 +123,7 @@ record RebuildComparisonResult(
 
   /// Returns a copy that reports differing machine code as a failure, instead of attributing it to
   /// a different compiler. Use this when the project pins its compiler, for example.
-  RebuildComparisonResult rejectUnverifiedMachineCode() {
+  RebuildComparisonResult withStrictMachineCodeCheck() {
     return withFindings(
         findings.stream()
             .map(finding ->

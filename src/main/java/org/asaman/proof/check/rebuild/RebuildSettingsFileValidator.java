@@ -21,7 +21,7 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 /// Validates a `.recipe.json` file, which holds the settings for rebuilding a wheel. The file is
 /// untrusted, so it may list only build dependencies and options that asaman itself could choose.
 record RebuildSettingsFileValidator(
-    SourcePackage source, SdistFileListing sdistListing, InspectedPublishedWheel wheel) {
+    SourcePackage source, SdistFileListing sdistListing, PublishedWheelFile wheel) {
   void validate(WheelToVerify.ByRecipe request, PublishedWheelRebuilder rebuilder)
       throws InterruptedException {
     RebuildRecipe recipe = request.recipe();

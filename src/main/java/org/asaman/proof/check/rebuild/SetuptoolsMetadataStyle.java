@@ -33,10 +33,10 @@ enum SetuptoolsMetadataStyle {
   /// Detects the formatting style of a `METADATA` file. Returns empty if the formatting points to
   /// no particular version of setuptools or `wheel`.
   static Optional<SetuptoolsMetadataStyle> detect(
-      BuildBackendNameAndVersion generator, String metadata, Set<String> paths) {
+      BuildBackendNameAndVersion buildBackend, String metadata, Set<String> wheelPaths) {
     PackageMetadataHeaders headers =
         PackageMetadataHeaders.parse(metadata.getBytes(StandardCharsets.UTF_8));
-    if (generator.usesInstalledWheelPackage()) {
+    if (buildBackend.usesInstalledWheelPackage()) {
       // The copy of `wheel` vendored in setuptools writes `a >=1`, so any other format points to a
       // separately installed `wheel`.
       List<String> requirements = headers.values("Requires-Dist");
@@ -50,12 +50,12 @@ enum SetuptoolsMetadataStyle {
     boolean hasPlaceholders =
         metadata.endsWith("\n\n\n")
             || headers.fields().stream().anyMatch(field -> field.value().equals(" UNKNOWN"));
-    if (!generator.name().equals("bdist_wheel") || !hasPlaceholders) {
+    if (!buildBackend.name().equals("bdist_wheel") || !hasPlaceholders) {
       return Optional.empty();
     }
     boolean hasUnlistedLicense =
         headers.values("License-File").isEmpty()
-            && paths.stream().anyMatch(path -> path.contains(".dist-info/LICEN"));
+            && wheelPaths.stream().anyMatch(path -> path.contains(".dist-info/LICEN"));
     return Optional.of(hasUnlistedLicense ? NO_LICENSE_FIELD : PLACEHOLDERS);
   }
 

@@ -1,5 +1,5 @@
 /// Rebuilds a published wheel from its sdist, and searches for the build settings that reproduce
 /// it.
 ///
-/// Start at [RebuildingWheelVerifier].
+/// Start at [WheelRebuildVerifier].
 package org.asaman.proof.check.rebuild;

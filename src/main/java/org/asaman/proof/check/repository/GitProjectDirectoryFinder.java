@@ -13,7 +13,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.CommitFileTree;
-import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Locates a Python project within a Git commit, by looking for the project's name in files such as
@@ -23,10 +23,10 @@ final class GitProjectDirectoryFinder {
   private static final int MAX_DIRECTORIES = 500;
 
   private final Release release;
-  private final ReleaseFilesWithGitBlobIds releaseFiles;
+  private final SdistOrWheelWithGitBlobIds releaseFiles;
   private final Map<String, List<String>> directoriesByCommit = new HashMap<>();
 
-  GitProjectDirectoryFinder(Release release, ReleaseFilesWithGitBlobIds releaseFiles) {
+  GitProjectDirectoryFinder(Release release, SdistOrWheelWithGitBlobIds releaseFiles) {
     this.release = release;
     this.releaseFiles = releaseFiles;
   }

@@ -32,7 +32,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.repository.ReleaseCommitFinder.CandidateCommit;
-import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
@@ -56,7 +56,7 @@ public final class GitRepositoryCheck {
   public interface FileComparison {
     ReleaseToCommitComparer.ComparisonResult compare(
         Release release,
-        ReleaseFilesWithGitBlobIds files,
+        SdistOrWheelWithGitBlobIds files,
         GitCommitTree commit,
         String projectDirectory)
         throws InterruptedException;
@@ -65,7 +65,7 @@ public final class GitRepositoryCheck {
   private record CheckRequest(
       Release release,
       Optional<Instant> uploadTime,
-      ReleaseFilesWithGitBlobIds files,
+      SdistOrWheelWithGitBlobIds files,
       FileComparison comparison) {}
 
   private record ComparedCommit(
@@ -113,9 +113,9 @@ public final class GitRepositoryCheck {
   public GitRepositoryCheckResult check(
       Release release, DistributionFile file, Path archive, FileComparison comparison)
       throws InterruptedException {
-    ReleaseFilesWithGitBlobIds files;
+    SdistOrWheelWithGitBlobIds files;
     try {
-      files = ReleaseFilesWithGitBlobIds.read(file.filename(), archive, cloneCache.store());
+      files = SdistOrWheelWithGitBlobIds.read(file.filename(), archive, cloneCache.store());
     } catch (AsamanException e) {
       return GitRepositoryCheckResult.ofEarlyFailure(
           ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
@@ -131,14 +131,14 @@ public final class GitRepositoryCheck {
     String configuredUrl = config.repositories().get(request.release().name());
     if (configuredUrl != null) {
       return checkRepository(
-              new ClaimedGitRepository(
+              new DeclaredSourceRepository(
                   GitRemote.fromUser(configuredUrl), RepositoryUrlSource.SETTINGS),
               request)
           .result();
     }
     List<String> ignoredAttestationReasons = new ArrayList<>();
     GitRepositoryCheckResult result =
-        checkClaimedRepositories(
+        checkDeclaredRepositories(
             request,
             index.fetchAttestation(
                 findAttestedFile(request.release(), file), ignoredAttestationReasons::add),
@@ -184,26 +184,26 @@ public final class GitRepositoryCheck {
   /// attestation takes precedence, because the index verifies attestations but not metadata.
   ///
   /// @param onAttestationIgnored receives the reason if the attestation cannot be used
-  private GitRepositoryCheckResult checkClaimedRepositories(
+  private GitRepositoryCheckResult checkDeclaredRepositories(
       CheckRequest request,
       Optional<PublisherAttestation> attestation,
       Consumer<String> onAttestationIgnored)
       throws InterruptedException {
-    ReleaseFilesWithGitBlobIds files = request.files();
+    SdistOrWheelWithGitBlobIds files = request.files();
     attestation
         .flatMap(PublisherAttestation::repository)
         .filter(url -> cloneCache.allowedHosts().toRepositoryUrl(url).isEmpty())
         .ifPresent(url ->
             onAttestationIgnored.accept(
                 GitRemote.withoutCredentials(url) + " is not on a known code host"));
-    List<ClaimedGitRepository> claims =
-        ClaimedGitRepository.findClaims(
+    List<DeclaredSourceRepository> claims =
+        DeclaredSourceRepository.findDeclaredRepositories(
             attestation,
-            ClaimedGitRepository.listProjectUrls(files.parseMetadata()),
+            DeclaredSourceRepository.listProjectUrls(files.parseMetadata()),
             cloneCache.allowedHosts());
     if (claims.isEmpty()) {
       Optional<String> sourceUrl =
-          ClaimedGitRepository.findSourceUrl(files.parseMetadata())
+          DeclaredSourceRepository.findSourceUrl(files.parseMetadata())
               .map(GitRemote::withoutCredentials);
       return sourceUrl.isPresent()
           ? GitRepositoryCheckResult.ofEarlyFailure(ProblemReason.HOST_NOT_ALLOWED, sourceUrl.get())
@@ -227,7 +227,7 @@ public final class GitRepositoryCheck {
 
   private GitRepositoryCheckResult checkRepositoryOfEarlierRelease(CheckRequest request)
       throws InterruptedException {
-    Optional<ClaimedGitRepository> claim;
+    Optional<DeclaredSourceRepository> claim;
     try {
       claim =
           new RepositoryUrlChangeDetector(index, cloneCache)
@@ -246,11 +246,11 @@ public final class GitRepositoryCheck {
     return result.problems().stream().anyMatch(problem -> problem.reason() == reason);
   }
 
-  private ClaimCheckResult checkRepository(ClaimedGitRepository claim, CheckRequest request)
+  private ClaimCheckResult checkRepository(DeclaredSourceRepository claim, CheckRequest request)
       throws InterruptedException {
     List<RepositoryProblem> problems = new ArrayList<>();
     List<String> notes = new ArrayList<>();
-    SourceRevision source = SourceRevision.of(claim.remote().toString(), claim.claimedBy());
+    SourceRevision source = SourceRevision.of(claim.remote().toString(), claim.declaredBy());
     Optional<ComparedCommit> bestMatch = Optional.empty();
     boolean lacksProject = false;
     try (CachedGitClone gitClone = cloneCache.open(claim.remote())) {
@@ -271,7 +271,7 @@ public final class GitRepositoryCheck {
       boolean matchesRelease = bestMatch.filter(ComparedCommit::matchesRelease).isPresent();
       lacksProject =
           !matchesRelease
-              && claim.claimedBy() == RepositoryUrlSource.ATTESTATION
+              && claim.declaredBy() == RepositoryUrlSource.ATTESTATION
               && commitFinder.lacksProject(
                   Stream.concat(attestedMatch.stream(), bestMatch.stream())
                       .map(ComparedCommit::candidate)
@@ -286,7 +286,7 @@ public final class GitRepositoryCheck {
         source =
             new SourceRevision(
                 source.repositoryUrl(),
-                claim.claimedBy(),
+                claim.declaredBy(),
                 Optional.of(chosenCommit.commit().id()),
                 chosenCommit.tag(),
                 chosenCommit.branch().map(GitRefs.Ref::name),
@@ -295,8 +295,8 @@ public final class GitRepositoryCheck {
         problems.addAll(0, bestMatch.get().fileComparison().obstacles());
         notes.addAll(bestMatch.get().fileComparison().notes());
       }
-      if (claim.claimedBy() == RepositoryUrlSource.ATTESTATION
-          || claim.claimedBy() == RepositoryUrlSource.METADATA) {
+      if (claim.declaredBy() == RepositoryUrlSource.ATTESTATION
+          || claim.declaredBy() == RepositoryUrlSource.METADATA) {
         Optional<GitRefs.Ref> branch =
             bestMatch
                 .flatMap(comparedCommit -> comparedCommit.candidate().branch())
@@ -319,7 +319,7 @@ public final class GitRepositoryCheck {
         gitClone,
         refs,
         new ReleaseGitTagMatcher(request.release()),
-        new CommitSimilarityScorer(
+        new CommitToReleaseSimilarityScorer(
             gitClone,
             request.release(),
             request.files(),
@@ -330,7 +330,7 @@ public final class GitRepositoryCheck {
   /// Compares the release with the commit that its attestation names. Returns empty if that commit
   /// is not found, or is the same as `taggedCommit`.
   private static Optional<ComparedCommit> compareWithAttestedCommit(
-      ClaimedGitRepository claim,
+      DeclaredSourceRepository claim,
       CheckRequest request,
       ReleaseCommitFinder commitFinder,
       Optional<CandidateCommit> taggedCommit)
@@ -349,7 +349,7 @@ public final class GitRepositoryCheck {
   /// Returns notes for the report about the commit that best matches the release, such as "the tag
   /// v1.2 points to another commit".
   private static List<String> describeBestMatchingCommit(
-      ClaimedGitRepository claim,
+      DeclaredSourceRepository claim,
       SourceRevision source,
       ComparedCommit bestMatch,
       Optional<CandidateCommit> taggedCommit) {

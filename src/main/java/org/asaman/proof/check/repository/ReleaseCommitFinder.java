@@ -17,7 +17,7 @@ import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
-import org.asaman.proof.check.repository.CommitSimilarityScorer.Score;
+import org.asaman.proof.check.repository.CommitToReleaseSimilarityScorer.Score;
 import org.asaman.proof.check.repository.ReleaseGitTagMatcher.TagPrefixKind;
 
 /// Finds the Git commits that a release may have been built from, and the branches that contain
@@ -26,7 +26,7 @@ record ReleaseCommitFinder(
     CachedGitClone gitClone,
     GitRefs refs,
     ReleaseGitTagMatcher tagMatcher,
-    CommitSimilarityScorer scorer,
+    CommitToReleaseSimilarityScorer scorer,
     Optional<Instant> uploadTime) {
   /// The number of commits to search on branches such as `main` and `master`, going back from the
   /// release's upload time.

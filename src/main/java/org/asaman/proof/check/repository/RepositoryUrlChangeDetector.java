@@ -31,7 +31,7 @@ import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
@@ -47,31 +47,31 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
   /// Reports a problem if earlier releases name a different repository, or none at all. A renamed
   /// or mirrored repository only produces a note.
   ///
-  /// @param branch the branch of `claimedRemote` that contains the release's commit
+  /// @param branch the branch of `declaredRemote` that contains the release's commit
   Optional<RepositoryProblem> check(
       Release release,
       Optional<Instant> uploadTime,
-      GitRemote claimedRemote,
+      GitRemote declaredRemote,
       Optional<Ref> branch,
       Consumer<String> notes) {
-    Set<String> equivalentUrls = new HashSet<>(Set.of(claimedRemote.canonicalUrl()));
+    Set<String> equivalentUrls = new HashSet<>(Set.of(declaredRemote.canonicalUrl()));
     List<DistributionFile> referenceFiles = selectReferenceReleases(release, uploadTime);
     Optional<RepositoryProblem> unconfirmedProblem = Optional.empty();
     for (DistributionFile file : referenceFiles) {
       PackageMetadataHeaders urlFields = loadUrlFields(release.name(), file);
       Version version = file.version(release.name()).orElseThrow();
       List<GitRemote> earlierRemotes =
-          ClaimedGitRepository.findClaims(
+          DeclaredSourceRepository.findDeclaredRepositories(
                   index.fetchAttestation(
                       file,
                       reason -> notes.accept("an earlier attestation was not used: " + reason)),
-                  ClaimedGitRepository.listProjectUrls(urlFields),
+                  DeclaredSourceRepository.listProjectUrls(urlFields),
                   cloneCache.allowedHosts())
               .stream()
-              .map(ClaimedGitRepository::remote)
+              .map(DeclaredSourceRepository::remote)
               .toList();
       if (earlierRemotes.isEmpty()) {
-        Optional<String> otherSourceUrl = ClaimedGitRepository.findSourceUrl(urlFields);
+        Optional<String> otherSourceUrl = DeclaredSourceRepository.findSourceUrl(urlFields);
         if (otherSourceUrl.isPresent()) {
           return Optional.of(
               new RepositoryProblem(
@@ -90,7 +90,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
       // A fork's owner cannot change the original's branches.
       try {
         if (branch
-            .filter(ref -> haveSameBranch(cloneCache, oldRemote, claimedRemote, ref))
+            .filter(ref -> haveSameBranch(cloneCache, oldRemote, declaredRemote, ref))
             .isEmpty()) {
           return Optional.of(new RepositoryProblem(ProblemReason.OTHER_REPOSITORY, message));
         }
@@ -115,48 +115,48 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
   /// Returns true if the branch points to the same commit in both remotes, as it does after a
   /// repository is renamed.
   static boolean haveSameBranch(
-      GitCloneCache cloneCache, GitRemote oldRemote, GitRemote claimedRemote, Ref branch) {
+      GitCloneCache cloneCache, GitRemote oldRemote, GitRemote declaredRemote, Ref branch) {
     try (CachedGitClone oldClone = cloneCache.open(oldRemote);
-        CachedGitClone claimedClone = cloneCache.open(claimedRemote)) {
+        CachedGitClone declaredClone = cloneCache.open(declaredRemote)) {
       if (oldClone.refs().branches().contains(branch)) {
         return true;
       }
       // Someone may have pushed since `branch` was read, so compare the current branch tips.
       List<Ref> sharedTips =
-          claimedClone.fetchRefs().branches().stream()
+          declaredClone.fetchRefs().branches().stream()
               .filter(ref -> ref.name().equals(branch.name()))
               .filter(oldClone.fetchRefs().branches()::contains)
               .toList();
-      claimedClone.fetchHistory(sharedTips);
+      declaredClone.fetchHistory(sharedTips);
       return sharedTips.stream()
-          .anyMatch(tip -> claimedClone.isAncestor(branch.commit(), tip.commit()));
+          .anyMatch(tip -> declaredClone.isAncestor(branch.commit(), tip.commit()));
     }
   }
 
   /// Finds a repository for a release whose metadata names none, by looking at the project's
   /// earlier releases.
-  Optional<ClaimedGitRepository> findRepositoryOfEarlierRelease(
+  Optional<DeclaredSourceRepository> findRepositoryOfEarlierRelease(
       Release release, Optional<Instant> uploadTime) {
     // Skip releases from shortly before this one, which an attacker with the same stolen account
     // could have published.
     Instant trustCutoff =
         uploadTime.map(time -> time.minus(TRUSTED_RELEASE_AGE)).orElse(Instant.MIN);
     for (DistributionFile file :
-        listEarlierReleases(release, uploadTime).stream()
+        listOneFilePerEarlierRelease(release, uploadTime).stream()
             .filter(candidate -> candidate.uploadTime().filter(trustCutoff::isAfter).isPresent())
             .limit(MAX_SEARCHED_RELEASES)
             .toList()) {
       PackageMetadataHeaders urlFields = loadUrlFields(release.name(), file);
-      List<ClaimedGitRepository> claims =
-          ClaimedGitRepository.findClaims(
+      List<DeclaredSourceRepository> claims =
+          DeclaredSourceRepository.findDeclaredRepositories(
               Optional.empty(),
-              ClaimedGitRepository.listProjectUrls(urlFields),
+              DeclaredSourceRepository.listProjectUrls(urlFields),
               cloneCache.allowedHosts());
-      if (!claims.isEmpty() || ClaimedGitRepository.findSourceUrl(urlFields).isPresent()) {
+      if (!claims.isEmpty() || DeclaredSourceRepository.findSourceUrl(urlFields).isPresent()) {
         return claims.stream()
             .findFirst()
             .map(claim ->
-                new ClaimedGitRepository(
+                new DeclaredSourceRepository(
                     claim.remote(), GitRepositoryCheckResult.RepositoryUrlSource.EARLIER_RELEASE));
       }
     }
@@ -164,7 +164,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
   }
 
   /// Returns one distribution file for each earlier release of the project, newest first.
-  private List<DistributionFile> listEarlierReleases(
+  private List<DistributionFile> listOneFilePerEarlierRelease(
       Release release, Optional<Instant> uploadTime) {
     // Prefer files from a release's first upload day, because later additions are less trustworthy.
     // Then prefer the cheapest download.
@@ -195,7 +195,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
       Release release, Optional<Instant> uploadTime) {
     // An attacker may publish several releases in a row, so select both the previous release and a
     // much older one.
-    List<DistributionFile> files = listEarlierReleases(release, uploadTime);
+    List<DistributionFile> files = listOneFilePerEarlierRelease(release, uploadTime);
     if (files.isEmpty()) {
       return files;
     }
@@ -228,15 +228,15 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
               // If the fields name no repository, treat a repository link in the description as the
               // home page.
               String homePageFromDescription =
-                  ClaimedGitRepository.findInDescription(
+                  DeclaredSourceRepository.findInDescription(
                           new String(content, UTF_8), project, cloneCache.allowedHosts())
                       .filter(_ ->
-                          ClaimedGitRepository.findClaims(
+                          DeclaredSourceRepository.findDeclaredRepositories(
                                       Optional.empty(),
-                                      ClaimedGitRepository.listProjectUrls(headers),
+                                      DeclaredSourceRepository.listProjectUrls(headers),
                                       cloneCache.allowedHosts())
                                   .isEmpty()
-                              && ClaimedGitRepository.findSourceUrl(headers).isEmpty())
+                              && DeclaredSourceRepository.findSourceUrl(headers).isEmpty())
                       .map(url -> "Home-page: " + url + "\n")
                       .orElse("");
               byte[] fields =
@@ -259,8 +259,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
                 .fetchBytes(URI.create(file.url() + ".metadata"), MAX_METADATA_BYTES)
                 .filter(content -> Digest.of(content).hash().equals(hash.hex())))
         .orElseGet(() -> {
-          try (ReleaseFilesWithGitBlobIds files =
-              ReleaseFilesWithGitBlobIds.read(
+          try (SdistOrWheelWithGitBlobIds files =
+              SdistOrWheelWithGitBlobIds.read(
                   file.filename(),
                   cloneCache
                       .store()

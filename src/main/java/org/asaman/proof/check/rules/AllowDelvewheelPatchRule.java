@@ -49,7 +49,7 @@ final class AllowDelvewheelPatchRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     ProjectName projectName = trees.release().name();
-    if (AllowExpectedNativeBinaryRule.isInBundledLibraryDirectory(trees.release(), path)) {
+    if (AllowDeclaredNativeBinaryRule.isInBundledLibraryDirectory(trees.release(), path)) {
       return ArchiveMemberPaths.fileName(path).matches("\\.load-order-.*\\d")
           && trees.publishedContentMatches(
               path,

@@ -10,7 +10,7 @@ import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// Accepts the files that build tools generate in `.dist-info` and `.egg-info` directories, if each
@@ -48,7 +48,7 @@ final class AllowGeneratedMetadataRules {
   /// directories. This matters because uninstalling deletes every listed path.
   static boolean isRecordConfinedToWheel(PublishedAndExpectedFileTrees trees, String path) {
     return toMetadataFileName(trees, path).equals("RECORD")
-        && trees.published instanceof PathMappedFileTree(FileTree wheel, _)
+        && trees.published instanceof FileTreeWithRenamedPaths(FileTree wheel, _)
         && trees
             .published
             .readBytes(path, FileTree.MAX_METADATA_BYTES)
@@ -75,7 +75,7 @@ final class AllowGeneratedMetadataRules {
     }
     boolean mustCompareRootIsPurelib =
         trees.comparisonKind == FileTreeComparisonKind.REBUILD
-            && trees.published instanceof PathMappedFileTree(FileTree wheel, _)
+            && trees.published instanceof FileTreeWithRenamedPaths(FileTree wheel, _)
             && wheel.paths().stream()
                 .anyMatch(file -> file.matches("(?s)[^/]+\\.data/(pure|plat)lib/.*"));
     Function<byte[], List<String>> readRootIsPurelib =

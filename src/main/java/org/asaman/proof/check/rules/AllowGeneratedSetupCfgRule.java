@@ -57,7 +57,7 @@ final class AllowGeneratedSetupCfgRule implements HarmlessDifferenceRule {
         .version()
         .filter(committedVersion ->
             AllowVersionFromGitTagRule.isReleaseVersion(trees, version)
-                && AllowVersionFromGitTagRule.tagOverridesVersion(
+                && AllowVersionFromGitTagRule.mayTagOverrideVersion(
                     trees.project(), committedVersion))
         .map(committedVersion ->
             text.replaceFirst(

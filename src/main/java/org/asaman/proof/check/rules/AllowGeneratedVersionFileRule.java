@@ -151,9 +151,9 @@ final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRule {
 
   /// Returns the variables that a module assigns a version string to, such as `__version__`. A
   /// generated replacement must keep all of these variables, or imports would fail.
-  private static Set<String> findVersionVariableNames(String text) {
+  private static Set<String> findVersionVariableNames(String pythonCode) {
     return VERSION_ASSIGNMENT_PATTERN
-        .matcher(text.replaceAll("#.*", ""))
+        .matcher(pythonCode.replaceAll("#.*", ""))
         .results()
         .flatMap(assignment -> Stream.of(assignment.group().replace(": str", "").split(" ?= ?")))
         .filter(name -> name.matches("\\w+"))

@@ -33,14 +33,13 @@ public final class AllowRebuiltBinaryDifferenceRules {
         && tags.stream().allMatch(tag -> tag.endsWith("-none-any"))
         && trees.published.paths().stream()
             .noneMatch(otherPath ->
-                AllowExpectedNativeBinaryRule.isMachineCode(trees.published, otherPath));
+                AllowDeclaredNativeBinaryRule.isMachineCode(trees.published, otherPath));
   }
 
   /// Returns true if the published binary has no suspicious symbols or strings beyond those in the
   /// rebuilt binary. This suggests, but does not prove, that only the compiler differs.
   static boolean mayDifferOnlyByCompiler(PublishedAndExpectedFileTrees trees, String path) {
-    return isCompiledElfInBothWheels(trees, path)
-        && findUnexplainedSymbolsAndStrings(trees, path).isEmpty();
+    return isCompiledElfInBothWheels(trees, path) && findSuspiciousAdditions(trees, path).isEmpty();
   }
 
   /// Returns true if both wheels have an ELF file at `path`, and the rebuild compiled its file
@@ -68,7 +67,7 @@ public final class AllowRebuiltBinaryDifferenceRules {
 
   /// Returns descriptions of the suspicious symbols and strings that the published binary has and
   /// the rebuilt binary lacks.
-  public static List<String> findUnexplainedSymbolsAndStrings(
+  public static List<String> findSuspiciousAdditions(
       PublishedAndExpectedFileTrees trees, String path) {
     return ElfSymbolAndStringComparer.findAdditions(
         trees.published.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]),

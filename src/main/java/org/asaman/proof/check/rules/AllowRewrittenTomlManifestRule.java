@@ -138,7 +138,7 @@ final class AllowRewrittenTomlManifestRule implements HarmlessDifferenceRule {
 
     private boolean isVersionOverriddenByTag(@Nullable Object committedValue) {
       return committedValue instanceof String committedVersion
-          && AllowVersionFromGitTagRule.tagOverridesVersion(trees.project(), committedVersion);
+          && AllowVersionFromGitTagRule.mayTagOverrideVersion(trees.project(), committedVersion);
     }
 
     /// Returns true if a path setting in `pyproject.toml`, such as `readme`, was only rewritten to

@@ -39,7 +39,7 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
   /// committed files.
   ///
   /// @param declaredVersion the version in the committed files, such as `0.0.0`
-  public static boolean tagOverridesVersion(
+  public static boolean mayTagOverrideVersion(
       StaticallyAnalyzedProject project, String declaredVersion) {
     // For a project in a subdirectory, the tag could belong to a sibling project. So the tag must
     // name this project, or the declared version must be a placeholder.
@@ -63,7 +63,8 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
             .version()
             .filter(declaredVersion -> isReleaseVersion(trees, declaredVersion))
             .isPresent()
-        || !tagOverridesVersion(trees.project(), trees.project().metadata().version().orElse(""))) {
+        || !mayTagOverrideVersion(
+            trees.project(), trees.project().metadata().version().orElse(""))) {
       return false;
     }
     return trees.testPublishedAndExpected(
@@ -149,7 +150,7 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
     // `__version__` and a `VERSION` file can only hold a project version, so they count even if the
     // build configuration declares no version.
     Optional<String> declaredVersion = trees.project().metadata().version();
-    return tagOverridesVersion(trees.project(), oldVersion)
+    return mayTagOverrideVersion(trees.project(), oldVersion)
         && (declaredVersion.equals(Optional.of(oldVersion))
             || (PROJECT_VERSION_FILE_PATTERN.matcher(path).matches()
                 && (PLACEHOLDER_VERSION_PATTERN.matcher(oldVersion).matches()

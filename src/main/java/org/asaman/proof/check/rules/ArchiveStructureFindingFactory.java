@@ -9,9 +9,9 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.ArchiveDifference;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Creates findings about an archive's structure rather than file content: executable bits, empty
 /// directories and colliding paths. Most are informational, because ordinary build tools cause such
@@ -41,7 +41,7 @@ public final class ArchiveStructureFindingFactory {
   /// Creates a finding for an added or missing empty directory. The finding is only informational,
   /// unless Python could import the directory as a new top-level package.
   public static VerificationFinding createEmptyDirectoryFinding(
-      String directory, boolean isAdded, Predicate<String> isKnownTopLevelDirectory) {
+      String directory, boolean isAdded, Predicate<String> isExpectedTopLevelDirectory) {
     VerificationFinding finding =
         new VerificationFinding(FindingType.EMPTY_FOLDER, directory, isAdded, !isAdded, List.of());
     String topLevelDirectory =
@@ -51,7 +51,7 @@ public final class ArchiveStructureFindingFactory {
                 ""));
     return isAdded
             && topLevelDirectory.matches("[^.]+/")
-            && !isKnownTopLevelDirectory.test(topLevelDirectory)
+            && !isExpectedTopLevelDirectory.test(topLevelDirectory)
         ? finding
         : finding.asNote();
   }
@@ -73,7 +73,7 @@ public final class ArchiveStructureFindingFactory {
     VerificationFinding finding =
         VerificationFinding.of(FindingType.SHARED_DESTINATION, collision.laterMember())
             .withMessageDetail(
-                new FindingMessageDetail.RelatedFilePath(
+                new VerificationFindingDetail.RelatedFilePath(
                     FindingCollector.sanitizeDetail(collision.earlierMember())));
     boolean hasSameContent = earlierFingerprint.equals(wheel.fingerprint(collision.laterMember()));
     return FindingCollector.attachFingerprint(

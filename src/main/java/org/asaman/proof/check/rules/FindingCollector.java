@@ -19,9 +19,9 @@ import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FindingFingerprint;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Collects the findings from comparing an sdist with its commit, or a wheel with its source. Keeps
 /// one finding per file; a later finding replaces an earlier one.
@@ -39,14 +39,14 @@ public final class FindingCollector {
   public void addUncheckedFile(String path, String reason) {
     add(
         VerificationFinding.of(FindingType.NOT_CHECKED, path)
-            .withMessageDetail(new FindingMessageDetail.Remark(sanitizeDetail(reason))));
+            .withMessageDetail(new VerificationFindingDetail.Remark(sanitizeDetail(reason))));
   }
 
   public void addUndeclaredInCommit(String path, String declaration) {
     add(
         VerificationFinding.of(FindingType.NOT_DECLARED_IN_COMMIT, path)
             .withMessageDetail(
-                new FindingMessageDetail.ChangedDeclaration(sanitizeDetail(declaration))));
+                new VerificationFindingDetail.ChangedDeclaration(sanitizeDetail(declaration))));
   }
 
   public void add(VerificationFinding finding) {
@@ -80,21 +80,19 @@ public final class FindingCollector {
   /// Makes a file's finding informational if nothing executes or loads the file, as with a type
   /// stub.
   public void downgradeIfNeverLoaded(
-      PublishedAndExpectedFileTrees trees, String normalizedPath, String pathToReport) {
+      PublishedAndExpectedFileTrees trees, String pathInTrees, String pathInArchive) {
     findingsByPath.computeIfPresent(
-        pathToReport,
+        pathInArchive,
         (_, finding) ->
-            NeverLoadedFileDetector.isNeverLoaded(trees, normalizedPath)
-                ? finding.asNote()
-                : finding);
+            NonRuntimeFileDetector.isNeverLoaded(trees, pathInTrees) ? finding.asNote() : finding);
   }
 
   /// Attaches content hashes to each finding that has none yet.
   ///
-  /// @param fingerprinter returns a copy of a finding with the hashes of the affected file
-  public void attachMissingFingerprints(UnaryOperator<VerificationFinding> fingerprinter) {
-    findingsByPath.replaceAll(
-        (_, finding) -> finding.fingerprint().isPresent() ? finding : fingerprinter.apply(finding));
+  /// @param attachFingerprint returns a copy of a finding with the hashes of the affected file
+  public void attachMissingFingerprints(UnaryOperator<VerificationFinding> attachFingerprint) {
+    findingsByPath.replaceAll((_, finding) ->
+        finding.fingerprint().isPresent() ? finding : attachFingerprint.apply(finding));
   }
 
   /// Returns a copy of the finding with the hashes of the published file and its source file.
@@ -122,7 +120,10 @@ public final class FindingCollector {
                 : Digest.ofUtf8(
                         publishedHash
                             + finding.type()
-                            + finding.messageDetail().map(FindingMessageDetail::text).orElse(""))
+                            + finding
+                                .messageDetail()
+                                .map(VerificationFindingDetail::text)
+                                .orElse(""))
                     .hash(),
             sourceFingerprint.map(FileContentFingerprint::sha256).orElse("")));
   }
@@ -146,48 +147,48 @@ public final class FindingCollector {
   /// Adds a finding for a file whose published content differs from the expected content. Only the
   /// first [#MAX_FILES_WITH_DIFF] files get a line diff.
   ///
-  /// @param path the normalized path used for comparison, such as `.data/scripts/run`
-  /// @param archivePath the path to report, such as `demo-1.0.data/scripts/run`
+  /// @param pathInTrees the normalized path used for comparison, such as `.data/scripts/run`
+  /// @param pathInArchive the path to report, such as `demo-1.0.data/scripts/run`
   public void addChangedFile(
       FindingType findingType,
       PublishedAndExpectedFileTrees trees,
-      String path,
-      String archivePath) {
-    Optional<byte[]> publishedContent = trees.published.readBytes(path);
+      String pathInTrees,
+      String pathInArchive) {
+    Optional<byte[]> publishedContent = trees.published.readBytes(pathInTrees);
     Optional<byte[]> expectedContent =
-        publishedContent.flatMap(_ -> trees.expected.readBytes(path));
+        publishedContent.flatMap(_ -> trees.expected.readBytes(pathInTrees));
     add(
         new VerificationFinding(
                 findingType,
-                archivePath,
+                pathInArchive,
                 true,
                 true,
                 expectedContent
                     .filter(_ -> diffCount++ < MAX_FILES_WITH_DIFF)
                     .map(bytes ->
                         TextLineComparer.compareIgnoringLineEndings(
-                            archivePath, publishedContent.orElseThrow(), bytes))
+                            pathInArchive, publishedContent.orElseThrow(), bytes))
                     .filter(diffLines -> !diffLines.isEmpty())
                     .orElseGet(() ->
                         List.of(
                             describeBinaryDifference(
-                                archivePath,
-                                trees.published.fingerprint(path),
-                                trees.expected.fingerprint(path)))))
+                                pathInArchive,
+                                trees.published.fingerprint(pathInTrees),
+                                trees.expected.fingerprint(pathInTrees)))))
             .withMessageDetail(
                 expectedContent.flatMap(
                     bytes -> describeFirstAddedLine(publishedContent.orElseThrow(), bytes))));
   }
 
   private static ArchiveDifference describeBinaryDifference(
-      String archivePath, FileContentFingerprint published, FileContentFingerprint expected) {
+      String pathInArchive, FileContentFingerprint published, FileContentFingerprint expected) {
     Function<FileContentFingerprint, String> formatSizeOrHash =
         fingerprint ->
             published.size() == expected.size()
                 ? fingerprint.sha256().substring(0, 12)
                 : fingerprint.size() + " bytes";
     return new ArchiveDifference(
-        archivePath,
+        pathInArchive,
         ArchiveDifference.Kind.BINARY,
         published.equalsIgnoringLineEndings(expected)
             ? "line ends"
@@ -200,12 +201,12 @@ public final class FindingCollector {
   /// Adds a finding that lists the unexpected and missing requirements or entry points in a
   /// metadata file. Returns true if a finding was added.
   public boolean addMetadataMismatch(
-      PublishedAndExpectedFileTrees trees, String normalizedPath, String pathToReport) {
+      PublishedAndExpectedFileTrees trees, String pathInTrees, String pathInArchive) {
     Optional<RequirementAndEntryPointComparer.MetadataMismatch> requirementMismatch =
-        RequirementAndEntryPointComparer.compareRequirements(trees, normalizedPath);
+        RequirementAndEntryPointComparer.compareRequirements(trees, pathInTrees);
     Optional<RequirementAndEntryPointComparer.MetadataMismatch> metadataMismatch =
         requirementMismatch
-            .or(() -> RequirementAndEntryPointComparer.compareEntryPoints(trees, normalizedPath))
+            .or(() -> RequirementAndEntryPointComparer.compareEntryPoints(trees, pathInTrees))
             .filter(mismatch -> !mismatch.isEmpty());
     metadataMismatch.ifPresent(mismatch -> {
       List<String> changedEntries =
@@ -232,12 +233,12 @@ public final class FindingCollector {
                           : requirementMismatch.isPresent()
                               ? FindingType.REQUIREMENTS
                               : FindingType.ENTRY_POINTS,
-                  pathToReport,
-                  trees.published.hasFile(normalizedPath),
-                  !trees.published.hasFile(normalizedPath),
+                  pathInArchive,
+                  trees.published.hasFile(pathInTrees),
+                  !trees.published.hasFile(pathInTrees),
                   List.of(
                       new ArchiveDifference(
-                          pathToReport,
+                          pathInArchive,
                           ArchiveDifference.Kind.METADATA,
                           requirementMismatch.isPresent() ? "requirements" : "entry points",
                           "",
@@ -245,17 +246,17 @@ public final class FindingCollector {
                           diffLines)))
               .withMessageDetail(
                   needsBuildToConfirm
-                      ? new FindingMessageDetail.Remark("only a build can confirm " + detail)
-                      : new FindingMessageDetail.ChangedDeclaration(detail)));
+                      ? new VerificationFindingDetail.Remark("only a build can confirm " + detail)
+                      : new VerificationFindingDetail.ChangedDeclaration(detail)));
     });
     return metadataMismatch.isPresent();
   }
 
-  public static Optional<FindingMessageDetail> describeFirstAddedLine(
+  public static Optional<VerificationFindingDetail> describeFirstAddedLine(
       byte[] publishedContent, byte[] expectedContent) {
     return findFirstAddedLine(publishedContent, expectedContent)
         .map(FindingCollector::sanitizeDetail)
-        .map(FindingMessageDetail.AddedLine::new);
+        .map(VerificationFindingDetail.AddedLine::new);
   }
 
   public static Optional<String> findFirstAddedLine(

@@ -84,7 +84,7 @@ public final class HarmlessDifferenceRuleRegistry {
               "filled-template",
               FindingType.TEMPLATE,
               FileTreeComparisonKind.WHEEL_COMPARISONS,
-              new AllowFileFromTemplateRule()),
+              new AllowTemplateGeneratedFileRule()),
           new NamedHarmlessDifferenceRule(
               "version-module",
               FindingType.TEMPLATE,
@@ -124,7 +124,7 @@ public final class HarmlessDifferenceRuleRegistry {
               "declared-machine-code",
               FindingType.BUILT_CODE,
               Set.of(FileTreeComparisonKind.CONTENTS),
-              new AllowExpectedNativeBinaryRule()),
+              new AllowDeclaredNativeBinaryRule()),
           new NamedHarmlessDifferenceRule(
               "copied-file",
               FindingType.COPY,

@@ -22,12 +22,12 @@ import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.PathMappedFileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.result.FindingFingerprint;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 
 /// The two sides of a comparison: the files of a published wheel or sdist, and the files expected
 /// from its source. Corresponding files have the same path on both sides.
@@ -105,8 +105,8 @@ public final class PublishedAndExpectedFileTrees {
 
   public static PublishedAndExpectedFileTrees forWheelAndPrediction(
       WheelName wheelName,
-      PathMappedFileTree publishedFiles,
-      PathMappedFileTree predictedFiles,
+      FileTreeWithRenamedPaths publishedFiles,
+      FileTreeWithRenamedPaths predictedFiles,
       StaticallyAnalyzedProject project) {
     return new PublishedAndExpectedFileTrees(
         FileTreeComparisonKind.CONTENTS,
@@ -119,8 +119,8 @@ public final class PublishedAndExpectedFileTrees {
 
   public static PublishedAndExpectedFileTrees forWheelAndRebuild(
       WheelName wheelName,
-      PathMappedFileTree publishedFiles,
-      PathMappedFileTree rebuiltFiles,
+      FileTreeWithRenamedPaths publishedFiles,
+      FileTreeWithRenamedPaths rebuiltFiles,
       Supplier<StaticallyAnalyzedProject> project) {
     return new PublishedAndExpectedFileTrees(
         FileTreeComparisonKind.REBUILD,
@@ -363,7 +363,7 @@ public final class PublishedAndExpectedFileTrees {
         .findFirst()
         .map(sdistPath ->
             finding.withMessageDetail(
-                new FindingMessageDetail.RelatedFilePath(
+                new VerificationFindingDetail.RelatedFilePath(
                     FindingCollector.sanitizeDetail(sdistPath))))
         .orElse(finding);
   }

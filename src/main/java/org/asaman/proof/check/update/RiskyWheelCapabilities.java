@@ -14,7 +14,7 @@ import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
-import org.asaman.proof.check.rules.AllowExpectedNativeBinaryRule;
+import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
 import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
@@ -89,7 +89,7 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
                     + EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"),
                 distInfoDirectory + "entry_points.txt"));
     for (String path : wheel.paths()) {
-      if (AllowExpectedNativeBinaryRule.isMachineCode(wheel, path)) {
+      if (AllowDeclaredNativeBinaryRule.isMachineCode(wheel, path)) {
         addCapability.accept("is the package's first machine code", path);
         if (BUNDLED_LIBRARY_PATH.matcher(path).matches()) {
           pathByCapability.put(

@@ -1,4 +1,4 @@
 /// Detects risky behavior that a new release of a package has and the previous release lacked.
 ///
-/// Start at [NewRiskyBehaviorDetector].
+/// Start at [RiskyPackageUpdateDetector].
 package org.asaman.proof.check.update;

@@ -20,7 +20,7 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 record InstalledScriptShebangParser(VirtualEnvironment environment) {
   /// The maximum length of the interpreter's directory in a shebang. Leaves room for the
   /// executable's name within the kernel's limit of 255 bytes per shebang line.
-  private static final int MAX_SHEBANG_PATH_CHARS = 230;
+  private static final int MAX_PYTHON_DIRECTORY_CHARS = 230;
 
   private static final Pattern DIRECT_SHEBANG_PATTERN = Pattern.compile("#!([^\r\n]+)\r?\n");
 
@@ -52,9 +52,9 @@ record InstalledScriptShebangParser(VirtualEnvironment environment) {
   /// Reads an installed script and undoes the installer's rewrite of its shebang. Returns empty if
   /// the script does not use the virtual environment's Python.
   ///
-  /// @param original the script's content before installation
-  Optional<byte[]> readWithOriginalShebang(String path, byte[] original) {
-    String text = FileContentClassifier.decodeLatin1(original);
+  /// @param originalScript the script's content before installation
+  Optional<byte[]> readWithOriginalShebang(String path, byte[] originalScript) {
+    String text = FileContentClassifier.decodeLatin1(originalScript);
     String originalShebang = text.substring(0, text.indexOf('\n') + 1);
     String interpreterOptions =
         originalShebang.stripTrailing().replaceFirst("^#!.*?python\\S*", "");
@@ -121,7 +121,7 @@ record InstalledScriptShebangParser(VirtualEnvironment environment) {
           && (isEnvironmentRoot
               || (PLAIN_PATH_PATTERN.matcher(directory).matches()
                   && root.isAbsolute()
-                  && directory.length() < MAX_SHEBANG_PATH_CHARS
+                  && directory.length() < MAX_PYTHON_DIRECTORY_CHARS
                   && Stream.of(root, root.normalize())
                       .map(PathCanonicalizer::of)
                       .allMatch(environment.realRoot()::equals)));

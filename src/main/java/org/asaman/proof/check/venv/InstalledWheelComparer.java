@@ -48,7 +48,7 @@ public final class InstalledWheelComparer {
                 }));
     if (!differingPathsByMember.isEmpty()) {
       try (WheelFileTree archive = WheelFileHashes.open(wheel.file())) {
-        differingPathsByMember.forEach((member, path) -> recordDifference(archive, member, path));
+        differingPathsByMember.forEach((member, path) -> checkInstalledFile(archive, member, path));
       }
     }
   }
@@ -82,7 +82,7 @@ public final class InstalledWheelComparer {
 
   /// Records a finding for an installed file that differs from the wheel. Ignores a script whose
   /// only change is the shebang that the installer rewrote.
-  private void recordDifference(WheelFileTree wheel, String pathInWheel, String installedPath) {
+  private void checkInstalledFile(WheelFileTree wheel, String pathInWheel, String installedPath) {
     DiskFileTree files = environment.files();
     if (!files.hasFile(installedPath)) {
       findingsByPath.put(

@@ -132,7 +132,7 @@ public final class VenvBaseInterpreter {
         .filter(python ->
             !isPythonExecutable(path)
                 || !environment.files().isSymlink(path)
-                || hasSafeSymlinkTarget(path, python))
+                || linksToBaseOrSiblingPython(path, python))
         .flatMap(python -> findBaseInstallationFile(path, python))
         .filter(original -> isLinkOrCopyOf(path, original))
         .isPresent();
@@ -140,7 +140,7 @@ public final class VenvBaseInterpreter {
 
   /// Returns true if a symlink such as `bin/python` has a safe target: either the base Python
   /// installation, or another Python executable in the same `bin` directory.
-  private boolean hasSafeSymlinkTarget(String path, PythonInterpreter python) {
+  private boolean linksToBaseOrSiblingPython(String path, PythonInterpreter python) {
     // Python searches for its standard library near the link's target. A link through another
     // directory could make it load a fake standard library from there.
     Path link = environment.files().toDiskPath(path);

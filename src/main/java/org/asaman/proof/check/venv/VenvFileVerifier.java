@@ -15,9 +15,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.VerificationScope;
 
 /// Checks that every file in a virtual environment comes from a wheel, an installer, the user's own
@@ -28,8 +28,8 @@ public final class VenvFileVerifier {
   private final DiskFileTree files;
   private final VenvBaseInterpreter baseInterpreter;
   private final PycToSourceComparer bytecodeComparer;
-  private final VenvBoilerplateFileDetector boilerplateDetector;
-  private final VenvImportPath importPath;
+  private final StandardVenvFileDetector standardFileDetector;
+  private final VenvImportLocations importPath;
 
   private record FileFinding(Optional<Release> owner, String path, VerificationFinding finding) {}
 
@@ -44,14 +44,14 @@ public final class VenvFileVerifier {
 
   /// The wheels that should be installed in a virtual environment.
   ///
-  /// @param wheels the comparison of each wheel with its installed files
+  /// @param wheelComparers the comparison of each wheel with its installed files
   /// @param wheelhouse the directory that holds the wheels, if they were built locally
-  /// @param allowsOtherPackages true to skip installed packages that are not in `wheels`; the
-  ///   caller must then report them as unchecked
+  /// @param skipsOtherPackages true to skip installed packages that are not in `wheelComparers`;
+  ///   the caller must then report them as unchecked
   public record ExpectedPackages(
-      Map<Release, InstalledWheelComparer> wheels,
+      Map<Release, InstalledWheelComparer> wheelComparers,
       Optional<Path> wheelhouse,
-      boolean allowsOtherPackages) {}
+      boolean skipsOtherPackages) {}
 
   /// Verifies all files in the environment.
   ///
@@ -65,9 +65,9 @@ public final class VenvFileVerifier {
     this.files = environment.files();
     this.baseInterpreter = baseInterpreter;
     this.bytecodeComparer = new PycToSourceComparer(environment);
-    this.boilerplateDetector = new VenvBoilerplateFileDetector(environment);
-    expected.wheels().forEach(this::addWheel);
-    this.importPath = new VenvImportPath(environment, ownersByPath.keySet());
+    this.standardFileDetector = new StandardVenvFileDetector(environment);
+    expected.wheelComparers().forEach(this::addWheel);
+    this.importPath = new VenvImportLocations(environment, ownersByPath.keySet());
     importPath
         .listExternalEntries()
         .forEach(
@@ -75,15 +75,15 @@ public final class VenvFileVerifier {
     for (InstalledDistInfo distInfo : environment.packages()) {
       distInfo.listInstallerMetadata().forEach(path -> ownersByPath.put(path, distInfo.release()));
     }
-    for (InstalledFirstPartyProject project : environment.firstPartyProjects()) {
+    for (InstalledUserProject project : environment.firstPartyProjects()) {
       checkFirstPartyProject(
           project.distInfo(),
-          new InstalledUserProjectVerifier(environment, project, expected.wheelhouse()));
+          new LocalProjectInstallationVerifier(environment, project, expected.wheelhouse()));
     }
     environment.packages().stream()
-        .filter(distInfo -> !expected.wheels().containsKey(distInfo.release()))
+        .filter(distInfo -> !expected.wheelComparers().containsKey(distInfo.release()))
         .forEach(
-            expected.allowsOtherPackages()
+            expected.skipsOtherPackages()
                 ? distInfo ->
                     listClaimedFiles(distInfo).stream()
                         .filter(path -> !overridesPythonPathConfig(path))
@@ -91,14 +91,14 @@ public final class VenvFileVerifier {
                 : this::skipPackageWithoutWheel);
     fileFindings.removeIf(fileFinding -> intactScripts.contains(fileFinding.path()));
     files.paths().forEach(this::checkForStrayFile);
-    checkBytecode(python, expected.allowsOtherPackages() ? uncomparedPaths : Set.of());
+    checkBytecode(python, expected.skipsOtherPackages() ? uncomparedPaths : Set.of());
   }
 
-  /// Returns the problems found in the files of `release`. Pass an empty `Optional` to get the
+  /// Returns the problems found in the files of `owner`. Pass an empty `Optional` to get the
   /// problems in files that belong to no package.
-  public List<VerificationFinding> listFindings(Optional<Release> release) {
+  public List<VerificationFinding> listFindings(Optional<Release> owner) {
     return fileFindings.stream()
-        .filter(fileFinding -> fileFinding.owner().equals(release))
+        .filter(fileFinding -> fileFinding.owner().equals(owner))
         .map(FileFinding::finding)
         .distinct()
         .toList();
@@ -127,11 +127,11 @@ public final class VenvFileVerifier {
   }
 
   private void checkFirstPartyProject(
-      InstalledDistInfo distInfo, InstalledUserProjectVerifier projectCheck) {
+      InstalledDistInfo distInfo, LocalProjectInstallationVerifier projectCheck) {
     checkEntryPointScripts(distInfo.release(), projectCheck.listEntryPointScripts());
     for (String path : listClaimedFiles(distInfo)) {
       recordOwnedFile(distInfo.release(), path, projectCheck.check(path));
-      if (projectCheck.isDeclaredMachineCode(path)) {
+      if (projectCheck.isDeclaredNativeBinary(path)) {
         markUnchecked(VerificationScope.SkipReason.OWN_MACHINE_CODE, path);
       }
     }
@@ -215,7 +215,7 @@ public final class VenvFileVerifier {
     } else if (!ownersByPath.containsKey(path)
         && !uncomparedPaths.contains(path)
         && bytecodeComparer.findSourceFile(path).isEmpty()
-        && !boilerplateDetector.isStandardVenvFile(path)
+        && !standardFileDetector.isStandardVenvFile(path)
         && !baseInterpreter.isFromBaseInterpreter(path)) {
       findSkipReason(path)
           .ifPresentOrElse(
@@ -243,13 +243,13 @@ public final class VenvFileVerifier {
   }
 
   private Optional<VerificationScope.SkipReason> findSkipReason(String path) {
-    if (boilerplateDetector.isActivationScript(path)) {
+    if (standardFileDetector.isActivationScript(path)) {
       return Optional.of(VerificationScope.SkipReason.ACTIVATION_SCRIPT);
     }
     if (bytecodeComparer.isPytestBytecode(path)) {
       return Optional.of(VerificationScope.SkipReason.PYTEST_BYTECODE);
     }
-    if (boilerplateDetector.isFileManagerMetadata(path)) {
+    if (standardFileDetector.isFileManagerMetadata(path)) {
       return Optional.of(VerificationScope.SkipReason.FILE_MANAGER);
     }
     return Optional.of(VerificationScope.SkipReason.NOT_IMPORTED)
@@ -278,7 +278,7 @@ public final class VenvFileVerifier {
                   .withMessageDetail(
                       source
                           .map(environment::relativizeToSitePackages)
-                          .map(FindingMessageDetail.RelatedFilePath::new))));
+                          .map(VerificationFindingDetail.RelatedFilePath::new))));
     }
   }
 

@@ -25,9 +25,9 @@ import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.DiskFileTree;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 
 /// The layout, files and installed packages of a Python virtual environment. String paths are
 /// relative to the environment's root unless stated otherwise.
@@ -43,8 +43,8 @@ public final class VirtualEnvironment {
   private final List<String> sitePackagesPaths;
   private final DiskFileTree files;
   private final NavigableMap<Release, InstalledDistInfo> packages = new TreeMap<>();
-  private final Supplier<List<InstalledFirstPartyProject>> firstPartyProjects =
-      new Lazy<>(() -> InstalledFirstPartyProject.findAll(this));
+  private final Supplier<List<InstalledUserProject>> firstPartyProjects =
+      new Lazy<>(() -> InstalledUserProject.findAll(this));
 
   private VirtualEnvironment(Path root, String pythonVersion, List<String> sitePackagesPaths) {
     this.root = root;
@@ -188,13 +188,13 @@ public final class VirtualEnvironment {
                     new LocalProjectFolder(PathCanonicalizer.of(directory), directUrl.editable())));
   }
 
-  List<InstalledFirstPartyProject> firstPartyProjects() {
+  List<InstalledUserProject> firstPartyProjects() {
     return firstPartyProjects.get();
   }
 
   /// Returns the releases that were installed from the user's own project directories.
   public List<Release> firstPartyReleases() {
-    return firstPartyProjects().stream().map(InstalledFirstPartyProject::release).toList();
+    return firstPartyProjects().stream().map(InstalledUserProject::release).toList();
   }
 
   /// Returns the releases that were installed from a package index, meaning that they have no
@@ -224,7 +224,7 @@ public final class VirtualEnvironment {
     return createFinding(findingType, path)
         .withMessageDetail(
             line.map(text ->
-                new FindingMessageDetail.AddedLine(
+                new VerificationFindingDetail.AddedLine(
                     DisplayTextSanitizer.truncate(text.strip(), 1000))));
   }
 }

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares two open archives member by member.
 ///
-/// @param nestedPath the member path, such as `pkg/data.zip`, when comparing archives nested in
-///   other archives; otherwise empty
+/// @param pathInOuterArchive the member path, such as `pkg/data.zip`, when comparing archives
+///   nested in other archives; otherwise empty
 record ArchiveContentsComparer(
     DiffableArchive left,
     DiffableArchive right,
-    String nestedPath,
+    String pathInOuterArchive,
     int nestingDepth,
     FileContentComparer contentComparer) {
 
@@ -24,7 +24,7 @@ record ArchiveContentsComparer(
   ///
   /// @param areWheels true if both archives are wheels, whose package metadata is in `.dist-info`
   ArchiveSimilarityLevel compare(boolean areWheels) {
-    new ArchiveMetadataComparer(left, right, nestedPath, contentComparer.collector())
+    new ArchiveMetadataComparer(left, right, pathInOuterArchive, contentComparer.collector())
         .reportDifferences();
     Map<String, ArchiveMemberAttributes> leftMembers = left.members;
     Map<String, ArchiveMemberAttributes> rightMembers = right.members;
@@ -117,7 +117,8 @@ record ArchiveContentsComparer(
   }
 
   private String toDisplayPath(String path) {
-    return DisplayTextSanitizer.escape(nestedPath.isEmpty() ? path : nestedPath + "!/" + path);
+    return DisplayTextSanitizer.escape(
+        pathInOuterArchive.isEmpty() ? path : pathInOuterArchive + "!/" + path);
   }
 
   private static ArchiveSimilarityLevel classifySimilarity(

@@ -11,12 +11,12 @@ import org.asaman.proof.result.ArchiveDifference;
 /// Compares the metadata of two archives, such as member order, timestamps and permissions. Reports
 /// at most one difference per property.
 ///
-/// @param nestedPath the member path, such as `pkg/data.zip`, when comparing archives nested in
-///   other archives; otherwise empty
+/// @param pathInOuterArchive the member path, such as `pkg/data.zip`, when comparing archives
+///   nested in other archives; otherwise empty
 record ArchiveMetadataComparer(
     DiffableArchive left,
     DiffableArchive right,
-    String nestedPath,
+    String pathInOuterArchive,
     BoundedDifferenceCollector collector) {
   private static final int MAX_LISTED_MEMBERS = 20;
 
@@ -39,7 +39,7 @@ record ArchiveMetadataComparer(
         "archive format", Stream.of(new ValuePair("archive", left.format, right.format)));
     List<String> commonPaths = findCommonPaths(left, right);
     reportProperty("order", pairByPosition(commonPaths, findCommonPaths(right, left)));
-    reportProperty("folders", compareDirectoryEntries());
+    reportProperty("folders", pairDirectoryPresence());
     boolean isLeftZip = left instanceof DiffableZipArchive;
     if (isLeftZip == right instanceof DiffableZipArchive) {
       reportProperty("times", pairAttribute(commonPaths, ArchiveMemberAttributes::modifiedTime));
@@ -48,7 +48,7 @@ record ArchiveMetadataComparer(
       reportProperty(
           isLeftZip ? "flags" : "format",
           pairAttribute(commonPaths, ArchiveMemberAttributes::flags));
-      reportProperty("compression", compareCompression(commonPaths));
+      reportProperty("compression", pairCompression(commonPaths));
     }
   }
 
@@ -64,7 +64,7 @@ record ArchiveMetadataComparer(
 
   /// Returns, for each directory entry such as `pkg/`, whether it is present in the left archive
   /// and in the right archive.
-  private Stream<ValuePair> compareDirectoryEntries() {
+  private Stream<ValuePair> pairDirectoryPresence() {
     return Stream.of(left, right)
         .flatMap(archive -> archive.members.entrySet().stream())
         .filter(member -> member.getValue().isDirectory())
@@ -100,7 +100,7 @@ record ArchiveMetadataComparer(
 
   /// Returns each file's compression method and compressed size in the left and right archives.
   /// Skips files whose content differs.
-  private Stream<ValuePair> compareCompression(List<String> commonPaths) {
+  private Stream<ValuePair> pairCompression(List<String> commonPaths) {
     List<String> equalContentPaths =
         commonPaths.stream()
             .filter(path -> left.member(path).digest().equals(right.member(path).digest()))
@@ -108,8 +108,8 @@ record ArchiveMetadataComparer(
     return pairAttribute(equalContentPaths, ArchiveMemberAttributes::compression)
         .map(pair ->
             pair.isDifferent()
-                    || left.hashCompressedContent(pair.label())
-                        .equals(right.hashCompressedContent(pair.label()))
+                    || left.hashStoredBytes(pair.label())
+                        .equals(right.hashStoredBytes(pair.label()))
                 ? pair
                 : new ValuePair(
                     pair.label(), pair.left(), pair.right() + ", with different compressed bytes"));
@@ -132,7 +132,7 @@ record ArchiveMetadataComparer(
     String rightValue = differingPairs.getFirst().right();
     collector.add(
         DifferenceSnippets.createDifference(
-            nestedPath,
+            pathInOuterArchive,
             ArchiveDifference.Kind.ARCHIVE,
             propertyName,
             leftValue,

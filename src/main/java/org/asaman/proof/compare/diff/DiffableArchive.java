@@ -54,7 +54,7 @@ abstract sealed class DiffableArchive implements AutoCloseable
 
   /// Returns the hash of a zip member's compressed bytes. For a tar member, which is not compressed
   /// individually, returns the hash of its content.
-  Digest hashCompressedContent(String path) {
+  Digest hashStoredBytes(String path) {
     return member(path).digest();
   }
 

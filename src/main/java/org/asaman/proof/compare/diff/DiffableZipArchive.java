@@ -92,7 +92,7 @@ final class DiffableZipArchive extends DiffableArchive {
   }
 
   @Override
-  Digest hashCompressedContent(String path) {
+  Digest hashStoredBytes(String path) {
     return hashStream(archive.readCompressed(Objects.requireNonNull(entries.get(path))));
   }
 

@@ -58,12 +58,16 @@ record DifferenceSnippets(String left, String right) {
   /// Creates an [ArchiveDifference] whose location and values are escaped and truncated for
   /// display.
   static ArchiveDifference createDifference(
-      String member, ArchiveDifference.Kind kind, String location, String left, String right) {
-    return createDifference(member, kind, location, left, right, List.of());
+      String pathInArchive,
+      ArchiveDifference.Kind kind,
+      String location,
+      String left,
+      String right) {
+    return createDifference(pathInArchive, kind, location, left, right, List.of());
   }
 
   static ArchiveDifference createDifference(
-      String member,
+      String pathInArchive,
       ArchiveDifference.Kind kind,
       String location,
       String left,
@@ -71,7 +75,7 @@ record DifferenceSnippets(String left, String right) {
       List<String> lines) {
     DifferenceSnippets snippets = of(left, right);
     return new ArchiveDifference(
-        member,
+        pathInArchive,
         kind,
         abbreviate(location),
         snippets.left(),

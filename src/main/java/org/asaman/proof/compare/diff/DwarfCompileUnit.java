@@ -58,7 +58,8 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
     Map<Long, String> attributeValues = new HashMap<>();
     readAttributeForms(abbreviations)
         .forEach((attributeCode, form) ->
-            attributeValues.put(attributeCode, readAttributeValue(form, debugInfo, sections)));
+            attributeValues.put(
+                attributeCode, readStringOrSkipAttribute(form, debugInfo, sections)));
     return new DwarfCompileUnit(
         attributeValues.getOrDefault((long) DW_AT_PRODUCER, ""),
         attributeValues.getOrDefault((long) DW_AT_COMP_DIR, ""));
@@ -86,7 +87,7 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
 
   /// Reads one attribute value. Returns the value if it is a string, and an empty string for any
   /// other type.
-  private static String readAttributeValue(
+  private static String readStringOrSkipAttribute(
       int form, ByteBuffer debugInfo, Function<String, byte[]> sections) {
     // DW_FORM_flag_present (0x19) and DW_FORM_implicit_const occupy no bytes.
     String text = "";

@@ -42,12 +42,13 @@ record ElfSectionComparer(PerFileDifferenceCollector differences) {
 
   /// Returns one difference per differing section. If all sections are equal, reports the first
   /// differing byte of the files instead.
-  static List<ArchiveDifference> compare(String member, byte[] left, byte[] right)
+  static List<ArchiveDifference> compare(String pathInArchive, byte[] left, byte[] right)
       throws IOException {
     Map<String, ElfSectionReader.Section> leftSections = ElfSectionReader.readSections(left);
     Map<String, ElfSectionReader.Section> rightSections = ElfSectionReader.readSections(right);
     ElfSectionComparer comparer =
-        new ElfSectionComparer(new PerFileDifferenceCollector(member, ArchiveDifference.Kind.ELF));
+        new ElfSectionComparer(
+            new PerFileDifferenceCollector(pathInArchive, ArchiveDifference.Kind.ELF));
     Set<String> names = new LinkedHashSet<>(leftSections.keySet());
     names.addAll(rightSections.keySet());
     names.stream()

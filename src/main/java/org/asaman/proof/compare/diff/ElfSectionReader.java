@@ -57,7 +57,7 @@ final class ElfSectionReader {
         bytes = new byte[size];
         slice.get(bytes);
       }
-      content = (flags & SHF_COMPRESSED) != 0 ? decompress(bytes) : bytes;
+      content = (flags & SHF_COMPRESSED) != 0 ? decompressOrKeepRaw(bytes) : bytes;
       remainingContentBytes -= content.length;
       if (remainingContentBytes < 0) {
         throw new IOException("has sections that overlap");
@@ -70,7 +70,7 @@ final class ElfSectionReader {
     if (content.length <= 16 || ByteBuffer.wrap(content).getInt() != ELF_MAGIC) {
       throw new IOException("is no ELF file");
     }
-    JvmHeapTrimmer.trim();
+    JvmHeapTrimmer.collectGarbageIfHeapGrew();
     try {
       return new ElfSectionReader(content).readSections();
     } catch (IndexOutOfBoundsException | ArithmeticException e) {
@@ -114,7 +114,7 @@ final class ElfSectionReader {
 
   /// Decompresses a zlib-compressed section. Returns the input unchanged if it is not valid zlib
   /// data.
-  private byte[] decompress(byte[] compressedBytes) {
+  private byte[] decompressOrKeepRaw(byte[] compressedBytes) {
     int headerSize = is64Bit ? 24 : 12;
     try (InputStream in =
         new InflaterInputStream(

@@ -53,11 +53,11 @@ public final class ElfSymbolAndStringComparer {
 
   /// Compilers may join several string literals into one. The comparison tolerates one such join
   /// per this many characters, so an 18-character string may consist of three literals.
-  private static final int MIN_CHARS_PER_JOIN = 9;
+  private static final int CHARS_PER_TOLERATED_JOIN = 9;
 
   /// Matches the C and C++ runtime libraries, which comparisons ignore. Their names vary by system;
   /// for example, newer glibc versions merge `libpthread` into `libc`.
-  private static final Pattern SYSTEM_LIBRARY =
+  private static final Pattern C_RUNTIME_LIBRARY =
       Pattern.compile("lib(c|m|dl|rt|util|pthread|gcc_s|stdc\\+\\+)\\.so\\.\\d+|ld-linux.*");
 
   /// Maps a library's name to text that reveals a statically linked copy of it in a binary. Regex
@@ -200,12 +200,12 @@ public final class ElfSymbolAndStringComparer {
     return section;
   }
 
-  /// Returns one message for each library, symbol, writable code section or string that `file` has
-  /// and `reference` lacks.
-  public static List<String> findAdditions(byte[] file, byte[] reference) {
+  /// Returns one message for each library, symbol, writable code section or string that `elfFile`
+  /// has and `referenceElfFile` lacks.
+  public static List<String> findAdditions(byte[] elfFile, byte[] referenceElfFile) {
     try {
-      return new ElfSymbolAndStringComparer(file)
-          .findAdditionsOver(new ElfSymbolAndStringComparer(reference));
+      return new ElfSymbolAndStringComparer(elfFile)
+          .findAdditionsOver(new ElfSymbolAndStringComparer(referenceElfFile));
     } catch (IOException | RuntimeException e) {
       return List.of(VerificationMessageFormatter.UNREADABLE_CODE_PREFIX + e.getMessage());
     }
@@ -292,8 +292,8 @@ public final class ElfSymbolAndStringComparer {
                 ? EXTERNAL_RESOURCE
                     .matcher(stripRustPaths(word))
                     .results()
-                    .anyMatch(match -> !isMostlyKnownText(match.group(), knownNgrams))
-                : !isMostlyKnownText(word, knownNgrams))
+                    .anyMatch(match -> !hasMostlyKnownNgrams(match.group(), knownNgrams))
+                : !hasMostlyKnownNgrams(word, knownNgrams))
         .forEach(word -> additions.add("has the text " + word));
     return additions;
   }
@@ -327,7 +327,7 @@ public final class ElfSymbolAndStringComparer {
   /// whole or in a few pieces.
   ///
   /// @param knownNgrams all 4-character substrings of the text in the other binary
-  private static boolean isMostlyKnownText(String word, BitSet knownNgrams) {
+  private static boolean hasMostlyKnownNgrams(String word, BitSet knownNgrams) {
     // Some compilers concatenate strings in any order without separators. Sequences that span such
     // a join are unknown, so tolerate a few short runs of misses.
     int joinCount = 0;
@@ -341,7 +341,7 @@ public final class ElfSymbolAndStringComparer {
         return false;
       }
     }
-    return joinCount <= word.length() / MIN_CHARS_PER_JOIN;
+    return joinCount <= word.length() / CHARS_PER_TOLERATED_JOIN;
   }
 
   private static int encodeNgram(CharSequence text, int index) {
@@ -381,7 +381,7 @@ public final class ElfSymbolAndStringComparer {
         String library =
             BundledLibrary.originalName(readDynamicString((int) value))
                 .replaceFirst("(\\.so\\.\\d+)[.0-9a-z]+$", "$1");
-        if (!SYSTEM_LIBRARY.matcher(library).matches()) {
+        if (!C_RUNTIME_LIBRARY.matcher(library).matches()) {
           libraries.add(library);
         }
       } else if ((tag == DT_RPATH || tag == DT_RUNPATH)

@@ -38,7 +38,8 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
       byte[] right,
       int archiveNestingDepth) {
     if ((archiveNestingDepth < MAX_NESTING_DEPTH
-            && tryCompareAsArchives(displayPath, pathInArchive, left, right, archiveNestingDepth))
+            && reportNestedArchiveDifferences(
+                displayPath, pathInArchive, left, right, archiveNestingDepth))
         || tryStrategy(() -> compareKnownFormat(displayPath, pathInArchive, left, right))
         || tryStrategy(() -> TextLineComparer.compare(displayPath, left, right))) {
       return;
@@ -90,7 +91,7 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
 
   /// Compares two files as nested archives. Returns false if they are not readable archives or if
   /// no difference was found.
-  private boolean tryCompareAsArchives(
+  private boolean reportNestedArchiveDifferences(
       String displayPath,
       String pathInArchive,
       byte[] left,
@@ -105,7 +106,7 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
       return false;
     }
     if (suffix.isEmpty()) {
-      return tryCompareAsGzip(displayPath, pathInArchive, left, right, archiveNestingDepth);
+      return reportGzipDifferences(displayPath, pathInArchive, left, right, archiveNestingDepth);
     }
     int initialDifferenceCount = collector.size();
     try (DiffableArchive leftArchive = openNestedArchive(left, suffix.get());
@@ -141,7 +142,7 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
 
   /// Compares the headers and decompressed contents of two gzip files. Returns true if a difference
   /// was reported.
-  private boolean tryCompareAsGzip(
+  private boolean reportGzipDifferences(
       String displayPath,
       String pathInArchive,
       byte[] left,

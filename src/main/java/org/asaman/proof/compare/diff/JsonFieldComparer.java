@@ -27,10 +27,11 @@ record JsonFieldComparer(PerFileDifferenceCollector differences) {
           .build();
 
   /// Returns one difference per differing JSON value. Formatting and key order are ignored.
-  static List<ArchiveDifference> compare(String member, byte[] left, byte[] right)
+  static List<ArchiveDifference> compare(String pathInArchive, byte[] left, byte[] right)
       throws IOException {
     JsonFieldComparer comparer =
-        new JsonFieldComparer(new PerFileDifferenceCollector(member, ArchiveDifference.Kind.JSON));
+        new JsonFieldComparer(
+            new PerFileDifferenceCollector(pathInArchive, ArchiveDifference.Kind.JSON));
     comparer.compareNodes("$", parseJson(left), parseJson(right));
     return comparer.differences.finish("fields");
   }

@@ -10,7 +10,7 @@ public final class JvmHeapTrimmer {
 
   /// Runs the garbage collector if heap use has grown substantially since the last trim. Call this
   /// method between tasks.
-  public static synchronized void trim() {
+  public static synchronized void collectGarbageIfHeapGrew() {
     if (usedHeapBytes()
         > usedBytesAfterLastGc + Math.max(MIN_GROWTH_BYTES, usedBytesAfterLastGc / 2)) {
       System.gc();

@@ -28,8 +28,8 @@ public final class MachineCodeDiffFormatter {
     return new MachineCodeEquivalenceReport(
         Optional.ofNullable(comparison.cause()),
         DifferenceSnippets.abbreviate(comparison.location()),
-        Optional.ofNullable(comparison.unreadableSide()),
-        comparison.equalFunctionCount(),
+        Optional.ofNullable(comparison.unreadableFile()),
+        comparison.equivalentFunctionCount(),
         comparison.rewrittenFunctionCount(),
         comparison.totalFunctionCount(),
         comparison.publishedOnlyFunctions().size(),

@@ -21,12 +21,13 @@ final class MetadataHeaderComparer {
   /// Returns one difference per differing header field, plus one if the description after the
   /// headers differs.
   static List<ArchiveDifference> compare(
-      String member, ArchiveDifference.Kind kind, byte[] left, byte[] right) throws IOException {
+      String pathInArchive, ArchiveDifference.Kind kind, byte[] left, byte[] right)
+      throws IOException {
     String leftBody = extractBody(TextLineComparer.decodeText(left));
     String rightBody = extractBody(TextLineComparer.decodeText(right));
     Map<String, List<String>> leftFields = parseFields(left);
     Map<String, List<String>> rightFields = parseFields(right);
-    PerFileDifferenceCollector differences = new PerFileDifferenceCollector(member, kind);
+    PerFileDifferenceCollector differences = new PerFileDifferenceCollector(pathInArchive, kind);
     Set<String> names = new LinkedHashSet<>(leftFields.keySet());
     names.addAll(rightFields.keySet());
     for (String name : names) {

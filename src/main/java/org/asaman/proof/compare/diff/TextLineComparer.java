@@ -24,28 +24,29 @@ public final class TextLineComparer {
 
   /// Returns one difference per changed line. If the line counts differ, returns one difference per
   /// unified diff hunk instead.
-  static List<ArchiveDifference> compare(String member, byte[] left, byte[] right)
+  static List<ArchiveDifference> compare(String pathInArchive, byte[] left, byte[] right)
       throws IOException {
-    return compareLines(member, decodeText(left), decodeText(right));
+    return compareLines(pathInArchive, decodeText(left), decodeText(right));
   }
 
   /// Compares two files line by line, treating CRLF as LF. Returns an empty list if either file is
   /// not text.
   public static List<ArchiveDifference> compareIgnoringLineEndings(
-      String member, byte[] left, byte[] right) {
+      String pathInArchive, byte[] left, byte[] right) {
     return ExceptionTranslator.tryRead(() ->
             compareLines(
-                member,
+                pathInArchive,
                 decodeText(left).replace("\r\n", "\n"),
                 decodeText(right).replace("\r\n", "\n")))
         .orElse(List.of());
   }
 
-  private static List<ArchiveDifference> compareLines(String member, String left, String right) {
+  private static List<ArchiveDifference> compareLines(
+      String pathInArchive, String left, String right) {
     List<String> leftLines = List.of(left.split("\n", -1));
     List<String> rightLines = List.of(right.split("\n", -1));
     PerFileDifferenceCollector differences =
-        new PerFileDifferenceCollector(member, ArchiveDifference.Kind.TEXT);
+        new PerFileDifferenceCollector(pathInArchive, ArchiveDifference.Kind.TEXT);
     if (leftLines.size() == rightLines.size()) {
       for (int i = 0; i < leftLines.size(); i++) {
         if (!leftLines.get(i).equals(rightLines.get(i))) {

@@ -19,11 +19,11 @@ final class WheelRecordFileComparer {
   /// @param differingPaths the files whose rows are skipped, because their content is known to
   ///   differ
   static List<ArchiveDifference> compare(
-      String member, byte[] left, byte[] right, Set<String> differingPaths) {
+      String pathInArchive, byte[] left, byte[] right, Set<String> differingPaths) {
     Map<String, String> leftRows = parseRows(left);
     Map<String, String> rightRows = parseRows(right);
     PerFileDifferenceCollector differences =
-        new PerFileDifferenceCollector(member, ArchiveDifference.Kind.RECORD);
+        new PerFileDifferenceCollector(pathInArchive, ArchiveDifference.Kind.RECORD);
     Set<String> paths = new TreeSet<>(leftRows.keySet());
     paths.addAll(rightRows.keySet());
     paths.removeIf(path -> Objects.equals(leftRows.get(path), rightRows.get(path)));

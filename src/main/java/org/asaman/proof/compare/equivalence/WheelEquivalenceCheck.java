@@ -38,14 +38,14 @@ public final class WheelEquivalenceCheck {
   /// Returns true if the two wheels are byte-identical after the published wheel's ZIP timestamps
   /// are applied to the rebuilt wheel.
   ///
-  /// @param adjustedCopy the output path for the rebuilt wheel with the new timestamps
+  /// @param scratchFile the output path for the rebuilt wheel with the new timestamps
   public static boolean isIdenticalExceptForTimestamps(
-      Path published, Path rebuilt, Path adjustedCopy) throws IOException {
+      Path published, Path rebuilt, Path scratchFile) throws IOException {
     if (Files.size(rebuilt) != Files.size(published)) {
       return false;
     }
-    ZipTimestampCopier.copy(rebuilt, published, adjustedCopy);
-    return Files.mismatch(adjustedCopy, published) < 0;
+    ZipTimestampCopier.copy(rebuilt, published, scratchFile);
+    return Files.mismatch(scratchFile, published) < 0;
   }
 
   /// Returns the differences in what the two wheels install, or an empty set if the wheels are
@@ -54,8 +54,8 @@ public final class WheelEquivalenceCheck {
       Release release, WheelFileTree published, WheelFileTree rebuilt) {
     // Strict verification and signed results rely on this comparison alone, so keep it free of
     // backend-specific heuristics.
-    DistInfoEquivalenceCheck distInfoCheck =
-        new DistInfoEquivalenceCheck(rebuilt.findDistInfoDirectory(release), published, rebuilt);
+    DistInfoFileComparer distInfoComparer =
+        new DistInfoFileComparer(rebuilt.findDistInfoDirectory(release), published, rebuilt);
     Set<InstallMismatch> mismatches = new LinkedHashSet<>();
     for (String path : union(published.paths(), rebuilt.paths())) {
       boolean isInBothWheels = published.hasFile(path) && rebuilt.hasFile(path);
@@ -63,7 +63,7 @@ public final class WheelEquivalenceCheck {
           isInBothWheels && published.fingerprint(path).equals(rebuilt.fingerprint(path));
       if (published.isSymlink(path) != rebuilt.isSymlink(path)) {
         mismatches.add(new InstallMismatch(path, MismatchKind.LINK));
-      } else if (!hasSameContent && !distInfoCheck.isEquivalent(path)) {
+      } else if (!hasSameContent && !distInfoComparer.isEquivalentInBothWheels(path)) {
         mismatches.add(new InstallMismatch(path, MismatchKind.CONTENT));
       }
       if (isInBothWheels && !hasSameExecutableBits(published.member(path), rebuilt.member(path))) {
@@ -84,8 +84,8 @@ public final class WheelEquivalenceCheck {
   /// Returns true if two METADATA or PKG-INFO files are equal apart from descriptive content, such
   /// as `Summary` or the README text.
   public static boolean isEquivalentMetadata(byte[] first, byte[] second) {
-    return DistInfoEquivalenceCheck.extractSignificantHeaders(first)
-        .equals(DistInfoEquivalenceCheck.extractSignificantHeaders(second));
+    return DistInfoFileComparer.extractSignificantHeaders(first)
+        .equals(DistInfoFileComparer.extractSignificantHeaders(second));
   }
 
   private static boolean hasSameExecutableBits(ZipMember first, ZipMember second) {

@@ -16,7 +16,7 @@ public record WheelInstallPathCollision(String earlierMember, String laterMember
     List<WheelInstallPathCollision> collisions = new ArrayList<>();
     for (String member : wheel.pathsInArchiveOrder()) {
       String installPath =
-          resolveInstallPath(
+          toInstallLocationKey(
               wheel.isCaseSensitive() ? member : FileNameNormalizer.foldPath(member));
       String earlierMember = membersByInstallPath.put(installPath, member);
       if (earlierMember != null) {
@@ -28,7 +28,7 @@ public record WheelInstallPathCollision(String earlierMember, String laterMember
 
   /// Returns a normalized form of the path where a wheel member is installed. For example,
   /// `x.data/data/bin/tool` and `x.data/scripts/tool` both give `scripts/tool`.
-  private static String resolveInstallPath(String member) {
+  private static String toInstallLocationKey(String member) {
     // Like pip, accept any directory name that ends in `.data`. Treat `lib64` as `lib`, because
     // virtual environments link the two.
     String topLevelDirectory = ArchiveMemberPaths.topLevelDirectory(member);

@@ -34,17 +34,17 @@ public final class CommitFileTree implements FileTree {
 
   private final GitCommitTree gitTree;
   private final String projectDirectory;
-  private final ReleaseFilesWithGitBlobIds publishedArchive;
+  private final SdistOrWheelWithGitBlobIds publishedArchive;
   private final NavigableMap<String, Entry> entriesByPath = new TreeMap<>();
   private final Map<String, String> unloadedSubmodules = new TreeMap<>();
-  private final Set<String> pathsAddedByRootMove = new HashSet<>();
+  private final Set<String> pathsAddedFromWorkspace = new HashSet<>();
   private int visitedEntryCount;
 
   /// The repository directory that corresponds to the root of the published archive.
   private String rootDirectory;
 
   private CommitFileTree(
-      GitCommitTree gitTree, ReleaseFilesWithGitBlobIds publishedArchive, String projectDirectory) {
+      GitCommitTree gitTree, SdistOrWheelWithGitBlobIds publishedArchive, String projectDirectory) {
     this.gitTree = gitTree;
     this.projectDirectory = ArchiveMemberPaths.toDirectoryPath(projectDirectory);
     this.rootDirectory = this.projectDirectory;
@@ -56,7 +56,7 @@ public final class CommitFileTree implements FileTree {
       GitCommitTree gitTree,
       String projectDirectory,
       List<String> fileNames,
-      ReleaseFilesWithGitBlobIds publishedArchive) {
+      SdistOrWheelWithGitBlobIds publishedArchive) {
     CommitFileTree partialTree = new CommitFileTree(gitTree, publishedArchive, projectDirectory);
     fileNames.forEach(name ->
         partialTree
@@ -72,7 +72,7 @@ public final class CommitFileTree implements FileTree {
   /// @param projectDirectory the project's path in the repository, or an empty string for the
   ///   repository root
   public CommitFileTree(
-      GitCommitTree gitTree, String projectDirectory, ReleaseFilesWithGitBlobIds publishedArchive) {
+      GitCommitTree gitTree, String projectDirectory, SdistOrWheelWithGitBlobIds publishedArchive) {
     this(gitTree, publishedArchive, projectDirectory);
     addDirectory(this.projectDirectory, "", true);
     loadSubmodules(path -> publishedArchive.files().hasDirectory(path + "/"));
@@ -122,20 +122,20 @@ public final class CommitFileTree implements FileTree {
     addDirectory(newRoot, "", true);
     loadSubmodules(path -> publishedArchive.files().hasDirectory(path + "/"));
 
-    pathsAddedByRootMove.addAll(entriesByPath.keySet());
+    pathsAddedFromWorkspace.addAll(entriesByPath.keySet());
     projectEntries.forEach((path, entry) -> {
       if (keepsOldPath.test(path)
           && !(ArchiveMemberPaths.isDocumentName(path) && isPublishedUnchanged(path))) {
         entriesByPath.put(path, entry);
-        pathsAddedByRootMove.remove(path);
+        pathsAddedFromWorkspace.remove(path);
       }
     });
   }
 
   /// Returns true if `path` was added when [#moveRootTo] moved this tree's root up from the project
   /// directory, as happens to a sibling crate in a Cargo workspace.
-  public boolean isAddedByRootMove(String path) {
-    return pathsAddedByRootMove.contains(path);
+  public boolean isAddedFromWorkspace(String path) {
+    return pathsAddedFromWorkspace.contains(path);
   }
 
   /// Converts a path written in the project's build configuration, such as `../README.md`, to that
@@ -148,8 +148,9 @@ public final class CommitFileTree implements FileTree {
 
   /// Converts a path relative to the project directory into a path relative to this tree's root.
   /// For a project in the subdirectory `bindings`, `Cargo.toml` becomes `bindings/Cargo.toml`.
-  public String toRootRelativePath(String path) {
-    return ArchiveMemberPaths.join(projectDirectory.substring(rootDirectory.length()), path);
+  public String toRootRelativePath(String projectRelativePath) {
+    return ArchiveMemberPaths.join(
+        projectDirectory.substring(rootDirectory.length()), projectRelativePath);
   }
 
   /// Converts a path in this tree into a path relative to the repository root.

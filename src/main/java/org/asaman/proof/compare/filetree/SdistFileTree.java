@@ -41,7 +41,7 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
 
   private final String fileName;
   private final Path archive;
-  private final DiskCacheStore store;
+  private final DiskCacheStore tempFileStore;
   private final Map<String, String> linkTargets = new TreeMap<>();
   private final NavigableMap<String, FileContentFingerprint> fingerprintsByPath = new TreeMap<>();
   private final Map<FileContentFingerprint, byte[]> contentCache = new HashMap<>();
@@ -53,17 +53,17 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
   private long cachedByteCount;
   private @Nullable Path tempDirectory;
 
-  private SdistFileTree(String fileName, Path archive, DiskCacheStore store) {
+  private SdistFileTree(String fileName, Path archive, DiskCacheStore tempFileStore) {
     this.fileName = fileName;
     this.archive = archive;
-    this.store = store;
+    this.tempFileStore = tempFileStore;
   }
 
   /// Opens an sdist and hashes all of its files in a single pass.
   ///
   /// @throws AsamanException if the archive is malformed or too large
-  public static SdistFileTree read(String fileName, Path archive, DiskCacheStore store) {
-    SdistFileTree sdist = new SdistFileTree(fileName, archive, store);
+  public static SdistFileTree read(String fileName, Path archive, DiskCacheStore tempFileStore) {
+    SdistFileTree sdist = new SdistFileTree(fileName, archive, tempFileStore);
     sdist.linkTargets.putAll(sdist.forEachFile(sdist::indexFile));
     sdist.expandLinks();
     sdist.expandLinks(); // The second call resolves links that point to other links.
@@ -101,7 +101,7 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
       in.readFully(content);
       return Optional.of(content);
     } catch (IOException e) {
-      throw store.ioError(e);
+      throw tempFileStore.ioError(e);
     }
   }
 
@@ -124,7 +124,7 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
 
   private Path extractToTempFileOnce() throws IOException {
     if (tempDirectory == null) {
-      tempDirectory = store.createTempFolder("sdist");
+      tempDirectory = tempFileStore.createTempFolder("sdist");
       try (FileChannel out =
           FileChannel.open(
               tempDirectory.resolve("content"),
@@ -258,7 +258,7 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
   @Override
   public void close() {
     if (tempDirectory != null) {
-      store.deleteTempFolder(tempDirectory);
+      tempFileStore.deleteTempFolder(tempDirectory);
     }
   }
 }

@@ -131,7 +131,7 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
   ///
   /// Two placeholder directories are used: `.dist-info/` for metadata, and `.data/` for files
   /// outside `site-packages`, such as scripts.
-  public PathMappedFileTree toInstalledLayout(Release release) {
+  public FileTreeWithRenamedPaths toInstalledLayout(Release release) {
     String distInfoDirectory = findDistInfoDirectory(release);
     // uv recognizes a `.data` directory only if its `<name>-<version>` prefix exactly matches that
     // of `.dist-info`.
@@ -167,7 +167,7 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
         membersByInstallPath.put(libraryMatcher.group(2), path);
       }
     }
-    return new PathMappedFileTree(this, membersByInstallPath);
+    return new FileTreeWithRenamedPaths(this, membersByInstallPath);
   }
 
   @Override

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 final class ElfEquivalenceNotProvenException extends RuntimeException {
   final Cause reason;
   final String location;
-  final @Nullable PublishedOrRebuiltFile side;
+  final @Nullable ElfComparisonSide side;
 
   ElfEquivalenceNotProvenException(Cause reason, String location) {
     this(reason, location, null);
   }
 
   ElfEquivalenceNotProvenException(
-      Cause reason, String location, @Nullable PublishedOrRebuiltFile side) {
+      Cause reason, String location, @Nullable ElfComparisonSide side) {
     super(reason + ": " + location, null, false, false);
     this.reason = reason;
     this.location = location;
@@ -29,12 +29,12 @@ final class ElfEquivalenceNotProvenException extends RuntimeException {
   }
 
   /// Runs `action` and returns its result. If the action throws an
-  /// [ElfEquivalenceNotProvenException], rethrows it with `side` recorded as the file at fault.
-  static <T> T attributeFailureTo(PublishedOrRebuiltFile side, Supplier<T> action) {
+  /// [ElfEquivalenceNotProvenException], rethrows it with `file` recorded as the file at fault.
+  static <T> T attributeFailureTo(ElfComparisonSide file, Supplier<T> action) {
     try {
       return action.get();
     } catch (ElfEquivalenceNotProvenException e) {
-      throw new ElfEquivalenceNotProvenException(e.reason, e.location, side);
+      throw new ElfEquivalenceNotProvenException(e.reason, e.location, file);
     }
   }
 }

@@ -55,12 +55,12 @@ public final class ElfEquivalenceProver {
       byte[] publishedBytes, byte[] rebuiltBytes, AuditwheelBundledLibraries bundledLibraries) {
     try {
       ElfSharedLibrary publishedLibrary =
-          ElfSharedLibrary.read(publishedBytes, PublishedOrRebuiltFile.PUBLISHED);
+          ElfSharedLibrary.read(publishedBytes, ElfComparisonSide.PUBLISHED);
       ElfSharedLibrary rebuiltLibrary =
-          ElfSharedLibrary.read(rebuiltBytes, PublishedOrRebuiltFile.REBUILT);
+          ElfSharedLibrary.read(rebuiltBytes, ElfComparisonSide.REBUILT);
       return new ElfEquivalenceProver(
               ElfEquivalenceNotProvenException.attributeFailureTo(
-                  PublishedOrRebuiltFile.REBUILT,
+                  ElfComparisonSide.REBUILT,
                   () -> new PublishedToRebuiltAddressMap(publishedLibrary, rebuiltLibrary)),
               publishedLibrary.dynamicSection().neededLibraries.stream()
                       .anyMatch(bundledLibraries.fileNames()::contains)

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param cause why the files were not proven equivalent, or null if they were
 /// @param location the function, section, symbol or field where the comparison failed; may be empty
-/// @param unreadableSide the file that could not be parsed, or null if both were parsed
-/// @param equalFunctionCount the number of functions proven equivalent
+/// @param unreadableFile the file that could not be parsed, or null if both were parsed
+/// @param equivalentFunctionCount the number of functions proven equivalent
 /// @param rewrittenFunctionCount how many of the equivalent functions use different instructions
 /// @param totalFunctionCount the number of functions in the rebuilt file, excluding C runtime
 ///   startup code
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record ElfEquivalenceResult(
     @Nullable Cause cause,
     String location,
-    @Nullable PublishedOrRebuiltFile unreadableSide,
-    int equalFunctionCount,
+    @Nullable ElfComparisonSide unreadableFile,
+    int equivalentFunctionCount,
     int rewrittenFunctionCount,
     int totalFunctionCount,
     List<FunctionDiff> differingFunctions,

@@ -212,10 +212,10 @@ final class ElfFunctionBehaviorComparer {
   }
 
   /// Returns the function or data in the rebuilt file that corresponds to `publishedAddress`, or
-  /// null if there is none. Searches only the keys of `rebuiltOperandsByTarget`.
+  /// null if there is none. Searches only the keys of `candidates`.
   private X86Function.@Nullable ExternalTarget findRebuiltTarget(
-      Map<X86Function.ExternalTarget, Reference> rebuiltOperandsByTarget, long publishedAddress) {
-    return rebuiltOperandsByTarget.entrySet().stream()
+      Map<X86Function.ExternalTarget, Reference> candidates, long publishedAddress) {
+    return candidates.entrySet().stream()
         .filter(candidate ->
             addressMap.addressesCorrespond(
                 candidate.getValue().operandAddress(),
@@ -241,14 +241,14 @@ final class ElfFunctionBehaviorComparer {
 
   /// Throws if a `switch` jump table might continue past its assumed end, because the analysis
   /// would then miss some jump targets.
-  private void requireJumpTableEndsAt(long assumedEndAddress) {
+  private void requireJumpTableEndsAt(long endAddress) {
     // A table is assumed to end at the next address that code refers to. If more entries follow
     // there, they must belong to another known `switch`.
-    if (addressMap.rebuiltBlocks.holdsRelativeOffset(assumedEndAddress)
+    if (addressMap.rebuiltBlocks.holdsRelativeOffset(endAddress)
         && Objects.equals(
-            addressMap.rebuiltBlocks.blockAt(assumedEndAddress - 1),
-            addressMap.rebuiltBlocks.blockAt(assumedEndAddress))
-        && !addressMap.switchTableAddresses.contains(assumedEndAddress)) {
+            addressMap.rebuiltBlocks.blockAt(endAddress - 1),
+            addressMap.rebuiltBlocks.blockAt(endAddress))
+        && !addressMap.switchTableAddresses.contains(endAddress)) {
       throw new X86EquivalenceNotProvenException("the end of its table is not known");
     }
   }

@@ -51,10 +51,10 @@ final class ElfMemoryImage {
   final List<Segment> segments = new ArrayList<>();
   final List<Segment> loadSegments = new ArrayList<>();
   final BitSet accountedBytes = new BitSet();
-  private final PublishedOrRebuiltFile side;
+  private final ElfComparisonSide side;
   private long remainingStringBytes;
 
-  ElfMemoryImage(byte[] fileBytes, PublishedOrRebuiltFile side) {
+  ElfMemoryImage(byte[] fileBytes, ElfComparisonSide side) {
     this.side = side;
     this.fileBytes = fileBytes;
     remainingStringBytes = 4L * fileBytes.length;

@@ -80,19 +80,22 @@ final class ElfPaddingValidator {
   /// of NOPs of the same total length.
   static boolean hasEquivalentPadding(
       ElfMemoryImage rebuiltImage,
-      long rebuiltEnd,
+      long rebuiltFunctionEnd,
       ElfMemoryImage publishedImage,
-      long publishedEnd) {
+      long publishedFunctionEnd) {
     long length =
         skipPadding(
-                rebuiltImage, rebuiltEnd, rebuiltImage.requireLoadSegment(rebuiltEnd - 1, 1).end())
-            - rebuiltEnd;
-    return publishedImage.isMapped(publishedEnd, length, ElfMemoryImage.EXECUTE)
+                rebuiltImage,
+                rebuiltFunctionEnd,
+                rebuiltImage.requireLoadSegment(rebuiltFunctionEnd - 1, 1).end())
+            - rebuiltFunctionEnd;
+    return publishedImage.isMapped(publishedFunctionEnd, length, ElfMemoryImage.EXECUTE)
         && (rebuiltImage
-                .readHex(rebuiltEnd, length)
-                .equals(publishedImage.readHex(publishedEnd, length))
-            || (skipNops(rebuiltImage, rebuiltEnd) == rebuiltEnd + length
-                && skipNops(publishedImage, publishedEnd) == publishedEnd + length));
+                .readHex(rebuiltFunctionEnd, length)
+                .equals(publishedImage.readHex(publishedFunctionEnd, length))
+            || (skipNops(rebuiltImage, rebuiltFunctionEnd) == rebuiltFunctionEnd + length
+                && skipNops(publishedImage, publishedFunctionEnd)
+                    == publishedFunctionEnd + length));
   }
 
   /// Throws if a gap between the known functions, tables and data sections contains anything but
@@ -130,12 +133,12 @@ final class ElfPaddingValidator {
       }
       if ((segment.flags() & ElfMemoryImage.WRITE) == 0) {
         long segmentEndOffset = segment.fileOffset() + segment.fileSize();
-        checkPageMargin(
+        checkRestOfPage(
             image,
             segment.fileOffset() & -ElfMemoryImage.PAGE_BYTES,
             segment.fileOffset(),
             segment);
-        checkPageMargin(
+        checkRestOfPage(
             image,
             segmentEndOffset,
             Math.min(ElfMemoryImage.roundUpToPage(segmentEndOffset), image.fileBytes.length),
@@ -146,7 +149,7 @@ final class ElfPaddingValidator {
 
   /// Checks that the file bytes between a segment and a page boundary are padding or belong to
   /// another segment. The loader maps whole pages, so these bytes end up in memory too.
-  private static void checkPageMargin(
+  private static void checkRestOfPage(
       ElfMemoryImage image, long startOffset, long endOffset, Segment adjacentSegment) {
     for (long position = startOffset; position < endOffset; position++) {
       long offset = position;

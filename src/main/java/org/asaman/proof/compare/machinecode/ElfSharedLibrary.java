@@ -14,7 +14,7 @@ record ElfSharedLibrary(
     ElfProcedureLinkageTable plt,
     CRuntimeStartupCodeDetector startupCode,
     List<UnwindEntry> unwindEntries) {
-  static ElfSharedLibrary read(byte[] fileBytes, PublishedOrRebuiltFile side) {
+  static ElfSharedLibrary read(byte[] fileBytes, ElfComparisonSide side) {
     return ElfEquivalenceNotProvenException.attributeFailureTo(
         side, () -> read(new ElfMemoryImage(fileBytes, side)));
   }

@@ -57,7 +57,7 @@ final class FunctionPointerArithmeticDetector {
 
   private final PublishedToRebuiltAddressMap addressMap;
   private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
-  private final Deque<TrackedPointer> worklist = new ArrayDeque<>();
+  private final Deque<TrackedPointer> pointersToTrace = new ArrayDeque<>();
 
   /// Maps the address of each global variable or function to the instructions that refer to it.
   private final Map<Long, List<Instruction>> referrersByAddress = new HashMap<>();
@@ -95,14 +95,14 @@ final class FunctionPointerArithmeticDetector {
       }
       if (instruction.getMnemonic() == Mnemonic.LEA) {
         if (isCode(operandAddress)) {
-          worklist.add(
+          pointersToTrace.add(
               new TrackedPointer(instruction.getNextIP(), operandLocation(instruction, 0)));
         }
         for (long offset = 0;
             operandAddress != 0 && offset < ARRAY_SCAN_BYTES;
             offset += Long.BYTES) {
           if (pointsToCode(operandAddress + offset)) {
-            worklist.add(
+            pointersToTrace.add(
                 new TrackedPointer(
                     instruction.getNextIP(),
                     new ValueLocation(instruction.getOp0Register(), offset)));
@@ -111,7 +111,7 @@ final class FunctionPointerArithmeticDetector {
       } else if (isCode(operandAddress) || manipulatesReturnAddress(instruction, function)) {
         return true;
       } else if (pointsToCode(operandAddress)) {
-        worklist.add(
+        pointersToTrace.add(
             new TrackedPointer(
                 instruction.getIP(), new ValueLocation(Register.RIP, operandAddress)));
       }
@@ -171,8 +171,8 @@ final class FunctionPointerArithmeticDetector {
   /// [#MAX_STEPS].
   private boolean tracePointersForArithmetic() {
     Set<TrackedPointer> visitedPointers = new HashSet<>();
-    while (!worklist.isEmpty()) {
-      TrackedPointer pointer = worklist.pop();
+    while (!pointersToTrace.isEmpty()) {
+      TrackedPointer pointer = pointersToTrace.pop();
       Block block = addressMap.rebuiltBlocks.blockAt(pointer.instructionAddress);
       if (block == null
           || !block.isCode()
@@ -205,7 +205,7 @@ final class FunctionPointerArithmeticDetector {
     }
     for (Instruction referrer : referrersByAddress.getOrDefault(function.start(), List.of())) {
       if (referrer.isCallNear()) {
-        worklist.add(
+        pointersToTrace.add(
             new TrackedPointer(referrer.getNextIP(), new ValueLocation(Register.RAX, null)));
       } else if (referrer.getOp0Kind() == OpKind.NEAR_BRANCH64) {
         propagateToCallers(
@@ -238,11 +238,12 @@ final class FunctionPointerArithmeticDetector {
   private void propagatePointer(Instruction instruction, ValueLocation location) {
     if (isMove(instruction) && location.equals(operandLocation(instruction, 1))) {
       ValueLocation destination = operandLocation(instruction, 0);
-      worklist.add(new TrackedPointer(instruction.getNextIP(), destination));
+      pointersToTrace.add(new TrackedPointer(instruction.getNextIP(), destination));
       if (destination.register == Register.RIP) {
         referrersByAddress
             .getOrDefault(destination.offset, List.of())
-            .forEach(referrer -> worklist.add(new TrackedPointer(referrer.getIP(), destination)));
+            .forEach(
+                referrer -> pointersToTrace.add(new TrackedPointer(referrer.getIP(), destination)));
       }
     }
     RebuiltX86FunctionLayout.ControlFlow controlFlow =
@@ -259,11 +260,11 @@ final class FunctionPointerArithmeticDetector {
     }
     if (instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
         && (controlFlow != RebuiltX86FunctionLayout.ControlFlow.CALLS || !isCalleeSaved)) {
-      worklist.add(new TrackedPointer(instruction.getNearBranchTarget(), location));
+      pointersToTrace.add(new TrackedPointer(instruction.getNearBranchTarget(), location));
     }
     if (controlFlow == RebuiltX86FunctionLayout.ControlFlow.RUNS_ON
         || (controlFlow == RebuiltX86FunctionLayout.ControlFlow.CALLS && isCalleeSaved)) {
-      worklist.add(new TrackedPointer(instruction.getNextIP(), location));
+      pointersToTrace.add(new TrackedPointer(instruction.getNextIP(), location));
     }
   }
 

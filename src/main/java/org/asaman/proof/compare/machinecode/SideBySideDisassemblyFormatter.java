@@ -26,8 +26,8 @@ final class SideBySideDisassemblyFormatter {
   ///
   /// @param comparisonKey the instruction's bytes in hex, without any relative operand (such as a
   ///   jump distance), so that moved code still compares equal
-  /// @param operandAddress the location of that operand, or 0 if there is none
-  private record InstructionLine(String text, String comparisonKey, int operandAddress) {}
+  /// @param relativeOperandAddress the location of that operand, or 0 if there is none
+  private record InstructionLine(String text, String comparisonKey, int relativeOperandAddress) {}
 
   private SideBySideDisassemblyFormatter() {}
 
@@ -88,7 +88,7 @@ final class SideBySideDisassemblyFormatter {
   private static boolean linesMatch(
       InstructionLine publishedLine, InstructionLine rebuiltLine, Set<Integer> mismatchedOperands) {
     return publishedLine.comparisonKey.equals(rebuiltLine.comparisonKey)
-        && !mismatchedOperands.contains(rebuiltLine.operandAddress);
+        && !mismatchedOperands.contains(rebuiltLine.relativeOperandAddress);
   }
 
   private static void appendAlignedRows(

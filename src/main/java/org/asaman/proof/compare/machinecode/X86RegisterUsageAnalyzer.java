@@ -230,14 +230,14 @@ final class X86RegisterUsageAnalyzer {
         : null;
   }
 
-  /// Returns a bit mask of the caller-saved registers that the exported function at `exportAddress`
-  /// may leave unchanged.
+  /// Returns a bit mask of the caller-saved registers that the exported function at
+  /// `functionAddress` may leave unchanged.
   ///
   /// @param usage the result of analyzing that function's instructions
-  private long computePreservedMask(long exportAddress, RegisterUsage usage) {
+  private long computePreservedMask(long functionAddress, RegisterUsage usage) {
     // With `-fPIE`, GCC keeps values in these registers across a call, even if the call goes
     // through the PLT.
-    Block function = findFunctionAt(exportAddress);
+    Block function = findFunctionAt(functionAddress);
     return function == null
             || clobbersCache.computeIfAbsent(function, this::computeClobbers).callsExternalCode
         ? 0

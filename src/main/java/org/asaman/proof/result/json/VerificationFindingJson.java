@@ -9,10 +9,10 @@ import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.FileTextExcerpt;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.FindingFingerprint;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.VerificationMessageFormatter;
 
 /// The JSON representation of a [VerificationFinding].
@@ -82,18 +82,20 @@ public record VerificationFindingJson(
         Optional.of(finding.type()),
         finding
             .messageDetail()
-            .filter(detail -> detail instanceof FindingMessageDetail.HarmlessDifferenceRuleName)
-            .map(FindingMessageDetail::text),
+            .filter(
+                detail -> detail instanceof VerificationFindingDetail.HarmlessDifferenceRuleName)
+            .map(VerificationFindingDetail::text),
         finding
             .messageDetail()
-            .filter(detail -> !(detail instanceof FindingMessageDetail.HarmlessDifferenceRuleName))
-            .map(FindingMessageDetail::text),
+            .filter(
+                detail -> !(detail instanceof VerificationFindingDetail.HarmlessDifferenceRuleName))
+            .map(VerificationFindingDetail::text),
         finding
             .messageDetail()
             .filter(detail ->
                 finding.type() == FindingType.ADDED_FILE
-                    && detail instanceof FindingMessageDetail.RelatedFilePath)
-            .map(FindingMessageDetail::text),
+                    && detail instanceof VerificationFindingDetail.RelatedFilePath)
+            .map(VerificationFindingDetail::text),
         finding.existsInPublished(),
         finding.existsInReference(),
         finding.excerpt(),
@@ -103,21 +105,23 @@ public record VerificationFindingJson(
 
   VerificationFinding toFinding() {
     FindingType findingType = rule.orElse(FindingType.UNNAMED);
-    Optional<FindingMessageDetail> messageDetail =
+    Optional<VerificationFindingDetail> messageDetail =
         switch (findingType) {
           case MISPLACED_FILE, GENERATED_FILE, INSTALLED_BYTECODE, SHARED_DESTINATION ->
-              fact.map(FindingMessageDetail.RelatedFilePath::new);
+              fact.map(VerificationFindingDetail.RelatedFilePath::new);
           case REQUIREMENTS, ENTRY_POINTS, NOT_DECLARED_IN_COMMIT, CRATE_VERSION ->
-              fact.map(FindingMessageDetail.ChangedDeclaration::new);
-          case MACHINE_CODE, NEW_IN_UPDATE -> fact.map(FindingMessageDetail.NewCapability::new);
-          case OTHER_BUILDER -> fact.map(FindingMessageDetail.BuilderName::new);
-          case NOT_CHECKED -> fact.map(FindingMessageDetail.Remark::new);
-          case UNNAMED -> Optional.of(new FindingMessageDetail.Remark(what));
+              fact.map(VerificationFindingDetail.ChangedDeclaration::new);
+          case MACHINE_CODE, NEW_IN_UPDATE ->
+              fact.map(VerificationFindingDetail.NewCapability::new);
+          case OTHER_BUILDER -> fact.map(VerificationFindingDetail.BuilderName::new);
+          case NOT_CHECKED -> fact.map(VerificationFindingDetail.Remark::new);
+          case UNNAMED -> Optional.of(new VerificationFindingDetail.Remark(what));
           default ->
               namesake
-                  .<FindingMessageDetail>map(FindingMessageDetail.RelatedFilePath::new)
-                  .or(() -> fact.map(FindingMessageDetail.AddedLine::new))
-                  .or(() -> explainedBy.map(FindingMessageDetail.HarmlessDifferenceRuleName::new));
+                  .<VerificationFindingDetail>map(VerificationFindingDetail.RelatedFilePath::new)
+                  .or(() -> fact.map(VerificationFindingDetail.AddedLine::new))
+                  .or(() ->
+                      explainedBy.map(VerificationFindingDetail.HarmlessDifferenceRuleName::new));
         };
     List<ArchiveDifference> archiveDifferences =
         differences.stream()

@@ -11,13 +11,13 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.MessageCodec;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.SdistToCommitComparisonResult;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelFileOrigin;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -176,7 +176,7 @@ public record WheelVerificationResultJson(
     Optional<QuickVerificationResult> quickCheck = contents.map(QuickCheckJson::toResult);
     WheelToSdistComparisonResult outcome =
         result == WheelMatchLevel.UNKNOWN
-            ? new CheckNotRunResult(summary, causes, detail, findings, explanation)
+            ? new VerificationNotRunResult(summary, causes, detail, findings, explanation)
             : new RebuildCheckResult(
                 result,
                 summary,
@@ -187,14 +187,14 @@ public record WheelVerificationResultJson(
                 findings,
                 explanation);
     boolean isQuickCheckOnly =
-        outcome instanceof CheckNotRunResult
+        outcome instanceof VerificationNotRunResult
             && causes.contains(VerificationResultCause.SCREENED_ONLY);
     return new WheelVerificationResult(
         new DistributionFileId(name, version, filename, sha256),
         isQuickCheckOnly && quickCheck.isPresent() ? quickCheck.get() : outcome,
         repository
             .<SdistToCommitComparisonResult>map(GitRepositoryCheckResultJson::toResult)
-            .orElse(new CheckNotRunResult("")),
+            .orElse(new VerificationNotRunResult("")),
         quickCheck,
         new LocalRebuildSummary(
             backend,

@@ -41,11 +41,11 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
   }
 
   /// Returns the policy violations that `--accept` can offer to the user, without duplicates.
-  public static List<PolicyViolation> findUnacceptedViolations(
-      List<WheelWithPolicyDecisions> wheels) {
+  public static List<VerificationPolicyViolation> findUnacceptedViolations(
+      List<WheelVerificationVerdict> wheels) {
     Set<List<?>> seenKeys = new HashSet<>();
     return wheels.stream()
-        .flatMap(WheelWithPolicyDecisions::decisions)
+        .flatMap(WheelVerificationVerdict::decisions)
         .flatMap(decision -> decision.violations().unacceptedViolations().stream())
         .filter(violation ->
             seenKeys.add(
@@ -90,16 +90,17 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
     // Use the strictest mode, with and without a rebuild, to keep every entry that some run may
     // need.
     WheelVerificationResult wheel = VerificationStrictness.STRICT.apply(result);
-    List<PolicyViolation> violations = new ArrayList<>(PolicyViolation.findUpdateViolations(wheel));
+    List<VerificationPolicyViolation> violations =
+        new ArrayList<>(VerificationPolicyViolation.findUpdateViolations(wheel));
     wheel
         .repositoryCheck()
-        .map(PolicyViolation::findRepositoryViolations)
+        .map(VerificationPolicyViolation::findRepositoryViolations)
         .ifPresent(violations::addAll);
     for (WheelMatchLevel requiredLevel : List.of(WheelMatchLevel.MATCH, WheelMatchLevel.COMPILED)) {
       includeQuickCheckResult(wheel)
           .forEach(checkResult ->
               violations.addAll(
-                  PolicyViolation.findWheelViolations(
+                  VerificationPolicyViolation.findWheelViolations(
                       checkResult, requiredLevel, VerificationStrictness.STRICT)));
     }
     return WheelPolicyViolations.partition(wheel, violations, policy.config().acceptedFindings())

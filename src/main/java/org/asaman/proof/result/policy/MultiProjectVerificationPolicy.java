@@ -43,13 +43,13 @@ public record MultiProjectVerificationPolicy(
         run.results().stream().map(this::evaluate).toList(), run.coverage());
   }
 
-  private WheelWithPolicyDecisions evaluate(WheelVerificationResult wheel) {
-    List<WheelWithPolicyDecisions> projectDecisions =
+  private WheelVerificationVerdict evaluate(WheelVerificationResult wheel) {
+    List<WheelVerificationVerdict> projectDecisions =
         findProjectsUsing(wheel).stream()
             .map(project -> createPolicyFor(project).evaluate(wheel))
             .toList();
     return projectDecisions.stream()
-        .filter(WheelWithPolicyDecisions::fails)
+        .filter(WheelVerificationVerdict::fails)
         .findFirst()
         .orElse(projectDecisions.getFirst());
   }

@@ -9,13 +9,13 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.VerificationStrictness;
@@ -23,7 +23,7 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.recipe.LocalWheelProvenance;
+import org.asaman.proof.result.recipe.BuildInputOrigin;
 
 /// Decides whether verification results pass, given the settings and the accepted findings. Exit
 /// codes and the server rely only on these decisions. This class performs no I/O.
@@ -70,11 +70,11 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     return new VerificationRunResult(results.stream().map(this::evaluate).toList(), coverage);
   }
 
-  public WheelWithPolicyDecisions evaluate(WheelVerificationResult originalResult) {
+  public WheelVerificationVerdict evaluate(WheelVerificationResult originalResult) {
     WheelVerificationResult result = strictness().apply(originalResult);
     Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision =
         switch (result.commitComparison()) {
-          case CheckNotRunResult _ -> Optional.empty();
+          case VerificationNotRunResult _ -> Optional.empty();
           case GitRepositoryCheckResult repositoryResult ->
               result
                   .artifact()
@@ -84,7 +84,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
         };
     boolean isRepositoryVerified =
         repositoryDecision.filter(decision -> decision.remainingResult().isVerified()).isPresent();
-    return new WheelWithPolicyDecisions(
+    return new WheelVerificationVerdict(
         result, evaluateWheelComparison(result, isRepositoryVerified), repositoryDecision);
   }
 
@@ -98,7 +98,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     PolicyDecisionStatus status = determineInitialStatus(wheel, isRepositoryVerified);
     WheelToSdistComparisonResult comparison = wheel.effectiveWheelComparison();
     List<VerificationConfig.AllowEntry> allowEntries = List.of();
-    List<PolicyViolation> violations = new ArrayList<>();
+    List<VerificationPolicyViolation> violations = new ArrayList<>();
     if (status == PolicyDecisionStatus.FAILS || status == PolicyDecisionStatus.UNCONFIRMED) {
       allowEntries =
           findAllowEntry(wheel)
@@ -114,14 +114,15 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
       if (!allowEntries.isEmpty()) {
         status = PolicyDecisionStatus.ALLOWED;
       } else if (status == PolicyDecisionStatus.FAILS && mayBeAccepted(wheel)) {
-        violations.addAll(PolicyViolation.findWheelViolations(wheel, requiredLevel, strictness()));
+        violations.addAll(
+            VerificationPolicyViolation.findWheelViolations(wheel, requiredLevel, strictness()));
       } else {
         return new VerificationPolicyDecision<>(
             status, comparison, List.of(), WheelPolicyViolations.NONE);
       }
     }
     if (strictness() == VerificationStrictness.STRICT) {
-      violations.addAll(PolicyViolation.findUpdateViolations(wheel));
+      violations.addAll(VerificationPolicyViolation.findUpdateViolations(wheel));
     }
     if (violations.isEmpty()) {
       return new VerificationPolicyDecision<>(
@@ -163,20 +164,20 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
           toMatchLevel(quickCheck).isAtLeastAsGoodAs(requiredLevel)
               ? PolicyDecisionStatus.PASSES
               : PolicyDecisionStatus.FAILS;
-      case CheckNotRunResult _ when wheel.hasCause(VerificationResultCause.QUARANTINED) ->
+      case VerificationNotRunResult _ when wheel.hasCause(VerificationResultCause.QUARANTINED) ->
           PolicyDecisionStatus.FAILS;
       // A wheel without an sdist can pass by matching the commit directly.
-      case CheckNotRunResult _
+      case VerificationNotRunResult _
           when wheel.isComparedWithCommit()
               && isRepositoryVerified
               && isQuorumSatisfied
               && bestLevelWithoutRebuild(!isPureWheel).isAtLeastAsGoodAs(requiredLevel) ->
           PolicyDecisionStatus.PASSES;
-      case CheckNotRunResult _
+      case VerificationNotRunResult _
           when wheel.hasCause(VerificationResultCause.NO_WHEEL)
-              || wheel.hasLockStatus(LocalWheelProvenance.LockStatus.HASH_ONLY) ->
+              || wheel.hasLockStatus(BuildInputOrigin.LockStatus.HASH_ONLY) ->
           PolicyDecisionStatus.NOT_COUNTED;
-      case CheckNotRunResult _ ->
+      case VerificationNotRunResult _ ->
           isQuorumSatisfied || wheel.builderResults().orElseThrow().includesLocalRebuild()
               ? PolicyDecisionStatus.FAILS
               : PolicyDecisionStatus.UNCONFIRMED;
@@ -223,7 +224,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     // An allow entry for an `unknown` result must not override trusted builders that dispute the
     // wheel.
     boolean isDisputedByBuilders =
-        wheel.wheelComparison() instanceof CheckNotRunResult
+        wheel.wheelComparison() instanceof VerificationNotRunResult
             && wheel
                 .builderResults()
                 .filter(votes -> !votes.groupDisagreeingBuildersByReason().isEmpty())
@@ -271,7 +272,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
             ? WheelPolicyViolations.NONE
             : WheelPolicyViolations.partition(
                 wheel,
-                PolicyViolation.findRepositoryViolations(resultWithoutAllowedFiles),
+                VerificationPolicyViolation.findRepositoryViolations(resultWithoutAllowedFiles),
                 config.acceptedFindings());
     GitRepositoryCheckResult remainingResult =
         resultWithoutAllowedFiles.withoutAccepted(
@@ -280,7 +281,8 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
                 partitionedViolations
                     .acceptedViolations()
                     .containsKey(
-                        PolicyViolation.fromRepositoryProblem(resultWithoutAllowedFiles, problem)));
+                        VerificationPolicyViolation.fromRepositoryProblem(
+                            resultWithoutAllowedFiles, problem)));
     if (partitionedViolations.areAllAccepted()) {
       return new VerificationPolicyDecision<>(
           PolicyDecisionStatus.ACCEPTED, remainingResult, usedAllowEntries, partitionedViolations);

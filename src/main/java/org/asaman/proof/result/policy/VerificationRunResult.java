@@ -7,21 +7,21 @@ import org.asaman.proof.result.WheelVerificationResult;
 
 /// The results of all wheels in a verification run, each with the policy's pass or fail decisions.
 public record VerificationRunResult(
-    List<WheelWithPolicyDecisions> evaluatedWheels, VerificationScope coverage) {
+    List<WheelVerificationVerdict> evaluatedWheels, VerificationScope coverage) {
   /// Returns true if no wheel fails the policy, which means exit code 0.
   public boolean passes() {
-    return evaluatedWheels.stream().noneMatch(WheelWithPolicyDecisions::fails);
+    return evaluatedWheels.stream().noneMatch(WheelVerificationVerdict::fails);
   }
 
   public List<WheelVerificationResult> results() {
-    return evaluatedWheels.stream().map(WheelWithPolicyDecisions::result).toList();
+    return evaluatedWheels.stream().map(WheelVerificationVerdict::result).toList();
   }
 
   /// Returns the entries of the `allow` setting that waived a failure in this run, without
   /// duplicates.
   public List<VerificationConfig.AllowEntry> usedAllowEntries() {
     return evaluatedWheels.stream()
-        .flatMap(WheelWithPolicyDecisions::decisions)
+        .flatMap(WheelVerificationVerdict::decisions)
         .flatMap(decision -> decision.allowEntries().stream())
         .distinct()
         .toList();

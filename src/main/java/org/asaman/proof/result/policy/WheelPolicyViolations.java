@@ -20,13 +20,13 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param acceptedViolations maps each accepted violation to the matching entry in the file of
 ///   accepted findings
 public record WheelPolicyViolations(
-    List<PolicyViolation> unacceptedViolations,
-    Map<PolicyViolation, AcceptedFinding> acceptedViolations) {
+    List<VerificationPolicyViolation> unacceptedViolations,
+    Map<VerificationPolicyViolation, AcceptedFinding> acceptedViolations) {
   public static final WheelPolicyViolations NONE = new WheelPolicyViolations(List.of(), Map.of());
 
   static WheelPolicyViolations partition(
       WheelVerificationResult wheel,
-      List<PolicyViolation> violations,
+      List<VerificationPolicyViolation> violations,
       List<AcceptedFinding> acceptedFindings) {
     if (violations.isEmpty()) {
       return NONE;
@@ -43,9 +43,9 @@ public record WheelPolicyViolations(
         packageEntries.stream()
             .filter(entry -> entry.subject() instanceof AcceptedFinding.Paths)
             .toList();
-    List<PolicyViolation> unacceptedViolations = new ArrayList<>();
-    Map<PolicyViolation, AcceptedFinding> acceptedViolations = new LinkedHashMap<>();
-    for (PolicyViolation violation : violations) {
+    List<VerificationPolicyViolation> unacceptedViolations = new ArrayList<>();
+    Map<VerificationPolicyViolation, AcceptedFinding> acceptedViolations = new LinkedHashMap<>();
+    for (VerificationPolicyViolation violation : violations) {
       // A finding accepted after a rebuild of this release applies whatever the rebuilt file's hash
       // is, because build output can vary between machines.
       Stream.concat(

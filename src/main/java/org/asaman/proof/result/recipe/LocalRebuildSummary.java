@@ -17,7 +17,7 @@ public record LocalRebuildSummary(
     Optional<String> manylinuxImage,
     int attemptCount,
     Duration duration,
-    Optional<LocalWheelProvenance> provenance) {
+    Optional<BuildInputOrigin> provenance) {
   public LocalRebuildSummary(
       String wheelGenerator,
       Optional<RebuildRecipe> recipe,
@@ -44,7 +44,7 @@ public record LocalRebuildSummary(
         wheelGenerator, Optional.empty(), Optional.empty(), manylinuxImage, attemptCount, duration);
   }
 
-  public LocalRebuildSummary withProvenance(LocalWheelProvenance newProvenance) {
+  public LocalRebuildSummary withProvenance(BuildInputOrigin newProvenance) {
     return new LocalRebuildSummary(
         wheelGenerator,
         recipe,

@@ -86,7 +86,7 @@ public final class InstallableWheelListCache {
       return cachedEntry.get().selected();
     }
     try {
-      JvmHeapTrimmer.trim();
+      JvmHeapTrimmer.collectGarbageIfHeapGrew();
       if (cachedEntry.isPresent() && index.isPageUnchanged(name, cachedEntry.get().validators())) {
         return putEntry(key, cachedEntry.get().validators(), cachedEntry.get().selected());
       }

@@ -90,7 +90,7 @@ public record WheelRebuildResultCache(
                   + " "
                   + localWheel.digest()
                   + localWheel
-                      .sdist()
+                      .unpublishedSdist()
                       .flatMap(DistributionFile::sha256)
                       .map(sdistSha256 -> " beside " + sdistSha256)
                       .orElse(""));

@@ -115,7 +115,7 @@ class GenerateCommandTest {
   }
 
   @Test
-  void overwritesOutputFileWithDefaultPermissions() throws IOException {
+  void usesDefaultPermissionsWhenOverwritingOutputFile() throws IOException {
     new TestWheelWriter(tempDir.resolve("wheels")).add("foo", "1.0");
     writeRequirements("foo==1.0\n");
     Path output = tempDir.resolve("out.txt");

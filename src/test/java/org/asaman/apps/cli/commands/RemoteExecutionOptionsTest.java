@@ -158,7 +158,7 @@ final class RemoteExecutionOptionsTest {
   }
 
   @Test
-  void rejectsInvalidRemoteTableInSettingsFile() {
+  void rejectsInvalidRemoteServerSettings() {
     assertRejected("[remote]\nadress = 'grpc://a:1'\n", "asaman.toml:2:");
     assertRejected("[remote]\njobs = 1\n", "exactly one of `address` and `cache`");
     assertRejected(

@@ -25,7 +25,7 @@ final class RunningTaskTrackerTest {
   }
 
   @Test
-  void estimatesRemainingTimeOnlyWhileBuildProgresses() {
+  void hidesRemainingTimeEstimateWhenBuildStalls() {
     assertThat(advanceClockAndSend(0, new ProgressEvent.Phase(NUMPY, "build"))).isEqualTo("build");
     assertThat(advanceClockAndSend(90, createProgressEvent(1, 301))).isEqualTo("build step 1/301");
     assertThat(advanceClockAndSend(60, createProgressEvent(61, 301)))

@@ -4,7 +4,7 @@ import java.util.List;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 
 /// A test helper that compares a release's files with a Git commit, without building the package.
 public final class ReleaseToCommitComparerFixture {
@@ -12,7 +12,7 @@ public final class ReleaseToCommitComparerFixture {
 
   public static ReleaseToCommitComparer.ComparisonResult compare(
       Release release,
-      ReleaseFilesWithGitBlobIds files,
+      SdistOrWheelWithGitBlobIds files,
       GitCommitTree tree,
       String projectDirectory)
       throws InterruptedException {

@@ -31,9 +31,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
-import org.asaman.proof.result.FindingMessageDetail;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,7 +104,7 @@ class ReleaseToCommitComparerTest {
     assertThat(
             assertFileReported("src/tool/__init__.py", "# one = 1\n" + INJECTED_CODE)
                 .messageDetail()
-                .map(FindingMessageDetail::text))
+                .map(VerificationFindingDetail::text))
         .contains(INJECTED_CODE.strip());
     assertThat(
             assertFileReported("src/tool/fixture.py", INJECTED_CODE)
@@ -261,7 +261,7 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  void comparesPyprojectAndCargoTomlByParsedValues() throws Exception {
+  void acceptsOnlyHarmlessEditsToPyprojectOrCargoToml() throws Exception {
     addToCommitAndRelease("pyproject.toml", PYPROJECT_CONTENT);
     addToCommitAndRelease(
         "Cargo.toml", "[workspace]\nmembers = ['a', 'b']\n[package]\nname = 'tool'\n");
@@ -404,7 +404,7 @@ class ReleaseToCommitComparerTest {
     Files.delete(output);
     assertFileAccepted("src/tool/fast.c", code);
     assertThat(compareWithFile("src/tool/fast.c", code + "int marker;\n").uncheckedFindings())
-        .extracting(finding -> finding.messageDetail().map(FindingMessageDetail::text))
+        .extracting(finding -> finding.messageDetail().map(VerificationFindingDetail::text))
         .containsExactly(Optional.of("Cython 3.1.4 gives other content"));
   }
 
@@ -518,8 +518,8 @@ class ReleaseToCommitComparerTest {
         out.closeArchiveEntry();
       }
     }
-    ReleaseFilesWithGitBlobIds files =
-        ReleaseFilesWithGitBlobIds.read(
+    SdistOrWheelWithGitBlobIds files =
+        SdistOrWheelWithGitBlobIds.read(
             isWheelRelease ? "tool-1.0-py3-none-any.whl" : "tool-1.0.zip",
             archive,
             service.store());

@@ -23,10 +23,10 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.FindingMessageDetail;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.WheelFileOrigin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,7 +100,7 @@ class WheelToSdistComparerTest {
             assertFinding(
                     FindingType.CHANGED_FILE, "tool/__init__.py", "# one = 1\n" + INJECTED_CODE)
                 .messageDetail()
-                .map(FindingMessageDetail::text))
+                .map(VerificationFindingDetail::text))
         .contains(INJECTED_CODE.strip());
   }
 
@@ -451,7 +451,7 @@ class WheelToSdistComparerTest {
   }
 
   @Test
-  void fallsBackToSdistRootWhenPackageDirectoryIsMissing() throws IOException {
+  void findsSourcesInSdistRootWhenPackageDirectoryIsMissing() throws IOException {
     addEggInfoFile("top_level.txt", "tool\n");
     sdistFiles.putAll(
         Map.of(

@@ -19,7 +19,7 @@ class HermeticBuildDetectorTest {
     "py3-none-any, false, false",
     "cp312-cp312-linux_x86_64, true, false"
   })
-  void appliesLockFileOnlyToNativeWheelsForSamePythonVersion(
+  void usesLockedToolchainOnlyForCompatibleNativeWheels(
       String tag, boolean hasMachineCode, boolean isLockExpectedToApply) {
     Needed.require(LinuxTargetPlatform.BUILD_HOST.isCurrent(), "x86-64 Linux");
     var builds =

@@ -25,8 +25,8 @@ import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.ReleaseToCommitComparerFixture;
 import org.asaman.proof.check.quick.WheelToSdistComparer;
-import org.asaman.proof.compare.filetree.ReleaseFilesWithGitBlobIds;
 import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.VerificationFinding;
 
@@ -79,7 +79,7 @@ public final class PackageComparisonFixture {
               rebuiltFiles,
               new SdistPathsByHash(Map.of()),
               () -> StaticallyAnalyzedProject.analyze(source, RELEASE));
-      return RebuildFindingFactory.createFindings(
+      return RebuildDifferenceClassifier.createFindings(
               pair,
               WheelArchiveProperties.read(wheel),
               WheelArchiveProperties.read(rebuiltWheel),
@@ -97,8 +97,8 @@ public final class PackageComparisonFixture {
             new GitCloneCache(
                     store, Map.of("PATH", System.getenv("PATH")), new GitHostAllowlist(List.of()))
                 .open(GitRemote.fromUser(repository.toString()));
-        ReleaseFilesWithGitBlobIds files =
-            ReleaseFilesWithGitBlobIds.read(sdist.getFileName().toString(), sdist, store);
+        SdistOrWheelWithGitBlobIds files =
+            SdistOrWheelWithGitBlobIds.read(sdist.getFileName().toString(), sdist, store);
         WheelFileTree wheelFiles = new WheelFileTree("wheel", wheel)) {
       List<GitRefs.Ref> branches = clone.refs().branches();
       clone.fetchHistory(branches);

@@ -56,7 +56,7 @@ final class PublisherCompilerGuesserTest {
   }
 
   @Test
-  void selectsClosestGccVersionsWithSameMajorVersion() {
+  void selectsGccClosestToVersionRecordedInBinary() {
     assertThat(createGuesser("14.2.1", "").guessToolchains(_ -> AVAILABLE_VERSIONS))
         .map(Object::toString)
         .containsExactly("gcc=14.2.0,sysroot=2.28", "gcc=14.3.0,sysroot=2.28");
@@ -159,7 +159,7 @@ final class PublisherCompilerGuesserTest {
   }
 
   @Test
-  void detectsGccStartupCodePaddingInBinary(@TempDir Path tempDir) throws Exception {
+  void infersLayoutOfCRuntimeStartupCodeFromBinary(@TempDir Path tempDir) throws Exception {
     assertThat(
             compileAndCreateGuesser(tempDir, "int a;")
                 .guessSettingsForToolchain(PINNED_TOOLCHAIN, "3.11")

@@ -83,7 +83,7 @@ class RebuiltWheelDifferencesTest {
                 "tool-1.zip",
                 PackageComparisonFixture.writeZip(tempDir, "tool-1/", sdistFiles),
                 store)) {
-      return RebuildFindingFactory.createFindings(
+      return RebuildDifferenceClassifier.createFindings(
           new PublishedAndRebuiltWheels(
               name,
               publishedFiles,
@@ -149,7 +149,7 @@ class RebuiltWheelDifferencesTest {
   }
 
   @Test
-  void classifiesEachKindOfUnixFileModeChange() throws IOException {
+  void reportsFileThatBecameExecutableOrSymlink() throws IOException {
     assertThat(classifyFileMode(0100664)).isEqualTo(FindingType.ARCHIVE);
     assertThat(classifyFileMode(0100755)).isEqualTo(FindingType.EXECUTABLE_BIT);
     assertThat(classifyFileMode(0120777)).isEqualTo(FindingType.FILE_TYPE);
@@ -425,7 +425,7 @@ class RebuiltWheelDifferencesTest {
   }
 
   @Test
-  void detectsExecutableFileInZipFromAnyOperatingSystem() {
+  void readsExecutableBitRegardlessOfWhichOsCreatedZip() {
     for (int system : List.of(0, 3, 19)) {
       assertThat(
               new ZipMember(

@@ -343,7 +343,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void fallsBackToHomePageIfAttestedRepositoryIsUnrelated() throws Exception {
+  void usesHomePageUrlWhenAttestedRepositoryLacksTheProject() throws Exception {
     publishAttested();
     attest("o/jobs", "demo-1.0.tar.gz", hashPublishedSdist());
     assertStatus("1.0", Status.UNKNOWN, ProblemReason.UNREACHABLE);
@@ -407,7 +407,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void usesRepositoryUrlFromDescriptionOfOlderRelease() throws Exception {
+  void findsRepositoryUrlInReadmeOfOlderRelease() throws Exception {
     commit(ORIGINAL_CODE);
     runGit("tag 1.1");
     String description =
@@ -483,7 +483,7 @@ class GitRepositoryCheckTest {
   }
 
   @Test
-  void detectsRepositoryUrlChangeEvenWhenAllReleasesAreRecent() throws Exception {
+  void detectsRepositoryUrlChangeInWeekOldProject() throws Exception {
     commit(ORIGINAL_CODE);
     gitServer.commit("o/fork", createProjectFiles("", TAMPERED_CODE));
     for (int day = 1; day <= 8; day++) {

@@ -201,7 +201,7 @@ class SdistVersusGitCommitTest {
   }
 
   @Test
-  void rejectsVersionBumpInMonorepoWithoutTagForThatPackage() throws Exception {
+  void requiresPackageSpecificTagForVersionBumpInMonorepo() throws Exception {
     commitFiles.put(PYPROJECT_PATH, PYPROJECT_CONTENT.replace("1.0", "0.7"));
     moveCommitFilesTo("lib/");
     commitAndTag("v1.0");

@@ -33,7 +33,7 @@ class PythonImportScannerTest {
   }
 
   @Test
-  void ignoresOnlyTheFilesOfEachQuery() throws IOException {
+  void ignoresImportsInFilesThatCallerExcludes() throws IOException {
     Path directory = Files.createDirectory(tempDir.resolve("a"));
     Files.writeString(directory.resolve("_version.py"), "from b._version import hook\n");
     PythonImportScanner scanner = scanModule("");
@@ -44,7 +44,7 @@ class PythonImportScannerTest {
   }
 
   @Test
-  void ignoresImportsAmongTests() throws IOException {
+  void ignoresImportStatementsInTestFiles() throws IOException {
     Path directory = Files.createDirectory(tempDir.resolve("tests"));
     Files.writeString(directory.resolve("test_a.py"), "import tests\n");
     assertThat(scanModule("").mayImportFromNonTestFile("tests")).isFalse();

@@ -61,12 +61,12 @@ class FindingFingerprintStabilityTest {
 
   private final FakeIndex server = new FakeIndex();
   private final IndexConfiguration configuration = IndexConfiguration.of(server.index());
-  @TempDir Path folder;
+  @TempDir Path tempDir;
   private DiskCacheStore store;
 
   @BeforeEach
   void open() {
-    store = DiskCacheStore.open(folder.resolve("cache"));
+    store = DiskCacheStore.open(tempDir.resolve("cache"));
   }
 
   @AfterEach
@@ -83,29 +83,29 @@ class FindingFingerprintStabilityTest {
     "foo-2.dist-info/entry_points.txt, [console_scripts]|foo = foo:main, d8e410f5ebb981d7",
     "../outside.py, pass, bda983a55da26d07"
   })
-  void givesStableHashToWarningsAboutRiskyPackageUpdate(
-      String path, String content, String expected) throws IOException {
-    assertPinned(compareWithEmptyWheel(path, content.replace('|', '\n')), expected);
+  void keepsFingerprintsOfRiskyUpdateWarningsStable(String path, String content, String expected)
+      throws IOException {
+    assertFingerprintsHashTo(compareWithEmptyWheel(path, content.replace('|', '\n')), expected);
   }
 
   @ParameterizedTest
   @CsvSource({"foo/native.so, 399befd4962dc18d", "foo.libs/libbar.so, eb4bec09638e5ea2"})
-  void givesStableHashToWarningsAboutAddedNativeLibrary(String path, String expected)
+  void keepsFingerprintOfNewNativeLibraryWarningStable(String path, String expected)
       throws IOException {
-    assertPinned(compareWithEmptyWheel(path, "\177ELF" + "\0".repeat(100)), expected);
+    assertFingerprintsHashTo(compareWithEmptyWheel(path, "\177ELF" + "\0".repeat(100)), expected);
   }
 
   @Test
-  void givesStableHashToWarningsAboutNewPublisherOrMissingSdist() throws IOException {
+  void keepsFingerprintsOfProvenanceWarningsStable() throws IOException {
     WheelToVerify.Published first = publish("1", "a.py", "");
     WheelToVerify.Published second = publish("2", "b.py", "");
     attest("1", "one/foo");
-    assertPinned(compare(second, List.of()), "f1fa2f8c36254fe8");
-    assertPinned(compare(second, List.of(first)), "b3212e9a48fb03c5");
+    assertFingerprintsHashTo(compare(second, List.of()), "f1fa2f8c36254fe8");
+    assertFingerprintsHashTo(compare(second, List.of(first)), "b3212e9a48fb03c5");
     attest("2", "other/foo");
     WheelToVerify.Published withSdist =
         new WheelToVerify.Published(WHEEL, first.sha256(), Optional.of("0".repeat(64)));
-    assertPinned(compare(second, List.of(withSdist)), "d55f166f9e33f715");
+    assertFingerprintsHashTo(compare(second, List.of(withSdist)), "d55f166f9e33f715");
   }
 
   @ParameterizedTest
@@ -114,14 +114,14 @@ class FindingFingerprintStabilityTest {
     "a = ?, d61cd3f4c1193ab9",
     "build-system.build-backend = 1, a459dd80fdddc373"
   })
-  void givesStableHashToInvalidPyprojectErrors(String toml, String expected) throws IOException {
+  void keepsFingerprintsOfPyprojectErrorsStable(String toml, String expected) throws IOException {
     try (WheelFileTree files = openWheel(publish("1", "pyproject.toml", toml))) {
-      Problem problem = problemOf(() -> StaticallyAnalyzedProject.analyze(files, PREVIOUS));
+      Problem problem = catchProblem(() -> StaticallyAnalyzedProject.analyze(files, PREVIOUS));
       FindingCollector collector = new FindingCollector();
       collector.addUndeclaredInCommit("pyproject.toml", ProblemFormatter.oneLine(problem));
       collector.attachMissingFingerprints(
           finding -> FindingCollector.attachFingerprint(finding, files, files));
-      assertPinned(collector.sortedFindings(), expected);
+      assertFingerprintsHashTo(collector.sortedFindings(), expected);
     }
   }
 
@@ -133,24 +133,27 @@ class FindingFingerprintStabilityTest {
     "EMPTY_FOLDER, 94acb59a037d6c45",
     "SHARED_DESTINATION, c5eeca7f937eb3c6"
   })
-  void givesStableHashToSymlinkAndFileModeFindings(FindingType type, String expected)
+  void keepsFingerprintsOfFileAttributeFindingsStable(FindingType type, String expected)
       throws IOException {
     try (WheelFileTree files = openWheel(publish("1", "a.py", ""))) {
       VerificationFinding finding = VerificationFinding.of(type, "a.py");
-      assertPinned(List.of(FindingCollector.attachFingerprint(finding, files, files)), expected);
+      assertFingerprintsHashTo(
+          List.of(FindingCollector.attachFingerprint(finding, files, files)), expected);
     }
   }
 
   @Test
-  void givesStableHashToReleaseNotFoundErrors() throws IOException {
+  void keepsFingerprintsOfReleaseNotFoundErrorsStable() throws IOException {
     Runnable lookup =
-        () -> new SdistFinder(fetcher().index()).findPinned(FOO, PREVIOUS.version(), List.of());
+        () ->
+            new SdistFinder(createFetcher().index()).findPinned(FOO, PREVIOUS.version(), List.of());
     String notFound = ": not found in " + server.index() + "; ";
-    assertHashedText(lookup, "foo" + notFound + "check its name and which index is configured");
+    assertErrorFingerprintUsesText(
+        lookup, "foo" + notFound + "check its name and which index is configured");
     publish("2", "a.py", "");
-    assertHashedText(lookup, "foo 1" + notFound + "check the version");
+    assertErrorFingerprintUsesText(lookup, "foo 1" + notFound + "check the version");
     publish("1", "a.py", "");
-    assertHashedText(
+    assertErrorFingerprintUsesText(
         lookup,
         "source distribution of foo 1"
             + notFound
@@ -158,7 +161,7 @@ class FindingFingerprintStabilityTest {
   }
 
   @Test
-  void givesStableHashToDownloadErrors() throws IOException {
+  void keepsFingerprintsOfDownloadErrorsStable() throws IOException {
     WheelToVerify.Published wheel = publish("1", "a.py", "");
     String path = "/files/" + WHEEL;
     String url = server.url(path).toString();
@@ -177,12 +180,12 @@ class FindingFingerprintStabilityTest {
         .forEach((status, text) -> {
           FakeIndex.Fault fault = new FakeIndex.Fault.Status(status, Map.of());
           server.failing(path, fault, fault);
-          assertHashedText(() -> fetcher().download(wheel), text);
+          assertErrorFingerprintUsesText(() -> createFetcher().download(wheel), text);
         });
   }
 
   @Test
-  void givesStableHashToConnectionErrors() {
+  void keepsFingerprintsOfConnectionErrorsStable() {
     IndexHttpClient client =
         new IndexHttpClient(
             configuration,
@@ -201,7 +204,7 @@ class FindingFingerprintStabilityTest {
                 "no secure connection: expired; name the authority's certificate with pip's"
                     + " 'cert' or SSL_CERT_FILE")
         .forEach((error, text) ->
-            assertHashedText(
+            assertErrorFingerprintUsesText(
                 () ->
                     client.get(
                         server.url("/file"),
@@ -217,10 +220,10 @@ class FindingFingerprintStabilityTest {
     "application/vnd.pypi.simple.v1+json, x, not JSON",
     "application/vnd.pypi.simple.v1+json, {}, it lists no files"
   })
-  void givesStableHashToInvalidIndexPageErrors(String contentType, String body, String reason) {
+  void keepsFingerprintsOfIndexParsingErrorsStable(String contentType, String body, String reason) {
     server.page("/simple/foo/", contentType, body);
-    assertHashedText(
-        () -> fetcher().index().listFiles(FOO),
+    assertErrorFingerprintUsesText(
+        () -> createFetcher().index().listFiles(FOO),
         server.url("/simple/foo/")
             + ": is not a page of a package index: "
             + reason
@@ -228,11 +231,11 @@ class FindingFingerprintStabilityTest {
   }
 
   @Test
-  void reportsMissingSdistWhenIndexDoesNotListIt() throws IOException {
+  void keepsErrorCodeForMissingSdistStable() throws IOException {
     WheelToVerify.Published wheel =
         new WheelToVerify.Published(
             WHEEL, publish("1", "a.py", "").sha256(), Optional.of("0".repeat(64)));
-    Problem problem = problemOf(() -> fetcher().findWheelAndSdist(wheel));
+    Problem problem = catchProblem(() -> createFetcher().findWheelAndSdist(wheel));
     assertThat(VerificationErrorClassification.classify(problem).cause()).hasToString("no-sdist");
   }
 
@@ -252,7 +255,8 @@ class FindingFingerprintStabilityTest {
   }
 
   /// Checks one short hash that covers the fingerprints of all `findings`.
-  private static void assertPinned(List<VerificationFinding> findings, String expected) {
+  private static void assertFingerprintsHashTo(
+      List<VerificationFinding> findings, String expectedHashPrefix) {
     List<String> fingerprints =
         findings.stream()
             .map(finding -> finding.fingerprint().orElseThrow())
@@ -260,17 +264,17 @@ class FindingFingerprintStabilityTest {
             .toList();
     assertThat(Digest.ofUtf8(fingerprints.toString()).hash())
         .as("%s", findings)
-        .startsWith(expected);
+        .startsWith(expectedHashPrefix);
   }
 
   /// Pins a text instead of its hash, because the text contains the server's random port.
-  private void assertHashedText(Runnable failingFetch, String text) {
-    Problem problem = problemOf(failingFetch);
+  private void assertErrorFingerprintUsesText(Runnable failingFetch, String text) {
+    Problem problem = catchProblem(failingFetch);
     WheelToVerify.Published wheel =
         new WheelToVerify.Published("foo-2-py3-none-any.whl", "0".repeat(64), Optional.empty());
     List<VerificationFinding> findings =
-        new NewRiskyBehaviorDetector(fetcher())
-            .findNewBehaviors(
+        new RiskyPackageUpdateDetector(createFetcher())
+            .findNewCapabilities(
                 wheel,
                 PREVIOUS,
                 () -> {
@@ -283,17 +287,17 @@ class FindingFingerprintStabilityTest {
         .isEqualTo(Digest.ofUtf8(hashedText).hash());
   }
 
-  private static Problem problemOf(Runnable action) {
+  private static Problem catchProblem(Runnable action) {
     return catchThrowableOfType(AsamanException.class, action::run).problem();
   }
 
-  private PublishedDistributionFetcher fetcher() {
+  private PublishedDistributionFetcher createFetcher() {
     return new PublishedDistributionFetcher(
         store, new PackageIndexClient(IndexOptionsFixture.DEFAULT, () -> configuration, Map.of()));
   }
 
   private WheelFileTree openWheel(WheelToVerify.Published wheel) {
-    return new WheelFileTree(wheel.filename(), store.verifiedPath(fetcher().download(wheel)));
+    return new WheelFileTree(wheel.filename(), store.verifiedPath(createFetcher().download(wheel)));
   }
 
   private List<VerificationFinding> compareWithEmptyWheel(String path, String content)
@@ -303,8 +307,8 @@ class FindingFingerprintStabilityTest {
 
   private List<VerificationFinding> compare(
       WheelToVerify.Published wheel, List<WheelToVerify.Published> previousWheels) {
-    return new NewRiskyBehaviorDetector(fetcher())
-        .findNewBehaviors(wheel, PREVIOUS, () -> previousWheels);
+    return new RiskyPackageUpdateDetector(createFetcher())
+        .findNewCapabilities(wheel, PREVIOUS, () -> previousWheels);
   }
 
   private void attest(String version, String repository) {

@@ -167,7 +167,7 @@ final class ArchiveComparerTest {
   }
 
   @Test
-  void reportsGzipHeaderAndTarMetadataDifferencesSeparately() {
+  void reportsChangedTimestampsAndOwnersInTarGz() {
     ArchiveComparisonResult comparison =
         new ArchiveComparer()
             .compare(

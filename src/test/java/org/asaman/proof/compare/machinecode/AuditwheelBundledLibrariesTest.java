@@ -145,7 +145,7 @@ final class AuditwheelBundledLibrariesTest {
   }
 
   @Test
-  void distrustsBundledLibraryDirectoryWithUnexpectedFile() {
+  void rejectsLibsDirectoryContainingUnexpectedLibrary() {
     String library = "demo.libs/libz-1a2b3c4d.so.1";
     assertThat(
             AuditwheelBundledLibraries.of(

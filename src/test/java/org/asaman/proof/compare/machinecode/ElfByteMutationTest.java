@@ -35,7 +35,7 @@ final class ElfByteMutationTest {
             ? Files.readAllBytes(Path.of(System.getProperty("rebuilt")))
             : ElfLibraryPairFixture.compileAsRebuilt(tempDir, ElfLibraryPairFixture.C_SOURCE);
     assertThat(ElfEquivalenceProver.compare(publishedElf, rebuiltElf).cause()).isNull();
-    var image = new ElfMemoryImage(publishedElf, PublishedOrRebuiltFile.PUBLISHED);
+    var image = new ElfMemoryImage(publishedElf, ElfComparisonSide.PUBLISHED);
     var sections = ElfSectionsAndSymbols.read(image);
     var mappedOffsets = new BitSet();
     image.loadSegments.forEach(segment ->
@@ -83,7 +83,7 @@ final class ElfByteMutationTest {
   private static String disassemble(byte[] file) {
     var textSection = ElfLibraryPairFixture.findSection(file, ".text");
     return RebuiltX86FunctionLayout.decodeInstructions(
-            new ElfMemoryImage(file, PublishedOrRebuiltFile.PUBLISHED),
+            new ElfMemoryImage(file, ElfComparisonSide.PUBLISHED),
             textSection.start(),
             textSection.size())
         .toString();

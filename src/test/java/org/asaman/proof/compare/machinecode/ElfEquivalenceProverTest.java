@@ -50,7 +50,9 @@ final class ElfEquivalenceProverTest {
         .isNotEqualTo(ElfLibraryPairFixture.findSection(relocatedElf, ".text").start());
     var result = ElfEquivalenceProver.compare(strippedElf, relocatedElf);
     assertThat(result.isProven()).as("%s", result).isTrue();
-    assertThat(result.equalFunctionCount()).isEqualTo(result.totalFunctionCount()).isGreaterThan(5);
+    assertThat(result.equivalentFunctionCount())
+        .isEqualTo(result.totalFunctionCount())
+        .isGreaterThan(5);
   }
 
   @ParameterizedTest
@@ -94,7 +96,7 @@ final class ElfEquivalenceProverTest {
   @Test
   void showsBothStringsWhenCodeReferencesDifferentString() throws Exception {
     var result = compareWithSourceEdit("text, \"granted\"", "text, \"refused\"");
-    assertThat(result.equalFunctionCount()).isEqualTo(result.totalFunctionCount() - 1);
+    assertThat(result.equivalentFunctionCount()).isEqualTo(result.totalFunctionCount() - 1);
     assertThat(result.differingFunctions().getFirst().rows())
         .anyMatch(row ->
             !row.equal()
@@ -197,7 +199,7 @@ final class ElfEquivalenceProverTest {
   }
 
   @Test
-  void rejectsJumpIntoMiddleOfReorderedNopInstructions() throws Exception {
+  void rejectsJumpIntoMiddleOfMultiByteNop() throws Exception {
     for (int jumpOffset : new int[] {0, 1}) {
       String source = "void f(void) { asm(\".byte 0x74, " + jumpOffset + ", FILLER\"); }";
       var result =

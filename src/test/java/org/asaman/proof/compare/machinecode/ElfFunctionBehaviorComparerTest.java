@@ -241,7 +241,7 @@ final class ElfFunctionBehaviorComparerTest {
         "lea first(%rip), %rax; movzbl 1(%rax), %eax",
         "mov (%rdi), %rax; add $second-first, %rax; call *%rax"
       })
-  void rejectsResizedFunctionWhenCodeUsesAddressArithmetic(String code) throws Exception {
+  void rejectsFunctionSizeChangeThatCouldBreakPointerArithmetic(String code) throws Exception {
     assertThat(compareWithLengthenedFunction("lea first(%rip), %rax; call *%rax; add $1, %rax"))
         .matches(ElfEquivalenceResult::isProven);
     assertThat(compareWithLengthenedFunction(code).cause())
@@ -310,7 +310,7 @@ final class ElfFunctionBehaviorComparerTest {
   /// throwing call. The two can differ, because stack unwinding removes the call's pushed
   /// arguments.
   @Test
-  void rejectsExceptionHandlerUsingStackPointerSavedBeforeThrow() throws Exception {
+  void rejectsExceptionHandlerThatUsesStaleStackPointer() throws Exception {
     String source =
         ASSEMBLY_HEADER
             + FUNCTION_TEMPLATE.formatted(
@@ -404,7 +404,7 @@ final class ElfFunctionBehaviorComparerTest {
   /// `.cfi_restore` directive does.
   @ParameterizedTest
   @CsvSource({"nop, true", "'', false"})
-  void rejectsChangedFunctionIfLibgccWouldMisreadItsUnwindInfo(
+  void rejectsChangedFunctionWithAmbiguousStackUnwindInfo(
       String firstInstruction, boolean expectProven) throws Exception {
     // Without a first instruction, the assembler moves the `.cfi_offset` rule into the shared DWARF
     // Common Information Entry. libgcc does not restore such a rule on `.cfi_restore`.

@@ -98,7 +98,7 @@ final class ElfLibraryPairFixture {
   }
 
   static ElfSectionsAndSymbols.SectionHeader findSection(byte[] file, String name) {
-    return ElfSectionsAndSymbols.read(new ElfMemoryImage(file, PublishedOrRebuiltFile.PUBLISHED))
+    return ElfSectionsAndSymbols.read(new ElfMemoryImage(file, ElfComparisonSide.PUBLISHED))
         .headers()
         .stream()
         .filter(header -> header.name().equals(name))

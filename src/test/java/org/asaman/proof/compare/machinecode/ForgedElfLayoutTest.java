@@ -103,7 +103,7 @@ final class ForgedElfLayoutTest {
   void rejectsBuildIdPlacedInExecutableSegment() throws Exception {
     byte[] rebuiltElf =
         ElfLibraryPairFixture.compileAsRebuilt(tempDir, MINIMAL_SOURCE, "-Wl,--build-id");
-    var image = new ElfMemoryImage(rebuiltElf, PublishedOrRebuiltFile.REBUILT);
+    var image = new ElfMemoryImage(rebuiltElf, ElfComparisonSide.REBUILT);
     long start = ElfLibraryPairFixture.findSection(rebuiltElf, ".note.gnu.build-id").start();
     var note =
         image.segments.stream()
@@ -135,7 +135,7 @@ final class ForgedElfLayoutTest {
   /// the published file.
   @ParameterizedTest
   @CsvSource({"0, __stop_first, true", "6, next, false"})
-  void distinguishesPointerToSectionEndFromNextSectionStart(
+  void detectsPointerRedirectedToAdjacentSection(
       String alignment, String target, boolean expectProven) throws Exception {
     String source =
         """

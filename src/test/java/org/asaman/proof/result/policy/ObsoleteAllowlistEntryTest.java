@@ -81,7 +81,7 @@ class ObsoleteAllowlistEntryTest {
   }
 
   @Test
-  void keepsAllowlistEntryWhileWheelHasFileNotInSdist() {
+  void treatsEntryAsNeededWhileWheelDiffersFromSdist() {
     WheelVerificationResult wheel =
         QUICK_CHECKED_WHEEL
             .withWheelComparison(WheelToSdistComparisonResult.of(WheelMatchLevel.MATCH, ""))

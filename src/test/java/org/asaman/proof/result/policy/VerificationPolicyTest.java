@@ -11,11 +11,11 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
-import org.asaman.proof.result.CheckNotRunResult;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
@@ -54,7 +54,7 @@ class VerificationPolicyTest {
     ", DIFFERS, true",
     ", UNKNOWN, true"
   })
-  void rejectsWheelThatMatchesRebuildLessCloselyThanRequired(
+  void enforcesMinimumSimilarityBetweenWheelAndRebuild(
       VerificationResultLabel requiredLevel, WheelMatchLevel result, boolean expectFailure) {
     assertThat(
             VerificationPolicy.of(Optional.ofNullable(requiredLevel), VerificationConfig.NONE)
@@ -87,7 +87,7 @@ class VerificationPolicyTest {
   }
 
   @Test
-  void countsAllowlistEntryAsUsedWhenWheelFailsForAnotherReason(@TempDir Path directory)
+  void appliesAllowlistEntryEvenIfOtherViolationsRemain(@TempDir Path directory)
       throws IOException {
     VerificationConfig config =
         createPolicyWithAllowEntry(directory, "differs", WHEEL.sha256())
@@ -129,7 +129,8 @@ class VerificationPolicyTest {
             !policy
                 .evaluate(
                     WheelVerificationResult.of(
-                        WHEEL, new CheckNotRunResult("", List.of(cause), List.of(), List.of())))
+                        WHEEL,
+                        new VerificationNotRunResult("", List.of(cause), List.of(), List.of())))
                 .fails())
         .containsExactly(VerificationResultCause.NO_WHEEL);
   }

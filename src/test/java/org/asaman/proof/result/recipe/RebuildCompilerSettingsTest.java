@@ -31,7 +31,7 @@ final class RebuildCompilerSettingsTest {
   }
 
   @Test
-  void forbidsCompilerSettingsFromSelectingPythonInterpreter() throws IOException {
+  void rejectsCompilerToolchainThatIncludesPythonInterpreter() throws IOException {
     assertThat(loadSettingsFromLock("compilers").parseToolchain()).isPresent();
     assertThatThrownBy(() -> loadSettingsFromLock("hermetic"))
         .hasMessageContaining("may select a Python");

@@ -29,7 +29,7 @@ final class X86BasicBlockInterpreter {
 
   private final X86Function function;
   private final X86CallingConventions conventions;
-  private final SymbolicExpressionInterner terms;
+  private final SymbolicExpressionPool terms;
   private final X86SymbolicRegisterState state;
 
   private String lastUnwindRules = "";
@@ -37,7 +37,7 @@ final class X86BasicBlockInterpreter {
   X86BasicBlockInterpreter(
       X86Function function,
       X86CallingConventions conventions,
-      SymbolicExpressionInterner terms,
+      SymbolicExpressionPool terms,
       InstructionInfoFactory infoFactory,
       X86SymbolicRegisterState state) {
     this.function = function;
@@ -134,7 +134,7 @@ final class X86BasicBlockInterpreter {
   private long executeDirectTailCall(Instruction jump) {
     X86Function.ExternalTarget target = function.resolveTarget(jump.getIP());
     recordTailCall(
-        terms.intern(new SymbolicExpressionInterner.Symbol(target)),
+        terms.intern(new SymbolicExpressionPool.Symbol(target)),
         conventions.calleeEffectsAt(target.address()));
     return 0;
   }
@@ -182,11 +182,11 @@ final class X86BasicBlockInterpreter {
   /// @param target the ID of the symbolic expression for the jump's destination
   private Optional<Long> findJumpTable(int target) {
     // For a `switch`, compilers compute the destination as `table address + table entry`.
-    if (terms.getTerm(target) instanceof SymbolicExpressionInterner.Sum sum
+    if (terms.getTerm(target) instanceof SymbolicExpressionPool.Sum sum
         && sum.summands().size() == 2) {
-      for (SymbolicExpressionInterner.Summand summand : sum.summands()) {
+      for (SymbolicExpressionPool.Summand summand : sum.summands()) {
         if (terms.getTerm(summand.term())
-                instanceof SymbolicExpressionInterner.Symbol(X86Function.ExternalTarget table)
+                instanceof SymbolicExpressionPool.Symbol(X86Function.ExternalTarget table)
             && function.jumpTables().containsKey(table.address())) {
           return Optional.of(table.address());
         }
@@ -210,7 +210,7 @@ final class X86BasicBlockInterpreter {
     int target =
         isDirect
             ? terms.intern(
-                new SymbolicExpressionInterner.Symbol(function.resolveTarget(instruction.getIP())))
+                new SymbolicExpressionPool.Symbol(function.resolveTarget(instruction.getIP())))
             : instructionInterpreter.readOperand(instruction, 0, Long.BYTES);
     X86Function.UnwindInfo unwindInfo = function.unwindInfoAt(instruction.getNextIP() - 1, true);
     instructionInterpreter.sideEffects.addAll(

@@ -26,7 +26,7 @@ public final class X86FunctionEquivalenceProver {
   private final X86Function rebuiltFunction;
   private final X86Function publishedFunction;
   private final X86CallingConventions conventions;
-  private final SymbolicExpressionInterner terms = new SymbolicExpressionInterner();
+  private final SymbolicExpressionPool terms = new SymbolicExpressionPool();
   private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
 
   /// The register values on entry to each pair of corresponding basic blocks. Each array holds
@@ -145,10 +145,10 @@ public final class X86FunctionEquivalenceProver {
 
   /// Returns the register state on entry to one of the two basic blocks in `pair`.
   ///
-  /// @param arrayOffset where the block's registers start in the array that holds the registers of
+  /// @param firstSlot where the block's registers start in the array that holds the registers of
   ///   both blocks: 0 for the rebuilt block, [X86SymbolicRegisterState#SLOT_COUNT] for the
   ///   published block
-  private X86SymbolicRegisterState createEntryState(BlockPair pair, int arrayOffset) {
+  private X86SymbolicRegisterState createEntryState(BlockPair pair, int firstSlot) {
     int[] registerValueIds = Objects.requireNonNull(entryValuesByBlockPair.get(pair));
     // An unknown value that fits into one half of a register has at most 32 bits, so truncate it
     // wherever else it occurs too.
@@ -164,7 +164,7 @@ public final class X86FunctionEquivalenceProver {
         slots,
         slot -> {
           // An ID of 0 or more stands for a known constant, and a negative ID for an unknown value.
-          int valueClass = registerValueIds[arrayOffset + slot];
+          int valueClass = registerValueIds[firstSlot + slot];
           return valueClass >= 0
               ? valueClass
               : terms.truncate(

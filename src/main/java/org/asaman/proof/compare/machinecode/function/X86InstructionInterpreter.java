@@ -37,7 +37,7 @@ final class X86InstructionInterpreter {
   final List<Integer> sideEffects = new ArrayList<>();
 
   private final X86Function function;
-  private final SymbolicExpressionInterner terms;
+  private final SymbolicExpressionPool terms;
   private final InstructionInfoFactory infoFactory;
 
   /// The reads from the stack since the last write to memory, as IDs of symbolic expressions. Their
@@ -52,7 +52,7 @@ final class X86InstructionInterpreter {
 
   X86InstructionInterpreter(
       X86Function function,
-      SymbolicExpressionInterner terms,
+      SymbolicExpressionPool terms,
       InstructionInfoFactory infoFactory,
       X86SymbolicRegisterState state) {
     this.function = function;
@@ -67,12 +67,10 @@ final class X86InstructionInterpreter {
   int recordSideEffect(Object operationName, List<Integer> operandIds) {
     sideEffects.add(
         terms.intern(
-            new SymbolicExpressionInterner.Operation(
-                "frame", stackReads.stream().sorted().toList())));
+            new SymbolicExpressionPool.Operation("frame", stackReads.stream().sorted().toList())));
     stackReads.clear();
     sideEffects.add(
-        terms.intern(
-            new SymbolicExpressionInterner.Operation(operationName, List.copyOf(operandIds))));
+        terms.intern(new SymbolicExpressionPool.Operation(operationName, List.copyOf(operandIds))));
     memoryTerm = terms.internOperation("after", memoryTerm, sideEffects.getLast());
     return memoryTerm;
   }
@@ -210,7 +208,7 @@ final class X86InstructionInterpreter {
     int result =
         hasSideEffects
             ? recordSideEffect(operationKey, inputs)
-            : terms.intern(new SymbolicExpressionInterner.Operation(operationKey, inputs));
+            : terms.intern(new SymbolicExpressionPool.Operation(operationKey, inputs));
     for (int operand = 0; operand < instruction.getOpCount(); operand++) {
       int access = info.getOpAccess(operand);
       int kind = instruction.getOpKind(operand);
@@ -391,7 +389,7 @@ final class X86InstructionInterpreter {
     int index = instruction.getMemoryIndex();
     if (base == Register.RIP) {
       return terms.intern(
-          new SymbolicExpressionInterner.Symbol(function.resolveTarget(instruction.getIP())));
+          new SymbolicExpressionPool.Symbol(function.resolveTarget(instruction.getIP())));
     }
     X86EquivalenceNotProvenException.require(
         instruction.getMemoryDisplSize() != Integer.BYTES

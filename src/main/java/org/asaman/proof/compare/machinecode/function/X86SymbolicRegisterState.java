@@ -7,7 +7,7 @@ import com.github.icedland.iced.x86.Register;
 import java.util.Arrays;
 
 /// The contents of the x86-64 registers and flags during symbolic execution. Each value is the ID
-/// of an expression in a [SymbolicExpressionInterner].
+/// of an expression in a [SymbolicExpressionPool].
 final class X86SymbolicRegisterState {
   /// The index in [#slots] of the first vector register, xmm0. The general-purpose registers come
   /// before it, with one slot for each 32-bit half.
@@ -41,9 +41,9 @@ final class X86SymbolicRegisterState {
   /// between processors.
   int undefinedFlags;
 
-  private final SymbolicExpressionInterner terms;
+  private final SymbolicExpressionPool terms;
 
-  X86SymbolicRegisterState(SymbolicExpressionInterner terms, int[] slots, int undefinedFlags) {
+  X86SymbolicRegisterState(SymbolicExpressionPool terms, int[] slots, int undefinedFlags) {
     this.undefinedFlags = undefinedFlags;
     this.terms = terms;
     this.slots = slots;
@@ -108,7 +108,7 @@ final class X86SymbolicRegisterState {
     } else if (widthBytes < Integer.BYTES) {
       slots[2 * registerIndex] =
           terms.intern(
-              new SymbolicExpressionInterner.PartialWrite(
+              new SymbolicExpressionPool.PartialWrite(
                   slots[2 * registerIndex], terms.truncate(term, widthBytes), widthBytes));
     } else {
       set(registerIndex, terms.truncate(term, widthBytes));
@@ -134,8 +134,7 @@ final class X86SymbolicRegisterState {
             : get(X86RegisterBitmasks.FLAGS_INDEX);
     slots[FLAG_SETTER_SLOT] =
         terms.intern(
-            new SymbolicExpressionInterner.Symbol(
-                new FlagSetter(mnemonic, widthBytes, changedFlags)));
+            new SymbolicExpressionPool.Symbol(new FlagSetter(mnemonic, widthBytes, changedFlags)));
     slots[LEFT_OPERAND_SLOT] = left;
     slots[RIGHT_OPERAND_SLOT] = right;
   }
@@ -148,7 +147,7 @@ final class X86SymbolicRegisterState {
     X86EquivalenceNotProvenException.require(
         (flagMask & undefinedFlags) == 0, "it reads an undefined flag");
     if (!(terms.getTerm(slots[FLAG_SETTER_SLOT])
-            instanceof SymbolicExpressionInterner.Symbol(FlagSetter setter))
+            instanceof SymbolicExpressionPool.Symbol(FlagSetter setter))
         || (flagMask & ~setter.changedFlags) != 0) {
       return get(X86RegisterBitmasks.FLAGS_INDEX);
     }
@@ -169,7 +168,7 @@ final class X86SymbolicRegisterState {
     boolean isNegated = conditionCode % 2 == 0; // Each even code negates the code before it.
     int positiveCode = isNegated ? conditionCode - 1 : conditionCode;
     if (terms.getTerm(slots[FLAG_SETTER_SLOT])
-            instanceof SymbolicExpressionInterner.Symbol(FlagSetter setter)
+            instanceof SymbolicExpressionPool.Symbol(FlagSetter setter)
         && setter.mnemonic == Mnemonic.CMP) {
       int left = slots[LEFT_OPERAND_SLOT];
       int right = slots[RIGHT_OPERAND_SLOT];

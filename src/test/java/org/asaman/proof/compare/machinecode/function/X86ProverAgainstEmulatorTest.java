@@ -58,7 +58,7 @@ class X86ProverAgainstEmulatorTest {
   }
 
   @Test
-  void neverAcceptsRandomFunctionsThatBehaveDifferently() throws Exception {
+  void confirmsEquivalenceProofsOfRandomFunctionsInEmulator() throws Exception {
     List<String> sources = new ArrayList<>();
     for (int i = 0; i < 2 * CASE_COUNT; i++) {
       String original = generator.generateFunction();
@@ -92,7 +92,7 @@ class X86ProverAgainstEmulatorTest {
   /// Tests that running the same instructions twice is not assumed to give the same value, because
   /// flags or memory may change in between.
   @Test
-  void doesNotAssumeInstructionGivesSameResultAfterCpuStateChanges() throws Exception {
+  void accountsForFlagAndMemoryChangesBetweenInstructions() throws Exception {
     List<String> sources = new ArrayList<>();
     for (int i = 0; i < 2 * CASE_COUNT; i++) {
       String computeValue =

@@ -1,0 +1,224 @@
+package org.asaman.apps.cli.legacy;
+
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.apps.cli.terminal.AsamanVersion;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.ReportFileWriter;
+import org.asaman.apps.report.HtmlReportFormatter;
+import org.asaman.apps.report.VerificationJsonFormatter;
+import org.asaman.apps.report.VerificationReport;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.LineLocation;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Implements the hidden legacy command `asaman survey`, which verifies the newest release of each
+/// project in a list.
+@Command(
+    name = "survey",
+    hidden = true,
+    customSynopsis = "asaman survey LIST [OPTIONS]",
+    header = "Legacy command: use `asaman verify --html FILE` with a lock file instead.",
+    exitCodeList = {
+      "0:the survey is complete, whatever it found",
+      "1:an index or a tool did not respond"
+    })
+final class LegacyVerifyLatestReleasesCommand extends AbstractLegacyVerifyCommand {
+  LegacyVerifyLatestReleasesCommand(LegacyCommandForwarder forwarder) {
+    super(forwarder);
+  }
+
+  @Parameters(paramLabel = "LIST", description = "A file with one project name on each line.")
+  Path projectListFile = Path.of("");
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "DIR",
+      description = "The output directory (default: survey).")
+  Path outputDirectory = Path.of("survey");
+
+  @Option(names = "--most", paramLabel = "N", description = "Verify up to N projects.")
+  int maxProjects = Integer.MAX_VALUE;
+
+  @Option(names = "--title", paramLabel = "TEXT", description = "The title of the HTML report.")
+  String title = "";
+
+  /// The content of `plan.json`, which makes repeated runs of `asaman survey` verify the same
+  /// versions.
+  ///
+  /// @param list the hash of the project list and the `--most` limit; the plan is recreated if
+  ///   either changes
+  /// @param wheels the releases whose wheels are verified, such as `six==1.16.0`
+  record SurveyPlan(String schema, String list, List<String> wheels, List<SkippedProject> skipped) {
+    SurveyPlan {
+      wheels = wheels.stream().map(text -> Release.parse(text).toString()).toList();
+      skipped = List.copyOf(skipped);
+    }
+  }
+
+  record SkippedProject(String name, String why) {}
+
+  @Override
+  public Optional<Path> settingsLookupPath() {
+    return Optional.of(Path.of("pyproject.toml"));
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    throwUsageIf(maxProjects < 1, "`--most` must be at least 1, but is " + maxProjects);
+    SurveyPlan plan = loadOrCreatePlan(readProjectNames());
+    List<String> arguments = new ArrayList<>(plan.wheels());
+    if (wheelKind.isEmpty()) {
+      arguments.add("--wheels=pure");
+    }
+    VerificationReport emptyReport =
+        VerificationReport.of(new VerificationRunResult(List.of(), VerificationScope.NONE));
+    ObjectNode report =
+        (ObjectNode)
+            JsonMapper.shared()
+                .readTree(
+                    VerificationJsonFormatter.format(AsamanVersion.nameAndVersion(), emptyReport));
+    if (!plan.wheels().isEmpty()) {
+      VerifyOutcome outcome = runVerify(arguments, outputDirectory.resolve("recipes"));
+      if (outcome.report().isEmpty()) {
+        return outcome.exitCode();
+      }
+      report = outcome.report().get();
+    }
+    report.set("skipped", JsonMapper.shared().valueToTree(plan.skipped()));
+    ReportFileWriter.writeFile(
+        outputDirectory.resolve("survey.json"), formatLegacyReport(report), "--output");
+    Path htmlFile = outputDirectory.resolve("index.html");
+    ReportFileWriter.writeFile(
+        htmlFile, HtmlReportFormatter.render(report.put("title", title).toString()), "--output");
+    if (!commonOptions.quiet) {
+      console.printLine("wrote the report to " + htmlFile);
+    }
+    return report.path("causes").has("no-answer") ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  private List<ProjectName> readProjectNames() {
+    Set<ProjectName> names = new LinkedHashSet<>();
+    int lineNumber = 0;
+    try {
+      for (String line : Files.readAllLines(projectListFile)) {
+        lineNumber++;
+        String name = line.replaceFirst("#.*", "").strip();
+        if (!name.isEmpty()) {
+          names.add(ProjectName.of(name));
+        }
+      }
+    } catch (IOException e) {
+      throw AsamanException.unreadable(projectListFile, e);
+    } catch (IllegalArgumentException e) {
+      throw new LineLocation(projectListFile.toString(), lineNumber)
+          .error(String.valueOf(e.getMessage()), Hint.of("write one project name on each line"));
+    }
+    throwUsageIf(
+        names.isEmpty(),
+        projectListFile + " lists no projects",
+        Hint.of("write one project name on each line"));
+    return List.copyOf(names);
+  }
+
+  private SurveyPlan loadOrCreatePlan(List<ProjectName> names) throws InterruptedException {
+    String inputHash = Digest.ofUtf8(maxProjects + "\n" + names).hash();
+    Path file = outputDirectory.resolve("plan.json");
+    try {
+      Files.createDirectories(outputDirectory);
+      SurveyPlan savedPlan = JsonMapper.shared().readValue(file, SurveyPlan.class);
+      if (savedPlan != null && inputHash.equals(savedPlan.list())) {
+        return savedPlan;
+      }
+    } catch (JacksonException _) {
+      // plan.json is missing or invalid, so create a new plan below.
+    } catch (IOException e) {
+      throw AsamanException.badFile(
+          outputDirectory,
+          "failed to create the directory",
+          e,
+          Hint.of("pass a writable directory with `--output`"));
+    }
+    BuildRequest request = commonOptions.createRequest(List.of(), RemoteServerOptions.NONE);
+    SurveyPlan plan =
+        runWithBuildService(
+            commonOptions,
+            (service, progress) ->
+                selectReleases(names, inputHash, service.sdistIndex(request, progress)));
+    ReportFileWriter.writeFile(
+        file, JsonMapper.shared().writeValueAsString(plan) + "\n", "--output");
+    return plan;
+  }
+
+  private SurveyPlan selectReleases(
+      List<ProjectName> names, String inputHash, PackageIndexClient index) {
+    List<String> releases = new ArrayList<>();
+    List<SkippedProject> skippedProjects = new ArrayList<>();
+    for (ProjectName name : names) {
+      if (releases.size() < maxProjects) {
+        findNewestVerifiableRelease(name, index)
+            .ifPresentOrElse(
+                release -> releases.add(release.toString()),
+                () ->
+                    skippedProjects.add(
+                        new SkippedProject(
+                            name.value(), "has no newest release with source and such a wheel")));
+      }
+    }
+    return new SurveyPlan("asaman/survey-plan/1", inputHash, releases, skippedProjects);
+  }
+
+  private Optional<Release> findNewestVerifiableRelease(
+      ProjectName name, PackageIndexClient index) {
+    List<DistributionFile> files =
+        index.findProject(name).stream()
+            .flatMap(project -> project.files().stream())
+            .filter(file -> file.yanked().isEmpty())
+            .toList();
+    var newestVersion =
+        files.stream()
+            .flatMap(file -> file.version(name).stream())
+            .filter(version -> !version.isPrerelease())
+            .max(Comparator.naturalOrder());
+    List<DistributionFile> releaseFiles =
+        files.stream().filter(file -> file.version(name).equals(newestVersion)).toList();
+    return releaseFiles.stream().anyMatch(this::isRequestedWheelKind)
+            && !releaseFiles.stream().allMatch(DistributionFile::isWheel)
+        ? newestVersion.map(version -> new Release(name, version))
+        : Optional.empty();
+  }
+
+  private boolean isRequestedWheelKind(DistributionFile file) {
+    boolean isPure = file.filename().endsWith("-none-any.whl");
+    return switch (wheelKind.orElse(PublishedDistributionFetcher.WheelFilter.PURE)) {
+      case BEST -> file.isWheel();
+      case PURE -> isPure;
+      case NATIVE -> file.isWheel() && !isPure;
+    };
+  }
+}

@@ -1,0 +1,69 @@
+package org.asaman.apps.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// Formats the report lines that say what each local wheel was verified against, such as the
+/// project's lock file.
+final class BuildInputOriginFormatter {
+  private BuildInputOriginFormatter() {}
+
+  static List<String> formatLines(List<WheelVerificationResult> results) {
+    Map<String, Integer> wheelCountsBySource = new TreeMap<>();
+    Map<String, List<String>> releasesByLabel = new TreeMap<>();
+    for (WheelVerificationResult wheel : results) {
+      Consumer<String> countWheel =
+          inputSource -> wheelCountsBySource.merge(inputSource, 1, Integer::sum);
+      Consumer<String> listWheel =
+          label ->
+              releasesByLabel
+                  .computeIfAbsent(label, _ -> new ArrayList<>())
+                  .add(wheel.displayName());
+      wheel
+          .localRebuild()
+          .provenance()
+          .ifPresent(provenance -> {
+            switch (provenance.lockStatus()) {
+              case LOCK -> countWheel.accept("from the build lock " + provenance.file());
+              case SOURCE_ONLY ->
+                  listWheel.accept(
+                      "source and settings from your "
+                          + provenance.file()
+                          + ", unlocked build dependencies from the wheel's .build.json");
+              case PUBLISHED -> listWheel.accept("the published wheel, not built from source");
+              case HASH_ONLY ->
+                  listWheel.accept(
+                      ProblemFormatter.pluralize(
+                              results.stream()
+                                  .filter(result -> result.hasLockStatus(provenance.lockStatus()))
+                                  .count(),
+                              "published wheel")
+                          + " without a source distribution, checked only by hash");
+              case NOT_IN_LOCK ->
+                  listWheel.accept(
+                      "not in your lock file, so compared only with its source on your index");
+              case NO_LOCK ->
+                  countWheel.accept(
+                      "from .build.json (no lock file), " + "checked against the source and index");
+            }
+            if (!provenance.options().isEmpty()) {
+              listWheel.accept(
+                  "only the wheel's .build.json specifies "
+                      + String.join(" ", provenance.options()));
+            }
+          });
+    }
+    List<String> lines = new ArrayList<>();
+    wheelCountsBySource.forEach((inputSource, wheelCount) ->
+        lines.add(
+            "inputs of " + ProblemFormatter.pluralize(wheelCount, "wheel") + ": " + inputSource));
+    releasesByLabel.forEach(
+        (label, releases) -> lines.add(label + ": " + String.join(", ", releases)));
+    return lines;
+  }
+}

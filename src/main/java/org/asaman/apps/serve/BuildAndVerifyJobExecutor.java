@@ -1,0 +1,32 @@
+package org.asaman.apps.serve;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// Verifies and builds wheels on behalf of the package index server.
+public interface BuildAndVerifyJobExecutor {
+  /// Returns the Python version for which the server selects wheels.
+  Version pythonVersion();
+
+  /// Returns the dependency's wheels that are installable on this platform, or its sdist if there
+  /// are none.
+  List<DistributionFile> selectInstallableFiles(DependencyToVerify dependency);
+
+  WheelVerificationResult verify(WheelVerificationRow wheel) throws InterruptedException;
+
+  /// Builds a wheel from an sdist into `outputDirectory`, and returns the wheel's path.
+  Path build(WheelVerificationRow sdist, Path outputDirectory) throws InterruptedException;
+
+  /// Compares an sdist with its Git repository. Returns empty if the server is not configured to
+  /// check repositories.
+  default Optional<GitRepositoryCheckResult> compareWithRepository(WheelVerificationRow sdist)
+      throws InterruptedException {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,35 @@
+package org.asaman.apps.serve;
+
+import java.util.List;
+import java.util.Map;
+import org.asaman.proof.result.WheelMatchLevel;
+
+/// The database queries for the verification results on the server's home page.
+///
+/// @param selectsRequestedWheels true to select the wheels that users asked for; false to select
+///   the wheels that the server queued automatically
+record HomePageDatabaseQueries(WheelVerificationDatabase database, boolean selectsRequestedWheels) {
+  private static final String REQUESTED_FILTER_SQL = "(priority > 0) = :requested and ";
+
+  Map<WheelMatchLevel, Long> countByResult() {
+    return database.countByResult(
+        REQUESTED_FILTER_SQL + "result <> ''", Map.of("requested", selectsRequestedWheels));
+  }
+
+  /// Returns the wheels whose verification found a difference or was inconclusive, most severe
+  /// first.
+  List<WheelVerificationRow> findNonMatching() {
+    return select(
+        "result <> '' and (result <> 'match' or repository <> '' and repository not like '%\"result\":\"verified\"%')"
+            + " order by result = 'differs' desc, unexplained desc, changed desc, filename");
+  }
+
+  List<WheelVerificationRow> findRecentlyFinished(int limit) {
+    return select("state in ('done', 'built') order by changed desc, filename limit " + limit);
+  }
+
+  private List<WheelVerificationRow> select(String condition) {
+    return database.select(
+        REQUESTED_FILTER_SQL + condition, Map.of("requested", selectsRequestedWheels));
+  }
+}

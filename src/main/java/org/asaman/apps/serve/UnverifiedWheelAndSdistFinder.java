@@ -1,0 +1,130 @@
+package org.asaman.apps.serve;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexProjectPage;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.WheelVerificationVerdict;
+
+/// Finds the wheels and sdists of a project that do not pass the verification policy.
+///
+/// @param fullResultLoader loads a wheel's full verification result by the wheel's SHA-256
+record UnverifiedWheelAndSdistFinder(
+    VerificationPolicy policy,
+    Function<String, Optional<WheelVerificationResult>> fullResultLoader) {
+  private static final String NOT_VERIFIED_YET_MESSAGE =
+      "not verified yet; try again in a few minutes";
+
+  /// Returns a map from each unverified file of the project to a message that explains why the file
+  /// did not pass.
+  Map<DistributionFile, String> findUnverifiedReasons(
+      IndexProjectPage project, Map<String, WheelVerificationRow> wheelsBySha256) {
+    ProjectName name = project.name();
+    Map<DistributionFile, String> reasonsByFile = new HashMap<>();
+    Map<Version, String> reasonsByVersion = new HashMap<>();
+    for (DistributionFile file : project.files()) {
+      if (file.isWheel()) {
+        String reason =
+            file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL)
+                ? describeSdistFailure(file.version(name), wheelsBySha256.values())
+                : describeWheelFailure(
+                    file.sha256()
+                        .flatMap(sha256 -> Optional.ofNullable(wheelsBySha256.get(sha256))));
+        file.version(name)
+            .ifPresent(version ->
+                reasonsByVersion.merge(
+                    version,
+                    reason,
+                    (firstReason, secondReason) ->
+                        firstReason.isEmpty() || secondReason.isEmpty() ? "" : firstReason));
+        if (!reason.isEmpty()) {
+          reasonsByFile.put(file, reason);
+        }
+      }
+    }
+    // Also flag the sdist of a version with no passing wheel. Otherwise an installer would fall
+    // back to building that sdist.
+    project.files().stream()
+        .filter(file -> !file.isWheel())
+        .forEach(file ->
+            file.version(name)
+                .map(version ->
+                    reasonsByVersion.getOrDefault(version, "this version has no verified wheel"))
+                .filter(reason -> !reason.isEmpty())
+                .ifPresent(reason -> reasonsByFile.put(file, reason)));
+    return reasonsByFile;
+  }
+
+  /// Returns a wheel's verification result, or empty if there is none yet. Loads the per-file
+  /// details only if the verification policy needs them.
+  Optional<WheelVerificationResult> loadResult(WheelVerificationRow wheel) {
+    // The full report is needed only if the configuration accepts individual findings for this
+    // project.
+    return wheel
+        .toVerificationResult()
+        .map(briefResult ->
+            policy.config().acceptedFindings().stream()
+                    .noneMatch(
+                        acceptedFinding -> acceptedFinding.name().value().equals(wheel.project()))
+                ? briefResult
+                : fullResultLoader
+                    .apply(wheel.sha256())
+                    .map(fullResult ->
+                        wheel
+                            .repositoryResult()
+                            .map(fullResult::withCommitComparison)
+                            .orElse(fullResult))
+                    .orElse(briefResult));
+  }
+
+  /// Returns the reason why a wheel does not pass verification, or an empty string if the wheel
+  /// passes.
+  private String describeWheelFailure(Optional<WheelVerificationRow> row) {
+    return row.flatMap(this::loadResult)
+        .map(policy::evaluate)
+        .map(wheel ->
+            wheel.wheelDecision().fails()
+                ? (wheel.result().matchLevel() + ": " + wheel.result().summary()).strip()
+                : describeRepositoryFailure(wheel))
+        .orElse(NOT_VERIFIED_YET_MESSAGE);
+  }
+
+  /// Explains why a version's sdist is not verified against its Git repository. Returns an empty
+  /// string if the sdist passed or the check is disabled.
+  private String describeSdistFailure(
+      Optional<Version> version, Collection<WheelVerificationRow> projectRows) {
+    if (!policy.requiresRepository()) {
+      return "";
+    }
+    return projectRows.stream()
+        .filter(
+            file -> file.isSdist() && file.fileId().release().map(Release::version).equals(version))
+        .map(file ->
+            file.repositoryResult()
+                .map(WheelVerificationResult.unknown(file.fileId(), "")::withCommitComparison)
+                .map(policy::evaluate)
+                .map(this::describeRepositoryFailure)
+                .orElse(NOT_VERIFIED_YET_MESSAGE))
+        .max(Comparator.naturalOrder())
+        .orElse(NOT_VERIFIED_YET_MESSAGE);
+  }
+
+  private String describeRepositoryFailure(WheelVerificationVerdict wheel) {
+    return wheel
+        .repositoryDecision()
+        .map(decision ->
+            decision.fails()
+                ? decision.remainingResult().label() + ": " + decision.remainingResult().summary()
+                : "")
+        .orElse(policy.requiresRepository() ? NOT_VERIFIED_YET_MESSAGE : "");
+  }
+}

@@ -1,0 +1,142 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import org.asaman.proof.buildsystem.SetupPyExpressionValue.DictValue;
+import org.asaman.proof.buildsystem.SetupPyExpressionValue.ListValue;
+import org.asaman.proof.buildsystem.SetupPyExpressionValue.OneOf;
+import org.asaman.proof.buildsystem.SetupPyExpressionValue.UnknownValue;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+
+/// Converts the arguments of `setup()`, such as `install_requires`, from nested Python values to
+/// flat lists.
+record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
+  private static final int MAX_NESTING_DEPTH = 20;
+
+  /// Flattens nested Python lists into a single list of their elements.
+  PartiallyKnownList<SetupPyExpressionValue> flatten(SetupPyExpressionValue value) {
+    return flatten(value, 0);
+  }
+
+  private PartiallyKnownList<SetupPyExpressionValue> flatten(
+      SetupPyExpressionValue value, int depth) {
+    projectFiles.consumeSteps(500);
+    return switch (value) {
+      case SetupPyExpressionValue _ when depth > MAX_NESTING_DEPTH -> PartiallyKnownList.unknown();
+      case SetupPyExpressionValue _ when value.isNoneOrAbsent() -> PartiallyKnownList.of(List.of());
+      case ListValue(List<SetupPyExpressionValue> items, _) ->
+          PartiallyKnownList.concat(items.stream().map(item -> flatten(item, depth + 1)));
+      case OneOf(List<SetupPyExpressionValue> alternatives) ->
+          mergeAlternatives(
+              alternatives.stream().map(alternative -> flatten(alternative, depth + 1)).toList(),
+              SetupPyExpressionValue::isSameAs);
+      case UnknownValue _,
+          SetupPyExpressionValue.Symbol _,
+          SetupPyExpressionValue.FunctionValue _ ->
+          PartiallyKnownList.unknown();
+      default -> PartiallyKnownList.of(List.of(value));
+    };
+  }
+
+  /// Merges the lists that different branches of `setup.py` could produce. The result treats an
+  /// item as certainly present only if all branches produce it.
+  <T> PartiallyKnownList<T> mergeAlternatives(
+      List<PartiallyKnownList<T>> alternatives, BiPredicate<T, T> areEqual) {
+    PartiallyKnownList<T> union = PartiallyKnownList.concat(alternatives.stream());
+    projectFiles.consumeSteps(
+        (long) union.certainItems().size() * alternatives.getFirst().certainItems().size());
+    return new PartiallyKnownList<>(
+        alternatives.getFirst().certainItems().stream()
+            .filter(item ->
+                alternatives.stream()
+                    .allMatch(alternative ->
+                        alternative.certainItems().stream()
+                            .anyMatch(other -> areEqual.test(item, other))))
+            .toList(),
+        union.possibleItems(),
+        union.mayHaveUnknownItems());
+  }
+
+  PartiallyKnownList<String> flattenToStrings(SetupPyExpressionValue value) {
+    PartiallyKnownList<SetupPyExpressionValue> leaves = flatten(value);
+    PartiallyKnownList<String> strings = leaves.flatMap(leaf -> leaf.asText().stream());
+    return strings.possibleItems().size() < leaves.possibleItems().size()
+        ? strings.plus(PartiallyKnownList.unknown())
+        : strings;
+  }
+
+  /// Applies `entryMapper` to each entry of a Python dict and concatenates the results. Entries
+  /// that cannot be determined without running `setup.py` are passed as one entry with the key `*`
+  /// and an unknown value.
+  <T> PartiallyKnownList<T> flatMapEntries(
+      SetupPyExpressionValue dict,
+      BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<T>> entryMapper) {
+    return mergeAlternatives(
+        dict.alternatives().stream()
+            .map(alternative ->
+                switch (alternative) {
+                  case DictValue(
+                          Map<String, SetupPyExpressionValue> entries,
+                          List<SetupPyExpressionValue> unknownEntrySources,
+                          _) ->
+                      PartiallyKnownList.concat(
+                              entries.entrySet().stream()
+                                  .map(
+                                      entry -> entryMapper.apply(entry.getKey(), entry.getValue())))
+                          .plus(
+                              unknownEntrySources.isEmpty()
+                                  ? PartiallyKnownList.of(List.of())
+                                  : entryMapper.apply("*", new UnknownValue(unknownEntrySources)));
+                  case ListValue(List<SetupPyExpressionValue> items, _) when items.isEmpty() ->
+                      PartiallyKnownList.<T>of(List.of());
+                  default ->
+                      alternative.isNoneOrAbsent()
+                          ? PartiallyKnownList.<T>of(List.of())
+                          : entryMapper.apply("*", new UnknownValue(List.of(alternative)));
+                })
+            .toList(),
+        Object::equals);
+  }
+
+  /// Returns all strings nested in a `setup.py` value, including the arguments of calls that could
+  /// not be evaluated. For example, `load("requirements.txt")` gives `requirements.txt`.
+  List<String> collectReachableStrings(SetupPyExpressionValue value) {
+    return collectReachableValues(value).stream().flatMap(part -> part.asText().stream()).toList();
+  }
+
+  /// Returns a `setup.py` value together with all its parts, recursively, such as list items and
+  /// the arguments of unevaluated calls.
+  List<SetupPyExpressionValue> collectReachableValues(SetupPyExpressionValue value) {
+    Set<SetupPyExpressionValue> visitedValues = Collections.newSetFromMap(new IdentityHashMap<>());
+    List<SetupPyExpressionValue> reachableValues = new ArrayList<>(List.of(value));
+    for (int i = 0; i < reachableValues.size(); i++) {
+      Stream<SetupPyExpressionValue> children =
+          switch (reachableValues.get(i)) {
+            case ListValue(List<SetupPyExpressionValue> items, _) -> items.stream();
+            case OneOf(List<SetupPyExpressionValue> alternatives) -> alternatives.stream();
+            case UnknownValue(List<SetupPyExpressionValue> inputs) -> inputs.stream();
+            case DictValue(
+                    Map<String, SetupPyExpressionValue> entries,
+                    List<SetupPyExpressionValue> unknownEntrySources,
+                    _) ->
+                Stream.concat(entries.values().stream(), unknownEntrySources.stream());
+            case SetupPyExpressionValue.NativeExtension(
+                    _,
+                    SetupPyExpressionValue name,
+                    SetupPyExpressionValue sources) ->
+                Stream.of(name, sources);
+            default -> Stream.empty();
+          };
+      children.filter(visitedValues::add).forEach(reachableValues::add);
+      projectFiles.consumeSteps(100);
+    }
+    return reachableValues;
+  }
+}

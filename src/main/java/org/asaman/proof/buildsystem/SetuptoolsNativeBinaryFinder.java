@@ -1,0 +1,94 @@
+package org.asaman.proof.buildsystem;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+
+/// Finds the extension modules and executables that a setuptools project compiles.
+record SetuptoolsNativeBinaryFinder(
+    BuildSimulationContext context, SetuptoolsProjectOptions options) {
+  /// Records the project's extension modules and executables in the predicted wheel contents.
+  ///
+  /// @param hasCustomBuildCommands true if the project may override commands such as `build_ext`
+  void recordNativeBinaries(boolean hasCustomBuildCommands) {
+    ExpectedNativeBinaries nativeBinaries = context.predictedContents().nativeBinaries;
+    SetupPyArgumentFlattener flattener = new SetupPyArgumentFlattener(context.projectFiles());
+    context
+        .pyproject()
+        .tableAt("tool.setuptools")
+        .tables("ext-modules")
+        .forEach(
+            module -> nativeBinaries.extensionModules.add(module.string("name").replace('.', '/')));
+    TomlTableReader rustSettings = context.pyproject().tableAt("tool.setuptools-rust");
+    nativeBinaries.mayHaveUnknownBinaries =
+        rustSettings.has("ext-modules")
+            || rustSettings.has("bins")
+            || Stream.of("cffi_modules", "rust_extensions", "libraries", "milksnake_tasks")
+                .anyMatch(options::hasOption);
+    rustSettings.tables("bins").stream()
+        .filter(binTarget -> binTarget.isString("target"))
+        .forEach(binTarget -> nativeBinaries.executables.add(binTarget.string("target")));
+    String packagePrefix = options.get("ext_package").asText().map(name -> name + ".").orElse("");
+    SetupPyExpressionValue extModules = options.get("ext_modules");
+    nativeBinaries.mayHaveUnknownBinaries |=
+        options.hasOption("ext_modules") && flattener.flatten(extModules).mayHaveUnknownItems();
+    for (SetupPyExpressionValue value : flattener.collectReachableValues(extModules)) {
+      if (value
+          instanceof
+          SetupPyExpressionValue.NativeExtension(
+              String calleeName,
+              SetupPyExpressionValue name,
+              SetupPyExpressionValue sources)) {
+        PartiallyKnownList<String> names = flattener.flattenToStrings(name);
+        names
+            .possibleItems()
+            .forEach(moduleName ->
+                nativeBinaries.extensionModules.add(
+                    (packagePrefix + moduleName).replace('.', '/')));
+        nativeBinaries.mayHaveUnknownBinaries |=
+            names.mayHaveUnknownItems()
+                || name.isNoneOrAbsent()
+                || names.possibleItems().stream().anyMatch(PathGlobMatcher::containsWildcard);
+        nativeBinaries.usesMypyc |= calleeName.equals("mypycify");
+        if (calleeName.equals("mypycify")
+            && flattener.flattenToStrings(sources).mayHaveUnknownItems()) {
+          CythonAndMypycModuleFinder.markAllAsMypycCompiled(context);
+        }
+        markCompiledPythonModules(flattener.collectReachableStrings(sources));
+        flattener.collectReachableStrings(sources).stream()
+            .map(ArchiveMemberPaths::normalize)
+            .forEach(nativeBinaries.sourceFiles::add);
+      }
+    }
+    if (hasCustomBuildCommands) {
+      nativeBinaries.inferFromNativeSources(context.projectFiles());
+    }
+    if (nativeBinaries.mayHaveUnknownBinaries) {
+      CythonAndMypycModuleFinder.markCythonModules(context);
+    }
+  }
+
+  private void markCompiledPythonModules(List<String> sources) {
+    Set<String> paths =
+        sources.stream()
+            .filter(path -> path.endsWith(".py") || path.endsWith(".pyx"))
+            .flatMap(path -> context.projectFiles().globFiles(path, false).stream())
+            .collect(Collectors.toSet());
+    if (!paths.isEmpty()) {
+      context.projectFiles().consumeSteps(20L * context.predictedContents().files().size());
+      context
+          .predictedContents()
+          .files()
+          .forEach((wheelPath, entry) -> {
+            if (paths.contains(entry.sourcePath())) {
+              ArchiveMemberPaths.toModulePath(wheelPath)
+                  .ifPresent(context.predictedContents().nativeBinaries.compiledPythonModules::add);
+            }
+          });
+    }
+  }
+}

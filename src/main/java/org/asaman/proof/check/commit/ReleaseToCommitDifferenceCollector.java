@@ -1,0 +1,110 @@
+package org.asaman.proof.check.commit;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
+
+/// Collects the differences between a published release and its Git commit.
+final class ReleaseToCommitDifferenceCollector {
+  private static final int MAX_LISTED_PATHS = 3;
+
+  final FindingCollector findings = new FindingCollector();
+  private final Set<String> strayPaths = new TreeSet<>();
+  private final Set<GitRepositoryCheckResult.RepositoryProblem> obstacles = new LinkedHashSet<>();
+  private final Set<String> harmlessPaths = new HashSet<>();
+  private Optional<String> buildFailure = Optional.empty();
+
+  /// Records that a file's difference from the Git commit is harmless, and removes the file from
+  /// the report.
+  void markHarmless(String path) {
+    findings.removeFinding(path);
+    harmlessPaths.add(path);
+  }
+
+  boolean isStray(String path) {
+    return strayPaths.contains(path);
+  }
+
+  void addStrayFile(String path) {
+    strayPaths.add(path);
+  }
+
+  void reportUnavailableSubmodule(GitCommitTree.Submodule submodule) {
+    obstacles.add(
+        new GitRepositoryCheckResult.RepositoryProblem(
+            GitRepositoryCheckResult.ProblemReason.SUBMODULE,
+            FindingCollector.sanitizeDetail(
+                submodule.path() + ": " + submodule.unavailableReason().orElse(""))));
+  }
+
+  void reportGeneratedBuildConfig() {
+    obstacles.add(
+        new GitRepositoryCheckResult.RepositoryProblem(
+            GitRepositoryCheckResult.ProblemReason.GENERATED, ""));
+  }
+
+  void reportBuildFailure(String reason) {
+    buildFailure = buildFailure.or(() -> Optional.of("could not build the commit: " + reason));
+  }
+
+  ReleaseToCommitComparer.ComparisonResult toResult(FileTree releaseFiles, FileTree commitFiles) {
+    findings.attachMissingFingerprints(
+        finding -> FindingCollector.attachFingerprint(finding, releaseFiles, commitFiles));
+    List<VerificationFinding> allFindings =
+        SuspiciousFileExcerptLoader.attachExcerptsFromArchive(
+            findings.sortedFindings(), releaseFiles);
+    List<String> notes =
+        new ArrayList<>(buildFailure.filter(_ -> !allFindings.isEmpty()).stream().toList());
+    if (!strayPaths.isEmpty()) {
+      notes.add(
+          "added or changed since the commit, but not configured to be built or installed: "
+              + strayPaths.stream()
+                  .limit(MAX_LISTED_PATHS)
+                  .map(FindingCollector::sanitizeDetail)
+                  .collect(Collectors.joining(", "))
+              + VerificationMessageFormatter.formatMoreFilesSuffix(
+                  strayPaths.size() - MAX_LISTED_PATHS));
+    }
+    return new ReleaseToCommitComparer.ComparisonResult(
+        List.copyOf(obstacles),
+        allFindings.stream().filter(finding -> finding.type() != FindingType.NOT_CHECKED).toList(),
+        allFindings.stream().filter(finding -> finding.type() == FindingType.NOT_CHECKED).toList(),
+        notes,
+        UncommittedFileInWheelDetector.of(strayPaths, releaseFiles, commitFiles),
+        new FilesKnownToDifferFromCommit(
+            extractFingerprints(allFindings.stream()).collect(Collectors.toSet()),
+            extractFingerprints(
+                    Stream.concat(
+                        allFindings.stream()
+                            .filter(finding ->
+                                finding.isNote() || finding.type() == FindingType.NOT_CHECKED),
+                        harmlessPaths.stream()
+                            .map(path ->
+                                FindingCollector.attachFingerprint(
+                                    VerificationFinding.of(FindingType.TEMPLATE, path),
+                                    releaseFiles,
+                                    commitFiles))))
+                .map(FilesKnownToDifferFromCommit::toFileNameKey)
+                .collect(Collectors.toSet())));
+  }
+
+  private static Stream<FindingFingerprint> extractFingerprints(
+      Stream<VerificationFinding> fileFindings) {
+    return fileFindings.flatMap(finding -> finding.fingerprint().stream());
+  }
+}

@@ -1,0 +1,73 @@
+package org.asaman.proof.check.rebuild;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+
+/// Finds the lines that the published version of a file adds, compared with the rebuilt version.
+record LinesOnlyInPublishedFileFinder(PublishedAndRebuiltWheels wheels, String path) {
+
+  /// Returns true if the rebuilt file contains every non-blank line of the published file, in the
+  /// same order.
+  boolean hasNoAddedLines() {
+    return readLines(wheels.published).isPresent()
+        && readLines(wheels.rebuilt).isPresent()
+        && findFirstAddedLine().isEmpty();
+  }
+
+  /// Returns the first line of the published file that is new or out of order compared with the
+  /// rebuilt file. The line is sanitized for display.
+  Optional<String> findFirstAddedLine() {
+    Optional<List<String>> rebuiltContent =
+        wheels.rebuilt.hasFile(path) ? readLines(wheels.rebuilt) : Optional.of(List.of());
+    return readLines(wheels.published)
+        .flatMap(publishedLines ->
+            rebuiltContent.flatMap(
+                rebuiltLines -> findAddedOrMovedLine(publishedLines, rebuiltLines)))
+        .map(line -> new String(line.getBytes(StandardCharsets.ISO_8859_1), UTF_8))
+        .map(FindingCollector::sanitizeDetail);
+  }
+
+  private Optional<List<String>> readLines(WheelFileTree wheel) {
+    // Read the whole file, because the diff in the report may be truncated.
+    return wheel
+        .readBytes(path)
+        .map(FileContentClassifier::decodeLatin1)
+        .filter(text -> text.indexOf(0) < 0)
+        .map(text -> text.lines().toList());
+  }
+
+  private static Optional<String> findAddedOrMovedLine(
+      List<String> publishedLines, List<String> rebuiltLines) {
+    Set<String> rebuiltLineSet = new HashSet<>(rebuiltLines);
+    Optional<String> addedLine =
+        publishedLines.stream()
+            .filter(line -> !line.isBlank() && !rebuiltLineSet.contains(line))
+            .findFirst();
+    return addedLine.isPresent() ? addedLine : findOutOfOrderLine(publishedLines, rebuiltLines);
+  }
+
+  private static Optional<String> findOutOfOrderLine(
+      List<String> publishedLines, List<String> rebuiltLines) {
+    int rebuiltIndex = 0;
+    for (String line : publishedLines) {
+      if (line.isBlank()) {
+        continue;
+      }
+      while (rebuiltIndex < rebuiltLines.size() && !rebuiltLines.get(rebuiltIndex).equals(line)) {
+        rebuiltIndex++;
+      }
+      if (rebuiltIndex++ == rebuiltLines.size()) {
+        return Optional.of(line);
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,362 @@
+package org.asaman.proof.check.rebuild;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.MachineCodeEquivalenceReport;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationMessageFormatter;
+import org.asaman.proof.result.VerificationResultCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+
+/// Rebuilds a wheel with compilers similar to the publisher's, until the rebuilt machine code is
+/// equivalent to the published code or no candidates remain.
+record MachineCodeReproducer(
+    PublishedToRebuiltWheelComparer comparer,
+    PublishedWheelRebuilder wheelRebuilder,
+    WheelBuildCallback buildCallback,
+    RustCrateVersionLimiter crateCutoffs,
+    ProgressListener listener) {
+  /// A callback that builds a wheel with the given build dependencies and settings.
+  interface WheelBuildCallback {
+    PublishedWheelRebuilder.RebuiltWheel build(RebuildRecipe recipe, Optional<Instant> crateCutoff)
+        throws InterruptedException;
+  }
+
+  /// The result of rebuilding a wheel with one compiler configuration.
+  ///
+  /// @param remark a note for the report on how much of the machine code matched
+  record CompilerAttempt(RebuildRecipe recipe, RebuildComparisonResult comparison, String remark) {}
+
+  /// Rebuilds the wheel with different compilers until one reproduces the published machine code.
+  /// If none does, the result reports the machine code as unverified.
+  ///
+  /// @param initialRecipe the build settings to start from
+  /// @param initialComparison how the wheel built with those settings differs from the published
+  ///   wheel
+  CompilerAttempt search(RebuildRecipe initialRecipe, RebuildComparisonResult initialComparison)
+      throws InterruptedException {
+    PublisherCompilerGuesser compilerGuesser =
+        PublisherCompilerGuesser.of(comparer.publishedWheel());
+    if (!LinuxTargetPlatform.LINUX_X86_64.isCurrent() || compilerGuesser.binaries().isEmpty()) {
+      return markUnproven(
+          initialRecipe,
+          initialComparison,
+          MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE,
+          false);
+    }
+    // Use the container image's compiler, unless the build already failed with it and fell back to
+    // a downloaded compiler.
+    boolean usesImageCompiler =
+        initialRecipe.root().isPresent() && initialRecipe.compilation().isEmpty();
+
+    List<CompilerAttempt> attempts = new ArrayList<>();
+    Optional<Problem> failure = Optional.empty();
+    try {
+      if (usesImageCompiler) {
+        tryCandidates(
+            compilerGuesser.guessSettingsForContainerImage(),
+            compilerGuesser,
+            initialRecipe,
+            attempts);
+      } else {
+        for (ToolchainSpec spec :
+            compilerGuesser.guessToolchains(wheelRebuilder.toolchainProvider()::listVersions)) {
+          if (attempts.stream().noneMatch(MachineCodeReproducer::cannotBeImproved)) {
+            tryCandidates(
+                prepareCandidateSettings(spec, compilerGuesser, initialRecipe, initialComparison),
+                compilerGuesser,
+                initialRecipe,
+                attempts);
+          }
+        }
+      }
+    } catch (AsamanException e) {
+      failure = Optional.of(e.problem());
+    }
+    boolean isTransient = failure.filter(Problem::isTransient).isPresent();
+    if (attempts.isEmpty()) {
+      return markUnproven(
+          initialRecipe,
+          initialComparison,
+          failure
+              .map(problem ->
+                  "failed to rebuild with the publisher's compiler: "
+                      + ProblemFormatter.oneLine(problem))
+              .orElse("unknown compiler: its machine code does not name GCC, Clang or rustc"),
+          isTransient);
+    }
+    CompilerAttempt closestAttempt =
+        cannotBeImproved(attempts.getLast())
+            ? attempts.getLast()
+            : Collections.min(
+                attempts, Comparator.comparingInt(MachineCodeReproducer::countMismatches));
+    CompilerAttempt attempt =
+        selectFinalResult(initialRecipe, initialComparison, closestAttempt, isTransient);
+    return new CompilerAttempt(
+        attempt.recipe(),
+        RustCrateVersionLimiter.reportMismatchedCrates(
+            attempt.comparison(),
+            findMismatchedCrates(compilerGuesser, closestAttempt),
+            comparer.publishedWheel()),
+        attempt.remark());
+  }
+
+  private List<RebuildCompilerSettings> prepareCandidateSettings(
+      ToolchainSpec spec,
+      PublisherCompilerGuesser compilerGuesser,
+      RebuildRecipe recipe,
+      RebuildComparisonResult baseline)
+      throws InterruptedException {
+    reportPhase("toolchain");
+    PinnedToolchain toolchain = wheelRebuilder.toolchainProvider().resolve(spec);
+    // Wheels that need the same toolchain share one download.
+    var _ = wheelRebuilder.toolchainProvider().install(toolchain);
+    // A project that bundles a library needs this machine's copy of that library to compile.
+    List<RebuildCompilerSettings> candidateSettings =
+        compilerGuesser.guessSettingsForToolchain(toolchain, recipe.pythonMinorVersion()).stream()
+            .map(settings ->
+                mayBundleLibrary(baseline)
+                    ? settings.withAdjustment(
+                        RebuildCompilerSettings.CompilerAdjustment.SYSTEM_LIBRARIES)
+                    : settings)
+            .toList();
+    // Try an explicit Cargo target first only for maturin: its GitHub Action passes one, and
+    // setuptools-rust does not.
+    return recipe.tools().stream().anyMatch(tool -> tool.name().equals("maturin"))
+        ? candidateSettings
+        : candidateSettings.reversed();
+  }
+
+  private void tryCandidates(
+      List<RebuildCompilerSettings> candidateSettings,
+      PublisherCompilerGuesser compilerGuesser,
+      RebuildRecipe recipe,
+      List<CompilerAttempt> attempts)
+      throws InterruptedException {
+    for (RebuildCompilerSettings settings : candidateSettings) {
+      CompilerAttempt attempt = trySettings(compilerGuesser, recipe, settings);
+      if (countMismatches(attempt) > 0 && hasDifferentLinkOrder(compilerGuesser, attempt)) {
+        CompilerAttempt relinkedAttempt =
+            trySettings(
+                compilerGuesser, recipe, settings.withLinkOrder(compilerGuesser.linkOrders()));
+        attempt =
+            countMismatches(relinkedAttempt) < countMismatches(attempt) ? relinkedAttempt : attempt;
+      }
+      attempts.add(attempt);
+      if (cannotBeImproved(attempt)) {
+        return;
+      }
+    }
+  }
+
+  /// Returns true if trying another compiler cannot bring the rebuild closer to the published
+  /// wheel.
+  private static boolean cannotBeImproved(CompilerAttempt attempt) {
+    // Each binary must either match already, or involve an external library that was not rebuilt.
+    return machineCodeReports(attempt.comparison())
+        .allMatch(report -> report.cause().isEmpty() || !report.libraries().isEmpty());
+  }
+
+  private CompilerAttempt trySettings(
+      PublisherCompilerGuesser compilerGuesser,
+      RebuildRecipe recipe,
+      RebuildCompilerSettings settings)
+      throws InterruptedException {
+    Optional<Instant> crateCutoff = crateCutoffs.uploadTime();
+    CompilerAttempt attempt = build(recipe, settings, crateCutoff);
+    if (!findMismatchedCrates(compilerGuesser, attempt).isEmpty()) {
+      CompilerAttempt olderCratesAttempt = build(recipe, settings, crateCutoffs.dayBeforeUpload());
+      if (findMismatchedCrates(compilerGuesser, olderCratesAttempt).isEmpty()) {
+        attempt = olderCratesAttempt;
+        crateCutoff = crateCutoffs.dayBeforeUpload();
+      }
+    }
+    return differsOnlyInData(attempt) && settings.parseToolchain().isPresent()
+        ? build(
+            recipe,
+            settings.withAdjustment(RebuildCompilerSettings.CompilerAdjustment.RED_HAT_START_UP),
+            crateCutoff)
+        : attempt;
+  }
+
+  private CompilerAttempt build(
+      RebuildRecipe recipe, RebuildCompilerSettings settings, Optional<Instant> crateCutoff)
+      throws InterruptedException {
+    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
+        buildCallback.build(recipe.withCompilerSettings(settings), crateCutoff);
+    return compare(
+        recipe.withCompilerSettings(
+            settings.withCrateVersionsOf(rebuiltWheel, crateCutoffs.cargoFiles())),
+        rebuiltWheel);
+  }
+
+  private List<String> findMismatchedCrates(
+      PublisherCompilerGuesser compilerGuesser, CompilerAttempt attempt) {
+    List<String> resolvedCrates = attempt.recipe().compilation().orElseThrow().crateVersions();
+    return resolvedCrates.isEmpty()
+        ? List.of()
+        : RustCrateVersionLimiter.findMismatchedCrates(
+            compilerGuesser.crateVersions(),
+            inspectRebuiltWheel(attempt).crateVersions(),
+            resolvedCrates);
+  }
+
+  private PublisherCompilerGuesser inspectRebuiltWheel(CompilerAttempt attempt) {
+    return PublisherCompilerGuesser.of(
+        comparer.publishedWheel().name(),
+        comparer.cache().verifiedPath(attempt.comparison().rebuiltWheel().digest()));
+  }
+
+  /// Returns true if the rebuild appears to link the same object files as the published wheel, but
+  /// in a different order.
+  private boolean hasDifferentLinkOrder(
+      PublisherCompilerGuesser compilerGuesser, CompilerAttempt attempt) {
+    return inspectRebuiltWheel(attempt).linkOrders().stream()
+        .anyMatch(rebuiltOrder ->
+            compilerGuesser.linkOrders().stream()
+                .anyMatch(publishedOrder ->
+                    !rebuiltOrder.equals(publishedOrder)
+                        && Set.copyOf(rebuiltOrder).equals(Set.copyOf(publishedOrder))));
+  }
+
+  /// Compares the machine code of an existing rebuild with the published wheel, without trying
+  /// other compilers.
+  CompilerAttempt checkExistingRebuild(RebuildRecipe recipe, RebuildComparisonResult comparison) {
+    return selectFinalResult(recipe, comparison, compare(recipe, comparison.rebuiltWheel()), false);
+  }
+
+  private CompilerAttempt compare(
+      RebuildRecipe recipe, PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
+    reportPhase("prove");
+    RebuildComparisonResult comparison = comparer.compareIncludingMachineCode(rebuiltWheel);
+    List<MachineCodeEquivalenceReport> reports = machineCodeReports(comparison).toList();
+    return new CompilerAttempt(
+        recipe,
+        comparison,
+        "with "
+            + recipe
+                .compilation()
+                .filter(settings -> settings.parseToolchain().isPresent())
+                .map(RebuildCompilerSettings::toolchain)
+                .orElse("the compiler of the image")
+            + ", "
+            + (reports.isEmpty()
+                ? "no functions were compared"
+                : MachineCodeEquivalenceReport.merge(reports).describe()));
+  }
+
+  private static CompilerAttempt selectFinalResult(
+      RebuildRecipe recipe,
+      RebuildComparisonResult baseline,
+      CompilerAttempt closestAttempt,
+      boolean isTransient) {
+    List<VerificationFinding> closestFindings = closestAttempt.comparison().findings();
+    // The whole wheel can pass if auditwheel in the container image bundled the same libraries as
+    // the publisher.
+    if ((baseline.matchLevel() == WheelMatchLevel.DIFFERS
+            && VerificationFinding.isProvenExceptBundledLibraries(closestFindings))
+        || closestAttempt.comparison().matchLevel().compareTo(WheelMatchLevel.EQUIVALENT) <= 0) {
+      return closestAttempt;
+    }
+    // Prefer the closest attempt if its result is better. The baseline may differ only because its
+    // compiler emits other imports and strings.
+    if (closestAttempt.comparison().matchLevel().compareTo(baseline.matchLevel()) < 0) {
+      return markUnproven(
+          closestAttempt.recipe(),
+          closestAttempt.comparison(),
+          closestAttempt.remark(),
+          isTransient);
+    }
+    Map<String, VerificationFinding> codeFindingsByMember =
+        closestFindings.stream()
+            .filter(finding -> finding.machineCodeReport().isPresent())
+            .collect(Collectors.toMap(VerificationFinding::path, finding -> finding));
+    List<VerificationFinding> findings =
+        baseline.findings().stream()
+            .map(finding ->
+                Optional.ofNullable(codeFindingsByMember.get(finding.path()))
+                    .map(detailedFinding ->
+                        finding.withMachineCodeReport(
+                            detailedFinding.machineCodeReport().orElseThrow(),
+                            detailedFinding.disassemblyDiffs()))
+                    .orElse(finding))
+            .toList();
+    String remarkSuffix =
+        closestFindings.getFirst().machineCodeReport().isPresent()
+            ? ""
+            : "; "
+                + closestFindings.getFirst().path()
+                + " "
+                + VerificationMessageFormatter.describeFinding(closestFindings.getFirst());
+    return markUnproven(
+        recipe,
+        baseline.withFindings(findings, List.of()),
+        closestAttempt.remark() + remarkSuffix,
+        isTransient);
+  }
+
+  private static CompilerAttempt markUnproven(
+      RebuildRecipe recipe, RebuildComparisonResult baseline, String reason, boolean isTransient) {
+    return new CompilerAttempt(
+        recipe,
+        baseline.withFindings(
+            baseline.findings(),
+            isTransient
+                ? List.of(VerificationResultCause.NOT_PROVEN, VerificationResultCause.NO_ANSWER)
+                : List.of(VerificationResultCause.NOT_PROVEN)),
+        reason);
+  }
+
+  private static boolean differsOnlyInData(CompilerAttempt attempt) {
+    return machineCodeReports(attempt.comparison())
+        .flatMap(report -> report.cause().stream())
+        .collect(Collectors.toSet())
+        .equals(Set.of(ElfEquivalenceResult.Cause.DATA));
+  }
+
+  /// Returns true if the comparison with a rebuild suggests that the published wheel bundles a
+  /// third-party native library.
+  private static boolean mayBundleLibrary(RebuildComparisonResult comparison) {
+    return comparison.findings().stream()
+        .map(VerificationFinding::type)
+        .anyMatch(Set.of(FindingType.MACHINE_CODE, FindingType.BUNDLED_LIBRARY)::contains);
+  }
+
+  private static int countMismatches(CompilerAttempt attempt) {
+    return machineCodeReports(attempt.comparison())
+        .filter(report -> report.cause().isPresent())
+        .mapToInt(report -> 1 + report.functions() - report.equal())
+        .sum();
+  }
+
+  private static Stream<MachineCodeEquivalenceReport> machineCodeReports(
+      RebuildComparisonResult comparison) {
+    return comparison.findings().stream().flatMap(finding -> finding.machineCodeReport().stream());
+  }
+
+  private void reportPhase(String name) {
+    listener.onEvent(
+        new ProgressEvent.Phase(comparer.publishedWheel().name().release().displayName(), name));
+  }
+}

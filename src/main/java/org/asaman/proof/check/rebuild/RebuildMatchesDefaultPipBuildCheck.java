@@ -1,0 +1,107 @@
+package org.asaman.proof.check.rebuild;
+
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+
+/// Checks that a rebuild with custom settings installs the same files as a plain `pip wheel` build.
+///
+/// asaman infers the custom settings from the published wheel. An attacker could therefore pick
+/// settings under which the build script includes code that a normal build omits.
+final class RebuildMatchesDefaultPipBuildCheck {
+  private RebuildMatchesDefaultPipBuildCheck() {}
+
+  /// Builds the project with default settings, and returns an informational finding for each
+  /// installed file that differs from `rebuild`.
+  ///
+  /// @param existingFindings the findings reported so far, used to avoid duplicates
+  static List<VerificationFinding> findDifferences(
+      WheelRebuildInputs context,
+      WheelRebuildAttempt rebuild,
+      List<VerificationFinding> existingFindings,
+      PublishedWheelRebuilder rebuilder)
+      throws InterruptedException {
+    RebuildRecipe recipe = rebuild.recipe();
+    PublisherBuildSettings publisherSettings = recipe.imitation();
+    if (publisherSettings.equals(publisherSettings.withInstallerDefaults())) {
+      return List.of();
+    }
+    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel = rebuild.comparison().rebuiltWheel();
+    DiskCacheStore cache = rebuilder.store();
+    try {
+
+      PublishedWheelRebuilder.RebuiltWheel defaultWheel =
+          (publisherSettings.switches().isEmpty() && publisherSettings.mypyc().isEmpty()
+                  ? publisherSettings.withInstallerDefaults()
+                  : publisherSettings.withInstallerDefaults().withoutRepair())
+              .build(
+                  rebuilder,
+                  context.source(),
+                  context.sdistListing(),
+                  recipe.pinBuildDependenciesByVersion(Instant.now()),
+                  context.crateVersionLimiter().uploadTime(),
+                  recipe.compilation());
+      Set<String> optionalExtensions = new HashSet<>();
+      if (publisherSettings.customizesExtensionModules()) {
+        Stream.of(rebuiltWheel, defaultWheel)
+            .forEach(wheel ->
+                optionalExtensions.addAll(
+                    WheelArchiveProperties.read(cache.verifiedPath(wheel.digest()))
+                        .machineCodePaths()));
+      }
+      return CachedWheelComparer.compare(
+              WheelName.parse(rebuiltWheel.fileName()),
+              rebuiltWheel.digest(),
+              defaultWheel,
+              context.comparer().source(),
+              cache)
+          .stream()
+          .filter(finding -> finding.type() != FindingType.SHARED_DESTINATION)
+          .filter(finding ->
+              finding.type() != FindingType.OTHER_COMPILER
+                  || existingFindings.stream()
+                      .noneMatch(existingFinding ->
+                          existingFinding.type() == finding.type()
+                              && existingFinding.path().equals(finding.path())))
+          // Ignore the presence of the project's optional extension modules, and the wheel tags
+          // that they change.
+          .filter(finding ->
+              !(optionalExtensions.contains(finding.path())
+                      && finding.existsInPublished() != finding.existsInReference())
+                  && !(publisherSettings.customizesExtensionModules()
+                      && finding.type() == FindingType.WHEEL_TAGS))
+          .map(finding ->
+              finding
+                  .withType(FindingType.OTHER_RECIPE)
+                  .withMessageDetail(Optional.empty())
+                  .withFingerprint(
+                      finding.fingerprint().filter(_ -> !finding.isUnprovenMachineCode()))
+                  .asNote())
+          .toList();
+    } catch (AsamanException e) {
+      if (e.problem().isTransient()) {
+        throw e;
+      }
+      return List.of(
+          VerificationFinding.of(FindingType.OTHER_RECIPE, rebuiltWheel.fileName())
+              .withMessageDetail(
+                  new VerificationFindingDetail.Remark(
+                      FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(e.problem()))))
+              .asNote());
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package org.asaman.proof.check.rebuild;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
+import org.asaman.proof.result.VerificationResultCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.recipe.HermeticRebuildSettings;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+
+/// Runs the final checks on the rebuild that best matches a published wheel, and creates the
+/// verification result.
+record RebuildVerificationResultFactory(
+    WheelRebuildInputs context,
+    WheelRebuildResultBuilder resultCollector,
+    RebuildInterpreterSelector interpreters,
+    boolean checksMachineCode,
+    ProgressListener listener) {
+  /// Returns the verification result for a wheel, based on the rebuild that matches it best.
+  ///
+  /// @param wheelFromIndex the index's copy of the wheel, if any, used to detect a modified local
+  ///   file
+  WheelVerificationResult verify(
+      Optional<PublishedWheelFile> wheelFromIndex,
+      PublishedWheelFile wheelToVerify,
+      WheelRebuildAttempt closestRebuild)
+      throws InterruptedException {
+    List<String> remarks = new ArrayList<>();
+    RebuildComparisonResult comparison = closestRebuild.comparison();
+    resultCollector.matchesIndex =
+        wheelFromIndex
+            .filter(indexWheel -> indexWheel.digest().equals(wheelToVerify.digest()))
+            .isPresent();
+    if (!resultCollector.matchesIndex) {
+      remarks.add(
+          WheelPublicationInfo.formatMismatchMessage(
+              wheelFromIndex.map(indexWheel -> indexWheel.digest().hash())));
+      comparison =
+          context.comparer().withPublishedWheel(wheelToVerify).compare(comparison.rebuiltWheel());
+    }
+    RebuildRecipe recipe = closestRebuild.recipe();
+    if (checksMachineCode
+        && recipe.hermetic().isEmpty()
+        && comparison.findings().stream().anyMatch(VerificationFinding::isUnprovenMachineCode)) {
+      MachineCodeReproducer.CompilerAttempt compilerAttempt =
+          verifyMachineCode(wheelToVerify, recipe, comparison);
+      recipe = compilerAttempt.recipe();
+      comparison = compilerAttempt.comparison();
+      if (comparison.causes().contains(VerificationResultCause.NOT_PROVEN)
+          && recipe.root().isEmpty()) {
+        PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(wheelToVerify);
+        resultCollector.suggestedImage = compilerGuesser.guessManylinuxImage();
+        resultCollector.unstableRustNote = compilerGuesser.describeUnstableRust();
+      }
+      remarks.addFirst(
+          resultCollector.unstableRustNote.map(reason -> reason + "; ").orElse("")
+              + compilerAttempt.remark());
+      recipe
+          .compilation()
+          .map(RebuildCompilerSettings::crateVersions)
+          .filter(crates -> !crates.isEmpty())
+          .ifPresent(crates ->
+              remarks.add(
+                  "the source has no Cargo.lock, so Cargo chose " + String.join(", ", crates)));
+    }
+    if (context.source().kind() == SourcePackage.Kind.COMMIT) {
+      comparison =
+          comparison.withFindings(
+              comparison.findings(), List.of(VerificationResultCause.FROM_COMMIT));
+    }
+    recipe.hermetic().map(HermeticRebuildSettings::describeToolchain).ifPresent(remarks::add);
+    if (!recipe.imitation().mypyc().isEmpty() || recipe.hermetic().isPresent()) {
+      comparison = comparison.withStrictMachineCodeCheck();
+    }
+    if (recipe.hermetic().isEmpty()) {
+      comparison =
+          enforcePinnedCompilers(comparison, remarks)
+              .withNotes(
+                  RebuildMatchesDefaultPipBuildCheck.findDifferences(
+                      context,
+                      closestRebuild,
+                      comparison.findings(),
+                      interpreters.findRebuilder(recipe.pythonMinorVersion()).orElseThrow()));
+    }
+    addClosingRemarks(wheelToVerify, closestRebuild, comparison, remarks);
+    boolean isEditedLocally =
+        !resultCollector.matchesIndex
+            && closestRebuild.comparison().matchLevel() == WheelMatchLevel.MATCH;
+    return resultCollector.createResult(
+        WheelToSdistComparisonResult.ofRebuild(
+            comparison.byteMatchStatus(),
+            comparison.findings(),
+            isEditedLocally ? List.of(VerificationResultCause.EDITED) : comparison.causes(),
+            remarks),
+        Optional.of(
+            new WheelRebuildAttempt(recipe, comparison, closestRebuild.omittedRequirements())));
+  }
+
+  private void addClosingRemarks(
+      PublishedWheelFile wheel,
+      WheelRebuildAttempt closestRebuild,
+      RebuildComparisonResult comparison,
+      List<String> remarks) {
+    wheel
+        .validationProblem()
+        .map(problem -> "the wheel is invalid: " + ProblemFormatter.oneLine(problem))
+        .ifPresent(remarks::add);
+    if (!closestRebuild.omittedRequirements().isEmpty()) {
+      String omittedRequirements = String.join(", ", closestRebuild.omittedRequirements());
+      remarks.add(
+          "rebuilt without "
+              + omittedRequirements
+              + ", which the build requirements exclude or no index has");
+    }
+    if (!comparison.hasSameFileName()) {
+      remarks.add("the rebuilt wheel is called " + comparison.rebuiltWheel().fileName());
+    }
+    if (comparison.similarity().compareTo(RebuildSimilarityLevel.SAME_CONTENT) > 0) {
+      int fileCount = wheel.properties().sha256ByPath().size();
+      long differingCount =
+          RebuildComparisonResult.selectFindingsForRanking(comparison.findings()).stream()
+              .filter(VerificationFinding::existsInPublished)
+              .count();
+      remarks.add(fileCount - differingCount + " of " + fileCount + " files are identical");
+    }
+    resultCollector
+        .buildDate
+        .filter(_ -> resultCollector.matchesIndex)
+        .flatMap(EstimatedWheelBuildDate::describeUncertainty)
+        .ifPresent(remarks::add);
+  }
+
+  /// Treats differing machine code as a failure if the project pins its compilers for this wheel's
+  /// Python and platform. With the same compilers, the rebuild should have produced the same code.
+  private RebuildComparisonResult enforcePinnedCompilers(
+      RebuildComparisonResult comparison, List<String> remarks) {
+    Optional<VerificationFinding> machineCodeFinding =
+        comparison.findings().stream()
+            .filter(VerificationFinding::isUnprovenMachineCode)
+            .findFirst();
+    Optional<MultiTargetBuildLock> lock =
+        machineCodeFinding
+            .flatMap(_ ->
+                new NativeDependencyScanner(context.source(), context.comparer().cache())
+                    .readProjectLock())
+            .filter(projectLock -> projectLock.first().hermeticToolchain().isPresent());
+    if (lock.isEmpty()) {
+      return comparison;
+    }
+    remarks.add("the source locks its compilers only for another Python or platform");
+    if (!LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
+      return comparison;
+    }
+    // Use the rebuilt wheel's tags, because an uploader could retag the published wheel to evade
+    // this check.
+    WheelName rebuiltName = WheelName.parse(comparison.rebuiltWheel().fileName());
+    return lock.get().locks().stream()
+            .allMatch(targetLock ->
+                HermeticBuildDetector.findCandidateSettings(
+                        targetLock, rebuiltName, true, Optional.empty())
+                    .isEmpty())
+        ? comparison.withNotes(
+            List.of(
+                VerificationFinding.of(
+                        FindingType.NOT_CHECKED, machineCodeFinding.orElseThrow().path())
+                    .withMessageDetail(
+                        new VerificationFindingDetail.Remark(
+                            "this hermetic release has no pins for its Python"))
+                    .asNote()))
+        : comparison.withStrictMachineCodeCheck();
+  }
+
+  private MachineCodeReproducer.CompilerAttempt verifyMachineCode(
+      PublishedWheelFile wheel, RebuildRecipe recipe, RebuildComparisonResult comparison)
+      throws InterruptedException {
+    PublishedWheelRebuilder rebuilder =
+        interpreters.findRebuilder(recipe.pythonMinorVersion()).orElseThrow();
+    MachineCodeReproducer compilerFinder =
+        new MachineCodeReproducer(
+            context.comparer().withPublishedWheel(wheel),
+            rebuilder,
+            (candidateRecipe, crateCutoff) ->
+                candidateRecipe
+                    .imitation()
+                    .build(
+                        rebuilder,
+                        context.source(),
+                        context.sdistListing(),
+                        candidateRecipe.pinBuildDependenciesByHash(
+                            Path.of(wheel.name().fileName())),
+                        crateCutoff,
+                        candidateRecipe.compilation()),
+            context.crateVersionLimiter(),
+            listener);
+    return resultCollector.wheelToVerify instanceof WheelToVerify.ByRecipe
+            && recipe.compilation().isPresent()
+        ? compilerFinder.checkExistingRebuild(recipe, comparison)
+        : compilerFinder.search(recipe, comparison);
+  }
+}

@@ -1,0 +1,464 @@
+package org.asaman.proof.check.rebuild;
+
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
+import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.wheel.CanonicalWheel;
+import org.asaman.proof.check.rebuild.WheelBuildSettingsGuesser.BuildSettingsGuess;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.recipe.HermeticRebuildSettings;
+import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings;
+import org.asaman.proof.result.recipe.RebuildRecipe;
+
+/// Searches for the Python version, build dependencies and settings that best reproduce a published
+/// wheel.
+///
+/// @param pathsNotFromSdist the wheel's files that are already known to have no match in the sdist
+record WheelBuildSettingsFinder(
+    WheelRebuildInputs context,
+    WheelRebuildResultBuilder resultBuilder,
+    PerReleaseRebuildCache releaseCache,
+    Set<String> pathsNotFromSdist,
+    RebuildInterpreterSelector interpreters,
+    int maxAttempts,
+    boolean checksMachineCode,
+    ProgressListener listener) {
+  /// The search gives up after this many consecutive builds that come no closer to the published
+  /// wheel.
+  private static final int MAX_ATTEMPTS_WITHOUT_PROGRESS = 12;
+
+  /// Rebuilds a wheel once with the build settings from a user-supplied file, and compares the
+  /// result with the published wheel.
+  WheelRebuildAttempt rebuildFromSettingsFile(WheelToVerify.ByRecipe request)
+      throws InterruptedException {
+    RebuildRecipe recipe = request.recipe();
+    resultBuilder.attemptCount = 1;
+    listener.onEvent(new ProgressEvent.Phase(request.release().displayName(), "recipe"));
+    if (recipe.hermetic().isPresent()) {
+      return new WheelRebuildAttempt(
+          recipe,
+          context.comparer().compare(context.build(interpreters.preferredRebuilder(), request)),
+          List.of());
+    }
+    PublishedWheelRebuilder rebuilder =
+        interpreters
+            .findRebuilder(recipe.pythonMinorVersion())
+            .orElseThrow(() ->
+                RebuildInterpreterSelector.missingInterpreterError(
+                    "Python " + recipe.pythonMinorVersion(),
+                    request.file() + " requires this version, which was not found",
+                    Hint.of("install it, or pass its path with `--python`")));
+    Optional<String> rootfsDigest = rebuilder.rootfs().map(rootfs -> rootfs.digest().toString());
+    if (!recipe.root().equals(rootfsDigest)) {
+      throw AsamanException.badFile(
+          request.file(),
+          recipe
+              .root()
+              .map(digest ->
+                  Message.of("this rebuild requires a specific root file system")
+                      .withDetail("expected: " + digest)
+                      .withHints(Hint.of("pass the image of the recorded build with `--root`")))
+              .orElse(
+                  Message.of(
+                      "the recorded build used no root file system image",
+                      Hint.of("remove `--root`"))));
+    }
+    return new WheelRebuildAttempt(
+        recipe, context.comparer().compare(context.build(rebuilder, request)), List.of());
+  }
+
+  WheelRebuildAttempt findClosestRebuild() throws InterruptedException {
+    PublishedWheelFile wheel = context.comparer().publishedWheel();
+    DistributionFile sdist = context.publishedFiles().sdist();
+
+    Optional<Long> canonicalTime =
+        CanonicalWheel.findCanonicalTimestamp(
+            wheel.file(), wheel.file().resolveSibling("canonical"));
+    NativeDependencyScanner sourceScanner =
+        new NativeDependencyScanner(context.source(), context.comparer().cache());
+    // Use only the lock's cutoff date and version constraints for Python packages, so that a lock
+    // inside the sdist cannot add a build dependency.
+    Optional<BuildLock> lock =
+        sourceScanner
+            .readProjectLock()
+            .map(projectLock -> HermeticBuildDetector.selectTargetLock(projectLock, wheel.name()));
+    EstimatedWheelBuildDate date = estimateBuildDate(wheel, sdist, lock, canonicalTime);
+    resultBuilder.buildDate = Optional.of(date);
+    // Apply the pinned toolchain even if the wheel does not look like asaman's output, because the
+    // uploader controls the archive format.
+    List<HermeticRebuildSettings> hermeticSettings =
+        lock.map(targetLock ->
+                HermeticBuildDetector.findCandidateSettings(
+                    targetLock, wheel.name(), wheel.properties().hasMachineCode(), canonicalTime))
+            .orElse(List.of());
+    if (!hermeticSettings.isEmpty()) {
+      InstallerBuildSettings buildConstraints =
+          lock.orElseThrow()
+              .projectEntry()
+              .installer()
+              .filterByKind(InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES);
+      return searchWithPinnedCompilers(
+          hermeticSettings, context.source().with(buildConstraints), date.instant());
+    }
+
+    List<String> pythonVersions = selectPythonVersions(wheel, sdist, date);
+    WheelBuildSettingsGuesser guesser =
+        new WheelBuildSettingsGuesser(
+            wheel.name(),
+            wheel.properties(),
+            new PublisherUmaskGuesser(wheel.properties(), context.sdistListing()),
+            context.source(),
+            date,
+            context.publishedFiles().releaseHasNativeWheels(),
+            pythonVersions,
+            sourceScanner.findExtensionFlags(),
+            new Lazy<>(() ->
+                checksMachineCode
+                    ? PublisherCompilerGuesser.of(wheel)
+                        .findMypycSources(wheel.properties().sha256ByPath().keySet())
+                    : List.of()),
+            interpreters
+                .preferredRebuilder()
+                .rootfs()
+                .flatMap(rootfs -> rootfs.findProgram("auditwheel"))
+                .isPresent(),
+            canonicalTime,
+            resultBuilder.fetcher::findNewestSetuptoolsAt);
+    Optional<WheelRebuildAttempt> reusableRebuild = findReusableRebuild(pythonVersions);
+    if (reusableRebuild.isPresent()) {
+      return reusableRebuild.get();
+    }
+    WheelRebuildAttempt closestRebuild = searchWithCompilerFallback(wheel, guesser, pythonVersions);
+    if (checksMachineCode) {
+      closestRebuild = rebuildWithPublisherCython(closestRebuild);
+    }
+    releaseCache.rebuilds.add(closestRebuild);
+    return closestRebuild;
+  }
+
+  private EstimatedWheelBuildDate estimateBuildDate(
+      PublishedWheelFile wheel,
+      DistributionFile sdist,
+      Optional<BuildLock> lock,
+      Optional<Long> canonicalTime) {
+    return EstimatedWheelBuildDate.estimate(
+        interpreters
+            .preferredRebuilder()
+            .requestedCutoff()
+            .or(() ->
+                lock.filter(targetLock ->
+                        canonicalTime.isPresent() || targetLock.hermeticToolchain().isPresent())
+                    .flatMap(targetLock -> targetLock.projectEntry().cutoff())
+                    .map(ExcludeNewerCutoff::instant))
+            .or(() ->
+                canonicalTime.flatMap(time ->
+                    EstimatedWheelBuildDate.findAsamanReleaseDate(time, context.sdistListing())))
+            .or(() -> resultBuilder.uploadTime)
+            .or(resultBuilder::lockedTime),
+        wheel.properties(),
+        sdist,
+        context.sdistListing());
+  }
+
+  /// Returns the installed Python versions to try, most likely first. Throws if none can build the
+  /// wheel.
+  private List<String> selectPythonVersions(
+      PublishedWheelFile wheel, DistributionFile sdist, EstimatedWheelBuildDate date) {
+    Optional<String> requiresPython = sdist.requiresPython();
+    interpreters.requireCompatibleInterpreter(wheel.name());
+    List<String> pythonVersions =
+        interpreters.rankPythonVersions(date.instant(), requiresPython, wheel.name());
+    if (pythonVersions.isEmpty()) {
+      throw new AsamanException(
+          new Problem.UnresolvedBuildRequirements(
+              context.source().subject(),
+              List.of("the package requires Python " + requiresPython.orElse("")),
+              Hint.of("pass the path of a Python that the package supports with `--python`")));
+    }
+    return pythonVersions;
+  }
+
+  /// Returns the rebuild closest to the published wheel. If building with this machine's compiler
+  /// fails and machine code verification is enabled, retries with the publisher's compiler version.
+  private WheelRebuildAttempt searchWithCompilerFallback(
+      PublishedWheelFile wheel, WheelBuildSettingsGuesser guesser, List<String> pythonVersions)
+      throws InterruptedException {
+    try {
+      return searchGuesses(guesser, Optional.empty());
+    } catch (AsamanException e) {
+      // This machine may have no compiler, or one that is too old.
+      if (!checksMachineCode
+          || !(e.problem() instanceof Problem.BuildFailed)
+          || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
+        throw e;
+      }
+      PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(wheel);
+      resultBuilder.unstableRustNote = compilerGuesser.describeUnstableRust();
+      CondaToolchainProvider toolchainProvider =
+          interpreters.preferredRebuilder().toolchainProvider();
+      ToolchainSpec spec =
+          compilerGuesser.guessToolchains(toolchainProvider::listVersions).stream()
+              .findFirst()
+              .orElseThrow(() -> e);
+      resultBuilder.attemptCount = 0;
+      return searchGuesses(
+          guesser,
+          Optional.of(
+              compilerGuesser
+                  .guessSettingsForToolchain(
+                      toolchainProvider.resolve(spec), pythonVersions.getFirst())
+                  .getFirst()));
+    }
+  }
+
+  /// Builds the wheel with the project's pinned compilers, trying each candidate's settings until
+  /// one matches exactly. Returns the build closest to the published wheel.
+  ///
+  /// @param dependencyCutoff build dependencies released after this time are ignored
+  private WheelRebuildAttempt searchWithPinnedCompilers(
+      List<HermeticRebuildSettings> settingsToTry, SourcePackage source, Instant dependencyCutoff)
+      throws InterruptedException {
+    List<WheelRebuildAttempt> attempts = new ArrayList<>();
+    for (HermeticRebuildSettings settings : settingsToTry) {
+      listener.onEvent(
+          new ProgressEvent.Phase(
+              context.source().subject(), "recipe " + ++resultBuilder.attemptCount));
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel;
+      try {
+        rebuiltWheel =
+            settings.build(
+                interpreters.preferredRebuilder(),
+                source,
+                new ToolSelection.Resolved(List.of(), dependencyCutoff));
+      } catch (AsamanException e) {
+        if (attempts.isEmpty() || e.problem().isTransient()) {
+          throw e;
+        }
+        continue; // The build cannot satisfy this candidate's platform tag.
+      }
+      RebuildRecipe recipe =
+          createRecipe(
+              settings.parseToolchain().pythonVersion(),
+              dependencyCutoff,
+              rebuiltWheel,
+              PublisherBuildSettings.ofCanonicalBuild(settings.epoch()),
+              Optional.empty(),
+              Optional.of(settings));
+      attempts.add(
+          new WheelRebuildAttempt(recipe, context.comparer().compare(rebuiltWheel), List.of()));
+      if (attempts.getLast().comparison().similarity() == RebuildSimilarityLevel.IDENTICAL) {
+        break;
+      }
+    }
+    return Collections.min(
+        attempts,
+        Comparator.comparing(
+            WheelRebuildAttempt::comparison, RebuildComparisonResult.CLOSEST_FIRST));
+  }
+
+  /// Repeats `closestRebuild` with the publisher's Cython version, because each version generates
+  /// different C code. Returns the original rebuild if no Cython version needs changing or the new
+  /// build fails.
+  private WheelRebuildAttempt rebuildWithPublisherCython(WheelRebuildAttempt closestRebuild)
+      throws InterruptedException {
+    RebuildRecipe recipe = closestRebuild.recipe();
+    Optional<List<String>> buildRequirements =
+        PublisherCompilerGuesser.of(context.comparer().publishedWheel())
+            .pinPublisherCython(recipe.tools());
+    if (buildRequirements.isEmpty()) {
+      return closestRebuild;
+    }
+    BuildSettingsGuess guess =
+        new BuildSettingsGuess(
+            recipe.pythonMinorVersion(),
+            new ToolSelection.Resolved(buildRequirements.get(), recipe.asOf().orElseThrow()),
+            recipe.imitation());
+    try {
+      resultBuilder.attemptCount++;
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
+          context.build(
+              interpreters.findRebuilder(guess.pythonVersion()).orElseThrow(),
+              guess,
+              recipe.compilation());
+      return new WheelRebuildAttempt(
+          createRecipe(guess, rebuiltWheel, recipe.compilation()),
+          context.comparer().compare(rebuiltWheel),
+          closestRebuild.omittedRequirements());
+    } catch (AsamanException e) {
+      if (e.problem().isTransient()) {
+        throw e;
+      }
+      return closestRebuild;
+    }
+  }
+
+  /// Returns an earlier rebuild of the same sdist that matches the published wheel well enough to
+  /// skip building again.
+  private Optional<WheelRebuildAttempt> findReusableRebuild(List<String> pythonVersions) {
+    return releaseCache.rebuilds.stream()
+        .filter(cachedRebuild ->
+            cachedRebuild.recipe().sdist().sha256().equals(context.source().sdist().digest().hash())
+                && pythonVersions.contains(cachedRebuild.recipe().pythonMinorVersion()))
+        .map(cachedRebuild ->
+            new WheelRebuildAttempt(
+                cachedRebuild.recipe().withWheel(describePublishedWheel()),
+                context.comparer().compare(cachedRebuild.comparison().rebuiltWheel()),
+                cachedRebuild.omittedRequirements()))
+        .filter(rebuild ->
+            switch (rebuild.comparison().matchLevel()) {
+              case MATCH -> true;
+              case COMPILED -> rebuild.recipe().root().isEmpty();
+              default -> false;
+            })
+        .findFirst();
+  }
+
+  private RebuildRecipe.PublishedFile describePublishedWheel() {
+    PublishedWheelFile wheel = context.comparer().publishedWheel();
+    return new RebuildRecipe.PublishedFile(
+        wheel.name().fileName(),
+        wheel.digest().hash(),
+        context.publishedFiles().wheel().flatMap(file -> PackageIndexClient.publicUrl(file.url())));
+  }
+
+  /// Rebuilds the wheel with one guess of its build settings after another, and returns the rebuild
+  /// closest to the published wheel.
+  ///
+  /// @param compilerSettings the compiler to use, or empty for the default compiler
+  /// @throws AsamanException if no guess produces a wheel
+  private WheelRebuildAttempt searchGuesses(
+      WheelBuildSettingsGuesser guesser, Optional<RebuildCompilerSettings> compilerSettings)
+      throws InterruptedException {
+    SourcePackage source = context.source();
+    Optional<WheelRebuildAttempt> bestRebuild = Optional.empty();
+    int bestAttemptNumber = 0;
+    Optional<AsamanException> failure = Optional.empty();
+    Deque<BuildSettingsGuess> pendingGuesses =
+        new ArrayDeque<>(List.of(guesser.createInitialGuess()));
+    Optional<BuildSettingsGuess> metadataStyleGuess =
+        guesser.guessFromMetadataStyle().filter(_ -> maxAttempts > 1);
+    metadataStyleGuess.ifPresent(pendingGuesses::addFirst);
+    Set<BuildSettingsGuess> triedGuesses = new HashSet<>();
+    while (!pendingGuesses.isEmpty()
+        && resultBuilder.attemptCount < maxAttempts
+        && resultBuilder.attemptCount < bestAttemptNumber + MAX_ATTEMPTS_WITHOUT_PROGRESS) {
+      BuildSettingsGuess guess = pendingGuesses.remove();
+      if (!triedGuesses.add(guess)) {
+        continue;
+      }
+      resultBuilder.attemptCount++;
+      boolean isMetadataStyleGuess = metadataStyleGuess.equals(Optional.of(guess));
+      listener.onEvent(
+          new ProgressEvent.Phase(source.subject(), "recipe " + resultBuilder.attemptCount));
+      PublishedWheelRebuilder rebuilder =
+          interpreters.findRebuilder(guess.pythonVersion()).orElseThrow();
+      try {
+        RebuildComparisonResult comparison =
+            context.comparer().compare(context.build(rebuilder, guess, compilerSettings));
+        if (bestRebuild.isEmpty()
+            || RebuildComparisonResult.CLOSEST_FIRST.compare(
+                    comparison, bestRebuild.get().comparison())
+                < 0) {
+          // This rebuild is the closest so far, so derive new guesses from its remaining
+          // differences.
+          RebuildRecipe recipe = createRecipe(guess, comparison.rebuiltWheel(), compilerSettings);
+          bestRebuild =
+              Optional.of(
+                  new WheelRebuildAttempt(
+                      recipe, comparison, guesser.findOmittedRequirements(guess)));
+          bestAttemptNumber = resultBuilder.attemptCount;
+          pendingGuesses.clear();
+          if (!comparison.isRetryPointless(pathsNotFromSdist)) {
+            pendingGuesses.addAll(guesser.guessAfterComparison(guess, comparison));
+          }
+          if (isMetadataStyleGuess && !guesser.hasRightBuildDependencies(comparison)) {
+            pendingGuesses.addFirst(guesser.createInitialGuess());
+          }
+        }
+      } catch (AsamanException e) {
+        if (e.problem().isTransient()) {
+          throw e; // A transient error must not rule out a guess that may be correct.
+        }
+        if (bestRebuild.isEmpty() && failure.isEmpty() && !isMetadataStyleGuess) {
+          failure = Optional.of(e);
+          resultBuilder.suggestedOlderPython =
+              interpreters
+                  .suggestOlderPython(guesser.buildDate().instant())
+                  .filter(_ -> guesser.wheelName().isForAnyPlatform());
+          pendingGuesses.addAll(guesser.guessAfterFailure(guess, e.problem()));
+        }
+      }
+    }
+    return bestRebuild.orElseThrow(failure::get);
+  }
+
+  private RebuildRecipe createRecipe(
+      BuildSettingsGuess guess,
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
+      Optional<RebuildCompilerSettings> compilerSettings) {
+    String pythonVersion =
+        interpreters.findRebuilder(guess.pythonVersion()).orElseThrow().interpreter().version();
+    return createRecipe(
+        pythonVersion,
+        guess.buildDependencies().cutoff(),
+        rebuiltWheel,
+        guess.publisherSettings(),
+        compilerSettings,
+        Optional.empty());
+  }
+
+  private RebuildRecipe createRecipe(
+      String pythonVersion,
+      Instant dependencyCutoff,
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
+      PublisherBuildSettings publisherSettings,
+      Optional<RebuildCompilerSettings> compilerSettings,
+      Optional<HermeticRebuildSettings> hermeticSettings) {
+    SourcePackage source = context.source();
+    return new RebuildRecipe(
+        source.name().toString(),
+        source.version().toString(),
+        describePublishedWheel(),
+        new RebuildRecipe.PublishedFile(
+            source.sdist().fileName(), source.sdist().digest().hash(), source.sdist().url()),
+        pythonVersion,
+        Optional.of(dependencyCutoff),
+        rebuiltWheel.toolWheels().stream().map(RebuildRecipe.BuildDependencyWheel::of).toList(),
+        interpreters
+            .preferredRebuilder()
+            .rootfs()
+            .filter(_ -> hermeticSettings.isEmpty())
+            .map(rootfs -> rootfs.digest().toString()),
+        publisherSettings,
+        compilerSettings.map(
+            settings -> settings.withCrateVersionsOf(rebuiltWheel, source.cargo())),
+        hermeticSettings);
+  }
+}

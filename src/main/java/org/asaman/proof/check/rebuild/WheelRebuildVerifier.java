@@ -1,0 +1,233 @@
+package org.asaman.proof.check.rebuild;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
+import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.VerificationResultCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// Verifies a published wheel by rebuilding it from source and comparing the two wheels.
+///
+/// @param maxAttempts the number of build configurations to try per wheel; 0 disables rebuilding
+/// @param checksMachineCode whether to also verify machine code, using the publisher's compiler
+///   version
+public record WheelRebuildVerifier(
+    DiskCacheStore cache,
+    PublishedDistributionFetcher fetcher,
+    RebuildInterpreterSelector interpreters,
+    int maxAttempts,
+    boolean checksMachineCode,
+    ProgressListener listener) {
+
+  /// Returns a verifier for `--no-rebuild`, which looks each wheel up on the index and reports it
+  /// as not rebuilt.
+  public WheelRebuildVerifier withoutBuilds() {
+    return new WheelRebuildVerifier(cache, fetcher, interpreters, 0, false, listener);
+  }
+
+  /// Rebuilds a wheel from its sdist, and compares the rebuild with the original wheel.
+  ///
+  /// @param pathsNotInSdist the wheel's files that match no sdist file; used to give up early if a
+  ///   rebuild does not produce them either
+  public WheelVerificationResult rebuildAndCompare(
+      WheelToVerify wheelToVerify, PerReleaseRebuildCache releaseCache, Set<String> pathsNotInSdist)
+      throws InterruptedException {
+    return rebuildAndCompare(wheelToVerify, releaseCache, pathsNotInSdist, Optional.empty());
+  }
+
+  /// Rebuilds a wheel from a Git commit, and compares the rebuild with the original wheel.
+  public WheelVerificationResult rebuildAndCompare(
+      WheelToVerify wheelToVerify, SourcePackage commit) throws InterruptedException {
+    // The result omits the saved build settings (the recipe), because their format can only name an
+    // sdist as the source.
+    WheelVerificationResult result =
+        rebuildAndCompare(
+            wheelToVerify, new PerReleaseRebuildCache(), Set.of(), Optional.of(commit));
+    return result.withLocalRebuild(result.localRebuild().withoutRecipe());
+  }
+
+  private WheelVerificationResult rebuildAndCompare(
+      WheelToVerify wheelToVerify,
+      PerReleaseRebuildCache releaseCache,
+      Set<String> pathsNotInSdist,
+      Optional<SourcePackage> commit)
+      throws InterruptedException {
+    WheelRebuildResultBuilder resultBuilder = new WheelRebuildResultBuilder(wheelToVerify, fetcher);
+    try {
+      return rebuild(resultBuilder, releaseCache, pathsNotInSdist, commit);
+    } catch (AsamanException e) {
+      return resultBuilder.createFailureResult(e.problem());
+    } catch (OutOfMemoryError _) {
+      return resultBuilder.createFailureResult(
+          Problem.tooLarge(wheelToVerify.release().displayName()));
+    }
+  }
+
+  private WheelVerificationResult rebuild(
+      WheelRebuildResultBuilder resultBuilder,
+      PerReleaseRebuildCache releaseCache,
+      Set<String> pathsNotInSdist,
+      Optional<SourcePackage> commit)
+      throws InterruptedException {
+    WheelToVerify wheelToVerify = resultBuilder.wheelToVerify;
+    PublishedDistributionFetcher.WheelAndSdist files = fetcher.findWheelAndSdist(wheelToVerify);
+
+    resultBuilder.uploadTime = files.wheel().flatMap(DistributionFile::uploadTime);
+    if (maxAttempts == 0) {
+      return resultBuilder.createNotComparedResult(
+          VerificationResultCause.NOT_REBUILT,
+          false,
+          Message.of(
+              VerificationResultCause.NOT_REBUILT.description(),
+              Hint.of("run `asaman verify` without `--no-rebuild`")),
+          List.of());
+    }
+    SourcePackage source = commit.orElseGet(() -> fetchSdist(wheelToVerify, files));
+    SdistFileListing sdistListing =
+        releaseCache.sdistListings.computeIfAbsent(
+            source.sdist().digest(),
+            digest -> SdistFileListing.read(source.sdist().fileName(), digest, cache));
+    SdistPathsByHash sdist = SdistPathsByHash.of(sdistListing);
+    List<SdistFileTree> openSdists = new ArrayList<>();
+    Path tempDirectory = cache.createTempFolder("hosted");
+    try {
+      Optional<PublishedWheelFile> publishedWheel =
+          fetchPublishedWheel(wheelToVerify, files, tempDirectory);
+      resultBuilder.inspectedWheel =
+          wheelToVerify instanceof WheelToVerify.OnDisk(Path path, WheelName name, _)
+              ? Optional.of(
+                  PublishedWheelFile.copyFromCache(
+                      cache.putFile(path), name, tempDirectory.resolve("given"), cache))
+              : publishedWheel;
+      PublishedWheelFile referenceWheel =
+          publishedWheel.or(() -> resultBuilder.inspectedWheel).orElseThrow();
+      Lazy<StaticallyAnalyzedProject> project =
+          new Lazy<>(() -> {
+            openSdists.add(openSdist(source));
+            return StaticallyAnalyzedProject.analyze(
+                commit.isPresent()
+                    ? FileTreeWithRenamedPaths.ofSubdirectory(
+                        openSdists.getLast(),
+                        ArchiveMemberPaths.toDirectoryPath(source.config().directory()))
+                    : openSdists.getLast(),
+                wheelToVerify.release());
+          });
+      WheelRebuildInputs context =
+          new WheelRebuildInputs(
+              files,
+              source,
+              sdistListing,
+              new RustCrateVersionLimiter(
+                  source.cargo(),
+                  interpreters
+                      .preferredRebuilder()
+                      .requestedCutoff()
+                      .or(() -> resultBuilder.uploadTime)
+                      .or(resultBuilder::lockedTime)),
+              new PublishedToRebuiltWheelComparer(cache, referenceWheel, sdist, project));
+      WheelBuildSettingsFinder settingsFinder =
+          new WheelBuildSettingsFinder(
+              context,
+              resultBuilder,
+              releaseCache,
+              pathsNotInSdist,
+              interpreters,
+              maxAttempts,
+              checksMachineCode,
+              listener);
+      WheelRebuildAttempt closestRebuild =
+          wheelToVerify instanceof WheelToVerify.ByRecipe byRecipe
+              ? settingsFinder.rebuildFromSettingsFile(byRecipe)
+              : settingsFinder.findClosestRebuild();
+      WheelVerificationResult verificationResult =
+          new RebuildVerificationResultFactory(
+                  context, resultBuilder, interpreters, checksMachineCode, listener)
+              .verify(publishedWheel, resultBuilder.inspectedWheel.orElseThrow(), closestRebuild);
+      return markInconclusiveIfPythonTooNew(resultBuilder, closestRebuild, verificationResult);
+    } finally {
+      openSdists.forEach(SdistFileTree::close);
+      cache.deleteTempFolder(tempDirectory);
+    }
+  }
+
+  private SourcePackage fetchSdist(
+      WheelToVerify wheelToVerify, PublishedDistributionFetcher.WheelAndSdist files) {
+    ProjectName project = wheelToVerify.release().name();
+    return interpreters
+        .preferredRebuilder()
+        .fetchSdist(
+            new SdistFetchRequest.BuildTool(
+                new Release(
+                    project,
+                    files.sdist().version(project).orElse(wheelToVerify.release().version())),
+                List.of(),
+                ProjectConfig.NONE,
+                Optional.of(files.sdist())));
+  }
+
+  private Optional<PublishedWheelFile> fetchPublishedWheel(
+      WheelToVerify wheelToVerify,
+      PublishedDistributionFetcher.WheelAndSdist files,
+      Path tempDirectory) {
+    return files
+        .wheel()
+        .map(wheel ->
+            PublishedWheelFile.copyFromCache(
+                fetcher.download(wheelToVerify.release().name(), wheel),
+                WheelName.parse(wheel.filename()),
+                tempDirectory.resolve("hosted"),
+                cache));
+  }
+
+  private SdistFileTree openSdist(SourcePackage source) {
+    return SdistFileTree.read(
+        source.sdist().fileName(), cache.verifiedPath(source.sdist().digest()), cache);
+  }
+
+  /// Changes a mismatch to an inconclusive result if the installed Python was too new to run the
+  /// wheel's original build dependencies. The newer dependencies used instead may have caused the
+  /// mismatch.
+  private static WheelVerificationResult markInconclusiveIfPythonTooNew(
+      WheelRebuildResultBuilder resultBuilder,
+      WheelRebuildAttempt closestRebuild,
+      WheelVerificationResult verificationResult) {
+    boolean mayDifferDueToDependencies =
+        resultBuilder.matchesIndex
+            && verificationResult.matchLevel() == WheelMatchLevel.DIFFERS
+            && !closestRebuild.comparison().differsRegardlessOfDependencies();
+    return resultBuilder.suggestedOlderPython.isPresent() && mayDifferDueToDependencies
+        ? resultBuilder.createNotComparedResult(
+            VerificationResultCause.OLD_PYTHON,
+            false,
+            Message.of("its build dependencies fail on a Python as new as yours")
+                .withHints(
+                    WheelRebuildResultBuilder.suggestOlderPython(
+                        resultBuilder.suggestedOlderPython.get())),
+            List.of())
+        : verificationResult;
+  }
+}

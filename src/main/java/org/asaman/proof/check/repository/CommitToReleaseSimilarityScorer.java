@@ -1,0 +1,233 @@
+package org.asaman.proof.check.repository;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCommit;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.engine.source.git.GitCommitTree.Entry;
+import org.asaman.engine.source.git.GitCommitTree.Mode;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+
+/// Estimates how closely a Git commit matches a release, by comparing file paths and Git blob IDs.
+/// A high score is not proof of a match, so the best commit is compared in full afterwards.
+final class CommitToReleaseSimilarityScorer {
+  /// The score for a file with the same path and content in the commit and the release. A matching
+  /// path alone scores 1.
+  private static final int IDENTICAL_FILE_POINTS = 3;
+
+  /// The similarity of a commit to a release.
+  ///
+  /// @param points higher when more files match
+  /// @param extraEntryCount the number of files and directories that only the commit has; the lower
+  ///   count wins a tie
+  record Score(int points, int extraEntryCount) {
+    static final Score NONE = new Score(0, 0);
+    static final Comparator<Score> BEST_FIRST =
+        Comparator.comparingInt(Score::points).reversed().thenComparingInt(Score::extraEntryCount);
+
+    Score plus(Score other) {
+      return new Score(points + other.points, extraEntryCount + other.extraEntryCount);
+    }
+  }
+
+  /// A directory in the release's sdist or wheel.
+  private static final class ReleaseDirectory {
+    final Map<String, List<String>> blobIdsByName = new HashMap<>();
+    final Map<String, ReleaseDirectory> subdirectories = new HashMap<>();
+    final Map<String, Score> scoresByTreeId = new HashMap<>();
+  }
+
+  private final CachedGitClone gitClone;
+  private final Map<String, List<String>> blobIdsByPath = new HashMap<>();
+  private final GitProjectDirectoryFinder projectFinder;
+  private final FileTree releaseFiles;
+  private final ReleaseDirectory releaseRoot = new ReleaseDirectory();
+  private int fileCount;
+
+  /// Indexes the release's files by path and Git blob ID.
+  ///
+  /// @param sampleObjectId any object ID from the repository, to tell whether it uses SHA-1 or
+  ///   SHA-256
+  CommitToReleaseSimilarityScorer(
+      CachedGitClone gitClone,
+      Release release,
+      SdistOrWheelWithGitBlobIds releaseFiles,
+      String sampleObjectId) {
+    this.gitClone = gitClone;
+    this.releaseFiles = releaseFiles.files();
+    this.projectFinder = new GitProjectDirectoryFinder(release, releaseFiles);
+    releaseFiles
+        .blobIds(sampleObjectId)
+        .forEach((path, blobId) ->
+            blobIdsByPath.put(
+                path,
+                Stream.concat(
+                        Stream.of(blobId),
+                        releaseFiles.computeBlobIdWithLf(path, sampleObjectId).stream())
+                    .toList()));
+    blobIdsByPath.forEach((path, blobIds) -> {
+      if (path.equals("PKG-INFO") || path.contains(".egg-info/") || path.contains(".dist-info/")) {
+        return;
+      }
+      List<String> pathSegments = List.of(path.split("/", -1));
+      ReleaseDirectory directory = releaseRoot;
+      for (String name : pathSegments.subList(0, pathSegments.size() - 1)) {
+        directory = directory.subdirectories.computeIfAbsent(name, _ -> new ReleaseDirectory());
+      }
+      directory.blobIdsByName.put(pathSegments.getLast(), blobIds);
+      fileCount++;
+    });
+  }
+
+  /// Returns the directory in the commit that best matches the root of the release archive.
+  String findReleaseRoot(GitCommit commit) {
+    List<String> projectDirectories =
+        projectFinder.findProjectDirectories(gitClone.openTree(commit, Optional.empty()));
+    for (String commonRoot : List.of("", "src")) {
+      if (isPlausibleReleaseRoot(projectDirectories, commonRoot)
+          && score(commit, commonRoot).points() >= 0.9 * IDENTICAL_FILE_POINTS * fileCount) {
+        return commonRoot;
+      }
+    }
+    SortedMap<String, Integer> pointsByDirectory = new TreeMap<>(Map.of("", 0));
+    gitClone
+        .openTree(commit, Optional.empty())
+        .walk(
+            "",
+            entry -> {
+              String path = entry.path();
+              int slashIndex = -1;
+              do {
+                List<String> blobIds = blobIdsByPath.get(path.substring(slashIndex + 1));
+                if (blobIds != null) {
+                  pointsByDirectory.merge(
+                      path.substring(0, Math.max(0, slashIndex)),
+                      blobIds.contains(entry.id()) ? IDENTICAL_FILE_POINTS : 1,
+                      Integer::sum);
+                }
+                slashIndex = path.indexOf('/', slashIndex + 1);
+              } while (slashIndex >= 0);
+            });
+    projectDirectories.forEach(directory -> pointsByDirectory.putIfAbsent(directory, 0));
+    pointsByDirectory
+        .keySet()
+        .removeIf(rootPath -> !isPlausibleReleaseRoot(projectDirectories, rootPath));
+    return Collections.max(pointsByDirectory.entrySet(), Map.Entry.comparingByValue()).getKey();
+  }
+
+  /// Returns true if the commit may contain the released project, judging by its build
+  /// configuration and the paths of its `.py` files.
+  boolean mayContainProject(GitCommit commit) {
+    GitCommitTree tree = gitClone.openTree(commit, Optional.empty());
+    String directory = ArchiveMemberPaths.toDirectoryPath(findReleaseRoot(commit));
+    // Any `setup.py` counts, because it could compute the project's name. Generic files such as a
+    // README do not count.
+    List<String> paths = new ArrayList<>();
+    tree.walk("", entry -> paths.add(entry.path()));
+    return !projectFinder.findProjectDirectories(tree).isEmpty()
+        || paths.stream().map(ArchiveMemberPaths::fileName).anyMatch("setup.py"::equals)
+        || blobIdsByPath.keySet().stream()
+            .anyMatch(path -> path.endsWith(".py") && tree.findEntry(directory + path).isPresent());
+  }
+
+  /// Returns true if the release archive could have been created from the repository directory
+  /// `rootPath`.
+  ///
+  /// @param projectDirectories the directories whose build configuration declares the project's
+  ///   name
+  private boolean isPlausibleReleaseRoot(List<String> projectDirectories, String rootPath) {
+    // The root must be within a project directory. For a Cargo workspace, it may also be above one.
+    String rootPrefix = ArchiveMemberPaths.toDirectoryPath(rootPath);
+    return projectDirectories.isEmpty()
+        || projectDirectories.stream()
+            .map(ArchiveMemberPaths::toDirectoryPath)
+            .anyMatch(directory ->
+                rootPrefix.startsWith(directory)
+                    || (directory.startsWith(rootPrefix)
+                        && releaseFiles.hasFile(
+                            directory.substring(rootPrefix.length()) + "Cargo.toml")));
+  }
+
+  /// Returns the directory in the commit from which to build the project.
+  ///
+  /// @param rootPath the directory in the commit that corresponds to the root of the release
+  ///   archive
+  String findProjectDirectory(GitCommit commit, String rootPath) {
+    Optional<String> declaringDirectory =
+        projectFinder.findProjectDirectories(gitClone.openTree(commit, Optional.empty())).stream()
+            .max(
+                Comparator.comparing(
+                        (String directory) -> isPlausibleReleaseRoot(List.of(directory), rootPath))
+                    .thenComparingInt(directory -> score(commit, directory).points()));
+    if (declaringDirectory.isPresent()) {
+      return declaringDirectory.get();
+    }
+    // No directory declares the project's name, so search upwards for any build configuration.
+    for (String directory = rootPath;
+        ;
+        directory = directory.substring(0, Math.max(0, directory.lastIndexOf('/')))) {
+      if (findTreeId(commit, directory)
+          .map(gitClone::readTree)
+          .filter(entries ->
+              StaticallyAnalyzedProject.PROJECT_FILE_NAMES.stream().anyMatch(entries::containsKey))
+          .isPresent()) {
+        return directory;
+      }
+      if (directory.isEmpty()) {
+        return rootPath;
+      }
+    }
+  }
+
+  Score score(GitCommit commit, String rootPath) {
+    return findTreeId(commit, rootPath)
+        .map(treeId -> score(releaseRoot, treeId))
+        .orElse(Score.NONE);
+  }
+
+  private Score score(ReleaseDirectory directory, String treeId) {
+    // Cache the score of each Git tree, because most directories are unchanged between commits.
+    Score score = directory.scoresByTreeId.get(treeId);
+    if (score == null) {
+      score = Score.NONE;
+      for (Entry entry : gitClone.readTree(treeId).values()) {
+        ReleaseDirectory subdirectory = directory.subdirectories.get(entry.path());
+        List<String> blobIds = directory.blobIdsByName.get(entry.path());
+        score =
+            score.plus(
+                subdirectory != null && entry.mode() == Mode.FOLDER
+                    ? score(subdirectory, entry.id())
+                    : blobIds == null
+                        ? new Score(0, 1)
+                        : new Score(blobIds.contains(entry.id()) ? IDENTICAL_FILE_POINTS : 1, 0));
+      }
+      directory.scoresByTreeId.put(treeId, score);
+    }
+    return score;
+  }
+
+  private Optional<String> findTreeId(GitCommit commit, String path) {
+    Optional<String> treeId = Optional.of(commit.treeId());
+    for (String name : path.isEmpty() ? new String[0] : path.split("/", -1)) {
+      treeId =
+          treeId
+              .map(id -> gitClone.readTree(id).get(name))
+              .filter(entry -> entry.mode() == Mode.FOLDER)
+              .map(Entry::id);
+    }
+    return treeId;
+  }
+}

@@ -1,0 +1,161 @@
+package org.asaman.proof.check.rules;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.python.PythonToken;
+import org.asaman.formats.python.PythonTokenizer;
+import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.result.FileExecutionRisk;
+
+/// Accepts a file that the build generates from a template, such as `__config__.py` from
+/// `__config__.py.in`. Placeholders may be replaced only with simple values, so that they cannot
+/// inject code.
+final class AllowTemplateGeneratedFileRule implements HarmlessDifferenceRule {
+  private static final int MAX_FILE_BYTES = 256 << 10;
+  private static final int MAX_TEMPLATE_CANDIDATES = 5;
+  private static final Pattern PLACEHOLDER_PATTERN = Pattern.compile("@\\w+@|\\$\\{\\w+}");
+  private static final Pattern SINGLE_WORD_PATTERN =
+      Pattern.compile("(?:[\\w.+/\\\\-]|\\$\\{\\w+}){0,200}");
+  private static final Pattern SINGLE_LINE_PATTERN = Pattern.compile("\\P{Cc}*");
+
+  /// Python identifiers that can run or load code from a string. A template that uses one is
+  /// rejected, because a substituted string could become code.
+  private static final Set<String> CODE_EXECUTION_IDENTIFIERS =
+      Set.of(
+          "exec",
+          "eval",
+          "__import__",
+          "importlib",
+          "runpy",
+          "subprocess",
+          "system",
+          "popen",
+          "ctypes",
+          "pickle",
+          "__path__");
+
+  @Override
+  public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
+    return findSourcePath(trees, path).isPresent();
+  }
+
+  @Override
+  public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
+    boolean isPythonFile = path.endsWith(".py");
+    String templateFileName = ArchiveMemberPaths.fileName(path) + ".in";
+    List<String> templatePaths =
+        trees.sourcePathsByFileName.get().getOrDefault(templateFileName, List.of());
+    if (templatePaths.isEmpty()
+        || !trees.published.hasFile(path)
+        || !(isPythonFile
+            ? !FileExecutionRisk.runsAtPythonStartup(path)
+            : FileExecutionRisk.of(path) == FileExecutionRisk.DATA)
+        || !(trees.project().predictedContents().isIncomplete()
+            || trees.project().buildScripts().referencesPathSegment(templateFileName))
+        || trees.findSourcePath(path).isPresent()
+        || !trees.isInProjectPackage(path)
+        || trees.shadowsModuleOrPackage(path)) {
+      return Optional.empty();
+    }
+    // The template for a Python module must be in the module's directory, or outside every package.
+    return Stream.concat(
+            trees.findSourcePath(path + ".in").stream(),
+            templatePaths.stream()
+                .limit(MAX_TEMPLATE_CANDIDATES)
+                .filter(templatePath ->
+                    AllowCopiedSourceFileRule.isProductionSourceFile(templatePath)
+                        && !(isPythonFile
+                            && trees
+                                .project()
+                                .predictedContents()
+                                .isSourcePathInPackage(templatePath))))
+        .filter(templatePath ->
+            readText(trees.project().files(), templatePath)
+                .flatMap(templateText ->
+                    readText(trees.published, path)
+                        .filter(text ->
+                            isPythonFile
+                                ? matchesPythonTemplate(templateText, text)
+                                : matchesTemplate(templateText, text, SINGLE_WORD_PATTERN)))
+                .isPresent())
+        .findFirst();
+  }
+
+  private static Optional<String> readText(FileTree tree, String path) {
+    return tree.readBytes(path, MAX_FILE_BYTES).map(FileContentClassifier::decodeLatin1WithLf);
+  }
+
+  private static boolean matchesPythonTemplate(String template, String text) {
+    if (!matchesTemplate(template, text, SINGLE_LINE_PATTERN)) {
+      return false;
+    }
+    try {
+      List<PythonToken> templateTokens = PythonTokenizer.tokenize(template);
+      Iterator<PythonToken> publishedTokens = PythonTokenizer.tokenize(text).iterator();
+      int tokenIndex = 0;
+      while (tokenIndex < templateTokens.size() && publishedTokens.hasNext()) {
+        PythonToken token = templateTokens.get(tokenIndex);
+        boolean isUnquotedPlaceholder =
+            token.is("@")
+                && tokenIndex + 2 < templateTokens.size()
+                && templateTokens.get(tokenIndex + 2).is("@");
+        if (!(isUnquotedPlaceholder
+            ? isLiteral(publishedTokens.next())
+            : matchesTemplateToken(token, publishedTokens.next()))) {
+          return false;
+        }
+        tokenIndex += isUnquotedPlaceholder ? 3 : 1;
+      }
+      return tokenIndex == templateTokens.size();
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
+  private static boolean isLiteral(PythonToken token) {
+    return token.kind() == PythonToken.Kind.STRING
+        || (token.kind() == PythonToken.Kind.NUMBER && token.text().matches("\\d+(\\.\\d+)?"))
+        || Stream.of("True", "False", "None").anyMatch(token::is);
+  }
+
+  private static boolean matchesTemplateToken(
+      PythonToken templateToken, PythonToken publishedToken) {
+    return templateToken.kind() == PythonToken.Kind.STRING
+        ? publishedToken.kind() == PythonToken.Kind.STRING
+            && matchesTemplate(
+                templateToken.text(), publishedToken.text(), Pattern.compile("(?s).*"))
+        : templateToken.equals(publishedToken)
+            && !CODE_EXECUTION_IDENTIFIERS.contains(templateToken.text());
+  }
+
+  /// Returns true if `text` equals the template with each placeholder replaced by a value that
+  /// matches `valuePattern`.
+  private static boolean matchesTemplate(String template, String text, Pattern valuePattern) {
+    String[] literalSegments = PLACEHOLDER_PATTERN.split(template, -1);
+    int offset = literalSegments[0].length();
+    if (!text.startsWith(literalSegments[0])) {
+      return false;
+    }
+    for (int i = 1; i < literalSegments.length; i++) {
+      // Do not backtrack: a value ends at the first occurrence of the text that follows its
+      // placeholder.
+      int valueEnd =
+          i == literalSegments.length - 1
+              ? text.length() - literalSegments[i].length()
+              : text.indexOf(literalSegments[i], offset);
+      if (valueEnd < offset
+          || !text.startsWith(literalSegments[i], valueEnd)
+          || !valuePattern.matcher(text).region(offset, valueEnd).matches()) {
+        return false;
+      }
+      offset = valueEnd + literalSegments[i].length();
+    }
+    return offset == text.length();
+  }
+}

@@ -1,0 +1,144 @@
+package org.asaman.proof.check.update;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.FindingFingerprint;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
+
+/// Detects risky behavior that an update adds to a package, such as a new dependency or code that
+/// runs at startup. The findings call for a review, but do not prove an attack.
+public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
+  private static final int MAX_PREVIOUS_WHEELS = 3;
+
+  /// Returns a finding for each risky behavior that `wheel` has and the previous release lacks.
+  ///
+  /// @param previousRelease the release that the project used before the update
+  /// @param previousWheels supplies the wheels of that release
+  public List<VerificationFinding> findNewCapabilities(
+      WheelToVerify.Published wheel,
+      Release previousRelease,
+      Supplier<List<WheelToVerify.Published>> previousWheels) {
+    List<VerificationFinding> findings = new ArrayList<>();
+    BiConsumer<String, RiskyWheelCapabilities.Ability> addFinding =
+        (member, capability) ->
+            findings.add(createFinding(wheel.release(), member, capability.words(), capability));
+    Consumer<String> addReleaseFinding =
+        description -> addFinding.accept("", new RiskyWheelCapabilities.Ability(description, ""));
+    try {
+      List<WheelToVerify.Published> closestWheels =
+          previousWheels.get().stream()
+              .sorted(
+                  Comparator.comparing((WheelToVerify.Published previousWheel) ->
+                          isPure(previousWheel) != isPure(wheel))
+                      .thenComparing(previousWheel ->
+                          Collections.disjoint(previousWheel.name().tags(), wheel.name().tags())))
+              .limit(MAX_PREVIOUS_WHEELS)
+              .toList();
+      if (closestWheels.isEmpty()) {
+        addReleaseFinding.accept(
+            "could not be compared with "
+                + previousRelease.version()
+                + ", of which the index has no wheel");
+      } else if (closestWheels.stream()
+          .noneMatch(previousWheel -> previousWheel.sha256().equals(wheel.sha256()))) {
+        scanCapabilities(wheel)
+            .findAddedSince(closestWheels.stream().map(this::scanCapabilities).toList())
+            .forEach(entry -> addFinding.accept(entry.getKey(), entry.getValue()));
+        if (closestWheels.getFirst().source().isPresent() && wheel.source().isEmpty()) {
+          addReleaseFinding.accept(
+              "has no source distribution, but " + previousRelease.version() + " had one");
+        }
+        describeAttestationChange(
+                fetcher.findWheelFile(wheel), fetcher.findWheelFile(closestWheels.getFirst()))
+            .ifPresent(addReleaseFinding);
+      }
+    } catch (AsamanException e) {
+      String prefix = "could not be compared with " + previousRelease.version() + ": ";
+      findings.add(
+          createFinding(
+              wheel.release(),
+              "",
+              prefix + ProblemFormatter.oneLine(e.problem()),
+              new RiskyWheelCapabilities.Ability(
+                  prefix + DownloadErrorMessageNormalizer.normalize(e.problem()), "")));
+    }
+    Set<List<?>> seenKeys = new HashSet<>();
+    return findings.stream()
+        .filter(finding -> seenKeys.add(List.of(finding.path(), finding.messageDetail())))
+        .toList();
+  }
+
+  /// Creates a finding for a risky capability that a package update adds.
+  ///
+  /// @param description the text shown to the user
+  /// @param capability hashed to recognize the same finding in later runs
+  private static VerificationFinding createFinding(
+      Release release,
+      String pathInWheel,
+      String description,
+      RiskyWheelCapabilities.Ability capability) {
+    return VerificationFinding.of(FindingType.NEW_IN_UPDATE, pathInWheel)
+        .withMessageDetail(
+            new VerificationFindingDetail.NewCapability(
+                FindingCollector.sanitizeDetail(description)))
+        .withFingerprint(
+            new FindingFingerprint(
+                pathInWheel.isEmpty()
+                    ? "the release"
+                    : pathInWheel.replaceFirst("^[^/]+(\\.dist-info/)", "$1"),
+                Digest.ofUtf8(release + "\n" + capability).hash(),
+                ""));
+  }
+
+  private static boolean isPure(WheelToVerify.Published wheel) {
+    return wheel.name().isForAnyPlatform();
+  }
+
+  private RiskyWheelCapabilities scanCapabilities(WheelToVerify.Published wheel) {
+    try (WheelFileTree files =
+        new WheelFileTree(
+            wheel.filename(), fetcher.store().verifiedPath(fetcher.download(wheel)))) {
+      return RiskyWheelCapabilities.of(wheel.name(), files);
+    }
+  }
+
+  private Optional<String> describeAttestationChange(
+      DistributionFile currentFile, DistributionFile previousFile) {
+    return fetcher
+        .index()
+        .fetchPublisher(previousFile)
+        .flatMap(previousPublisher -> {
+          Optional<String> publisher = fetcher.index().fetchPublisher(currentFile);
+          return publisher.isEmpty()
+              ? Optional.of(
+                  "has no attestation that could be read; the release before had one of "
+                      + previousPublisher)
+              : publisher
+                  .filter(name -> !name.equals(previousPublisher))
+                  .map(name ->
+                      "has an attestation of another publisher: "
+                          + name
+                          + ", not "
+                          + previousPublisher);
+        });
+  }
+}

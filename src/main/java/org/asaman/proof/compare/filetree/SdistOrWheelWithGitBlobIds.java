@@ -1,0 +1,150 @@
+package org.asaman.proof.compare.filetree;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.apache.commons.io.function.Uncheck;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.source.git.GitBlobId;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+
+/// The files of an sdist or wheel, together with the blob ID that Git would assign to each file.
+/// The archive is read on demand, so it must stay on disk until this object is closed.
+public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
+  private final String fileName;
+  private final FileTree files;
+  private final Runnable closeAction;
+  private final Map<Integer, BlobIdIndex> indexesByIdLength = new ConcurrentHashMap<>();
+
+  private record BlobIdIndex(SortedMap<String, String> idsByPath, Map<String, String> pathsById) {}
+
+  private SdistOrWheelWithGitBlobIds(String fileName, FileTree files, Runnable closeAction) {
+    this.fileName = fileName;
+    this.files = files;
+    this.closeAction = closeAction;
+  }
+
+  /// Opens the archive as a wheel if `fileName` ends in `.whl`, and as an sdist otherwise.
+  ///
+  /// @throws AsamanException if the archive is malformed or too large
+  public static SdistOrWheelWithGitBlobIds read(
+      String fileName, Path archive, DiskCacheStore tempFileStore) {
+    if (fileName.endsWith(".whl")) {
+      WheelFileTree wheel = new WheelFileTree(fileName, archive);
+      return new SdistOrWheelWithGitBlobIds(fileName, wheel, wheel::close);
+    }
+    SdistFileTree sdist = SdistFileTree.read(fileName, archive, tempFileStore);
+    return new SdistOrWheelWithGitBlobIds(fileName, sdist, sdist::close);
+  }
+
+  private BlobIdIndex getOrBuildIndex(String sampleObjectId) {
+    return indexesByIdLength.computeIfAbsent(
+        sampleObjectId.length(), _ -> buildIndex(sampleObjectId));
+  }
+
+  private BlobIdIndex buildIndex(String sampleObjectId) {
+    Map<FileContentFingerprint, String> idsByFingerprint = new HashMap<>();
+    if (files instanceof SdistFileTree sdist) {
+      sdist.forEachFile((path, in) ->
+          idsByFingerprint.put(
+              files.fingerprint(path),
+              GitBlobId.compute(sampleObjectId, files.fingerprint(path).size(), in)));
+    } else {
+      for (String path : files.paths()) {
+        try (InputStream in = files.open(path)) {
+          idsByFingerprint.put(
+              files.fingerprint(path),
+              GitBlobId.compute(sampleObjectId, files.fingerprint(path).size(), in));
+        } catch (IOException e) {
+          throw AsamanException.unreadable(fileName, e);
+        }
+      }
+    }
+    BlobIdIndex index = new BlobIdIndex(new TreeMap<>(), new HashMap<>());
+    files
+        .paths()
+        .forEach(path ->
+            index
+                .idsByPath()
+                .put(path, Objects.requireNonNull(idsByFingerprint.get(files.fingerprint(path)))));
+    index.idsByPath().forEach((path, blobId) -> index.pathsById().putIfAbsent(blobId, path));
+    return index;
+  }
+
+  public String fileName() {
+    return fileName;
+  }
+
+  /// Returns the archive's files, as either a [WheelFileTree] or an [SdistFileTree].
+  public FileTree files() {
+    return files;
+  }
+
+  public boolean isWheel() {
+    return files instanceof WheelFileTree;
+  }
+
+  /// Returns the Git blob ID of each file, keyed by path.
+  ///
+  /// @param sampleObjectId any object ID from the repository. Its length selects SHA-1 or SHA-256
+  public SortedMap<String, String> blobIds(String sampleObjectId) {
+    return Collections.unmodifiableSortedMap(getOrBuildIndex(sampleObjectId).idsByPath());
+  }
+
+  /// Returns the Git blob ID that a text file has after CRLF is converted to LF, as Git does when
+  /// committing on Windows. Returns empty if the file is binary or has no CRLF.
+  ///
+  /// @param sampleObjectId any object ID from the repository; its length selects SHA-1 or SHA-256
+  public Optional<String> computeBlobIdWithLf(String path, String sampleObjectId) {
+    FileContentFingerprint fingerprint = files.fingerprint(path);
+    if (fingerprint.normalizedSha256().equals(fingerprint.sha256())) {
+      return Optional.empty();
+    }
+    byte[] normalizedContent =
+        FileContentClassifier.decodeLatin1WithLf(files.readBytes(path).orElse(new byte[0]))
+            .getBytes(ISO_8859_1);
+    return Optional.of(
+        Uncheck.get(() ->
+            GitBlobId.compute(
+                sampleObjectId,
+                normalizedContent.length,
+                new ByteArrayInputStream(normalizedContent))));
+  }
+
+  /// Parses the headers of the sdist's `PKG-INFO` or the wheel's `METADATA`.
+  public PackageMetadataHeaders parseMetadata() {
+    return PackageMetadataHeaders.parse(readMetadataBytes());
+  }
+
+  public byte[] readMetadataBytes() {
+    String metadataPathRegex = isWheel() ? "[^/]+\\.dist-info/METADATA" : "PKG-INFO";
+    return files.paths().stream()
+        .filter(Pattern.compile(metadataPathRegex).asMatchPredicate())
+        .findFirst()
+        .flatMap(files::readBytes)
+        .orElse(new byte[0]);
+  }
+
+  /// Returns the path of an archive member that has the given Git blob ID, if any.
+  Optional<String> findPathByBlobId(String blobId) {
+    return Optional.ofNullable(getOrBuildIndex(blobId).pathsById().get(blobId));
+  }
+
+  @Override
+  public void close() {
+    closeAction.run();
+  }
+}

@@ -1,0 +1,45 @@
+package org.asaman.proof.input;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.stress.WheelReproducibilityResult;
+
+/// The wheels that `asaman sync` built or downloaded for one lock or requirements file.
+///
+/// @param input the parsed file, which also names the package indexes to use
+public record WheelsFromAsamanSync(
+    BuildRequest buildRequest,
+    InterpreterFilteredRequirements input,
+    List<LocallyBuiltWheel> builtWheels,
+    List<OnlyBinaryWheel> publishedWheels) {
+  /// A wheel that `asaman sync` builds from source.
+  ///
+  /// @param rebuildResult the result of comparing the wheel with a rebuild; empty if no rebuild has
+  ///   run yet
+  /// @param hintsIfModified the advice to print if the wheel was modified
+  public record LocallyBuiltWheel(
+      WheelRebuildRequest rebuildRequest,
+      Optional<WheelReproducibilityResult> rebuildResult,
+      List<Hint> hintsIfModified) {}
+
+  /// A published wheel that is used instead of a local build because of `only-binary`.
+  ///
+  /// @param isNamedInSettings true if `only-binary` is set for this package in the project's
+  ///   settings, and not merely recorded in asaman's lock file
+  /// @param canRebuild false if the wheel is compiled for another CPU architecture; its files are
+  ///   then only compared with the sdist
+  public record OnlyBinaryWheel(
+      RequirementLine line,
+      Path file,
+      WheelName name,
+      String sha256,
+      boolean isNamedInSettings,
+      boolean canRebuild) {}
+}

@@ -1,0 +1,32 @@
+package org.asaman.proof.result;
+
+/// A detail quoted in the one-line description of a finding, such as an added line. The text is
+/// untrusted.
+public sealed interface VerificationFindingDetail {
+  String text();
+
+  /// The first line that is in the published file but not in the expected file.
+  record AddedLine(String text) implements VerificationFindingDetail {}
+
+  /// The path of a second file that a finding's message mentions, such as the sdist file that a
+  /// wheel file was copied from.
+  record RelatedFilePath(String text) implements VerificationFindingDetail {}
+
+  /// A requirement, entry point or setting that differs between the published package and its
+  /// source.
+  record ChangedDeclaration(String text) implements VerificationFindingDetail {}
+
+  /// Describes something that the published file can do but the rebuilt file or previous release
+  /// cannot, such as loading an additional library.
+  record NewCapability(String text) implements VerificationFindingDetail {}
+
+  /// The name of a trusted builder whose rebuild produced a different file.
+  record BuilderName(String text) implements VerificationFindingDetail {}
+
+  /// The name of the rule that judged a difference harmless, such as `version-file` for a generated
+  /// `_version.py`.
+  record HarmlessDifferenceRuleName(String text) implements VerificationFindingDetail {}
+
+  /// A free-text explanation, such as the reason why a file could not be checked.
+  record Remark(String text) implements VerificationFindingDetail {}
+}

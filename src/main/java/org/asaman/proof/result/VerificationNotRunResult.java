@@ -1,0 +1,29 @@
+package org.asaman.proof.result;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.problem.Message;
+
+/// The result of a verification check that did not run, because the check was not requested or not
+/// possible.
+///
+/// @param causes the reasons that prevented the check, such as a missing sdist
+public record VerificationNotRunResult(
+    String summary,
+    List<VerificationResultCause> causes,
+    List<String> remarks,
+    List<VerificationFinding> findings,
+    Optional<Message> explanation)
+    implements WheelToSdistComparisonResult, SdistToCommitComparisonResult {
+  public VerificationNotRunResult(
+      String summary,
+      List<VerificationResultCause> causes,
+      List<String> remarks,
+      List<VerificationFinding> findings) {
+    this(summary, causes, remarks, findings, Optional.empty());
+  }
+
+  public VerificationNotRunResult(String reason) {
+    this(reason, List.of(), List.of(), List.of());
+  }
+}

@@ -1,0 +1,44 @@
+package org.asaman.proof.result.policy;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
+import org.asaman.proof.result.WheelVerificationResult;
+
+/// The verification result of a wheel, with the policy's pass or fail decisions.
+///
+/// @param wheelDecision the decision on the comparison of the wheel with the sdist
+/// @param repositoryDecision the decision on the comparison of the sdist with the commit; empty if
+///   not required or not run
+public record WheelVerificationVerdict(
+    WheelVerificationResult result,
+    VerificationPolicyDecision<WheelToSdistComparisonResult> wheelDecision,
+    Optional<VerificationPolicyDecision<GitRepositoryCheckResult>> repositoryDecision) {
+  public Stream<VerificationPolicyDecision<?>> decisions() {
+    return Stream.concat(Stream.of(wheelDecision), repositoryDecision.stream());
+  }
+
+  public boolean fails() {
+    return decisions().anyMatch(VerificationPolicyDecision::fails);
+  }
+
+  /// Returns the single decision that reports show for this wheel. A failing decision takes
+  /// precedence.
+  public VerificationPolicyDecision<?> overallDecision() {
+    return repositoryDecision.isPresent()
+            && !wheelDecision.fails()
+            && (fails() || wheelDecision.status() == PolicyDecisionStatus.PASSES)
+        ? repositoryDecision.get()
+        : wheelDecision;
+  }
+
+  /// Returns each accepted violation of this wheel, paired with the matching entry in the file of
+  /// accepted findings.
+  public Stream<Map.Entry<VerificationPolicyViolation, AcceptedFinding>> acceptedViolations() {
+    return decisions()
+        .flatMap(decision -> decision.violations().acceptedViolations().entrySet().stream());
+  }
+}

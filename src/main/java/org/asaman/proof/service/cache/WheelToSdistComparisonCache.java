@@ -1,0 +1,65 @@
+package org.asaman.proof.service.cache;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.digest.Digest;
+import org.asaman.proof.input.WheelToVerify;
+import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.QuickVerificationResult;
+import org.asaman.proof.result.json.VerificationFindingJson;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Caches the results of `asaman verify --quick`, which compares a wheel with its sdist without
+/// building.
+public record WheelToSdistComparisonCache(DiskCacheStore store, String asamanVersion) {
+  private record CacheEntry(
+      List<VerificationFindingJson> findings,
+      List<VerificationFindingJson> notes,
+      boolean machineCode,
+      boolean openPlan,
+      Optional<String> buildHook,
+      int files,
+      String origins) {
+    QuickVerificationResult toResult() {
+      return new QuickVerificationResult(
+          VerificationFindingJson.toFindings(List.of(findings, notes)),
+          new CompactListOfWheelFileOrigins(origins, files),
+          machineCode,
+          openPlan,
+          buildHook);
+    }
+  }
+
+  public Optional<QuickVerificationResult> find(WheelToVerify.Published wheel) {
+    return store
+        .findValue(createCacheKey(wheel))
+        .map(bytes -> JsonMapper.shared().readValue(bytes, CacheEntry.class).toResult());
+  }
+
+  /// Caches the result, and returns an equivalent copy that is compressed to use less memory.
+  public QuickVerificationResult put(
+      WheelToVerify.Published wheel, QuickVerificationResult result) {
+    CacheEntry entry =
+        new CacheEntry(
+            VerificationFindingJson.fromFindings(result.findingsWithoutNotes()),
+            VerificationFindingJson.fromFindings(result.notes()),
+            result.hasMachineCode(),
+            result.hasDynamicFileList(),
+            result.buildHook(),
+            result.memberSources().size(),
+            CompactListOfWheelFileOrigins.compress(result.memberSources()));
+    store.putValue(createCacheKey(wheel), JsonMapper.shared().writeValueAsBytes(entry));
+    return entry.toResult();
+  }
+
+  private Digest createCacheKey(WheelToVerify.Published wheel) {
+    // A result depends only on the wheel, the sdist and the version of asaman's comparison rules.
+    return Digest.ofLines(
+        "contents by rules " + FindingType.RULES_VERSION,
+        asamanVersion,
+        wheel.filename(),
+        wheel.sha256(),
+        wheel.source().orElse(""));
+  }
+}
