@@ -361,8 +361,8 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
         Message.of(messagePrefix + argument + "'").withHints(corrections).withHints(helpHint));
   }
 
-  /// Returns a hint for a user who typed a pip or uv command or option that asaman lacks. For
-  /// example, the hint for `install` suggests `asaman sync`.
+  /// Returns a hint about what to use in place of an unsupported command or option. For example,
+  /// the hint for `install` suggests `asaman sync`.
   private static Optional<Hint> findReplacementHint(
       String unknownName, Set<String> supportedNames) {
     return Optional.ofNullable(

@@ -42,8 +42,8 @@ public final class Main {
     }
   }
 
-  /// Returns the command-line arguments, undoing the Windows launcher's URL encoding if it was
-  /// applied.
+  /// Decodes the command-line arguments, which asaman's Windows launcher URL-encodes to preserve
+  /// non-ASCII characters.
   private static String[] decodeArguments(String[] rawArguments) {
     // The Windows launcher URL-encodes arguments, because Java would lose characters outside the
     // system code page.

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// Formats the report lines that say what each local wheel was verified against, such as the
-/// project's lock file.
+/// Formats the report lines that say where the inputs for rebuilding the user's wheels came from,
+/// such as the project's lock file.
 final class BuildInputOriginFormatter {
   private BuildInputOriginFormatter() {}
 

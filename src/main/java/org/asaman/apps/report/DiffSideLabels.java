@@ -3,10 +3,10 @@ package org.asaman.apps.report;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// The names that a report uses for the two sides of a diff.
+/// The labels for the two sides of a diff in a report.
 ///
-/// @param checked the file that is being verified
-/// @param reference the file that it is compared with
+/// @param checked the label of the content being verified, such as `published`
+/// @param reference the label of the expected content, such as `source`
 record DiffSideLabels(String checked, String reference) {
   private static final String OWN_WHEEL = "your wheel";
   static final DiffSideLabels PUBLISHED_AND_SOURCE = new DiffSideLabels("published", "source");
@@ -19,8 +19,8 @@ record DiffSideLabels(String checked, String reference) {
     return new DiffSideLabels(checked, newReference);
   }
 
-  /// Returns the labels for the two sides of a finding's diff, such as `installed` and `expected`
-  /// for a file that was modified after installation.
+  /// Returns these diff labels, adjusted to the type of `finding`. For example, a file that was
+  /// modified after installation gets the labels `installed` and `expected`.
   DiffSideLabels forFinding(VerificationFinding finding) {
     return switch (finding.type()) {
       case CHANGED_SINCE_ACCEPTED -> withReference("accepted");
@@ -38,8 +38,9 @@ record DiffSideLabels(String checked, String reference) {
     };
   }
 
-  /// Returns the `checked` or the `reference` label, padded on the left so that both labels have
-  /// the same width.
+  /// Returns the label of one side of the diff, right-aligned with the other side's label.
+  ///
+  /// @param isCheckedSide true for the content being verified, false for the expected content
   String formatAligned(boolean isCheckedSide) {
     String label = isCheckedSide ? checked : reference;
     return " ".repeat(Math.max(checked.length(), reference.length()) - label.length()) + label;

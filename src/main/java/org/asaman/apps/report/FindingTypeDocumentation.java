@@ -8,10 +8,10 @@ import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The explanation and advice for one type of verification finding. Reports embed this text,
-/// because the manual has no stable URL to link to.
+/// The documentation of one type of verification finding, as shown in reports and in
+/// `docs/rules.md`.
 ///
-/// The text comes from `rules.json`, which is also the source of `docs/rules.md`.
+/// @param group the heading under which `docs/rules.md` lists this type
 record FindingTypeDocumentation(String group, String meaning, String example, String advice) {
   private static final class LazyHolder {
     static final Map<String, FindingTypeDocumentation> DOCUMENTATION_BY_ID =
@@ -21,6 +21,8 @@ record FindingTypeDocumentation(String group, String meaning, String example, St
   }
 
   static String readRulesJson() {
+    // Reports embed this text, because the manual has no stable URL to link to. `docs/rules.md` is
+    // generated from the same file.
     return ClasspathResources.text("apps/report/rules.json");
   }
 

@@ -12,8 +12,8 @@ import org.asaman.proof.evidence.SharedHtmlStylesheet;
 /// Renders a report as a self-contained HTML page. The page embeds the report's JSON and the
 /// JavaScript that displays it.
 public final class HtmlReportFormatter {
-  /// Matches the characters to escape in JSON embedded in HTML: markup characters could close the
-  /// enclosing element, and non-ASCII characters depend on the encoding.
+  /// Matches the characters to escape when embedding JSON in HTML. A `<` could start a closing tag,
+  /// and non-ASCII text could be decoded with the wrong charset.
   private static final Pattern HTML_UNSAFE_CHARACTERS = Pattern.compile("[^\\x00-~]|[<>&]");
 
   /// The JavaScript files to embed in the page, in dependency order.

@@ -11,8 +11,7 @@ import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LineLocation;
 
-/// Resolves the file and line that a SARIF result points to. GitHub displays a result only if it
-/// names a real path (not a symbolic link) inside the repository.
+/// Chooses the file and line at which GitHub code scanning shows a SARIF result.
 ///
 /// @param root the repository root, or the working directory if there is no repository
 /// @param fallbackLocation the location for results that have no file in the repository
@@ -49,15 +48,17 @@ record SarifLocationResolver(Path root, FileLocation fallbackLocation) {
   }
 
   private static Optional<FileLocation> locateInRepository(Path root, Path file, int line) {
+    // GitHub displays a result only for a real path (not a symbolic link) inside the repository.
     return Optional.of(PathCanonicalizer.of(file))
         .filter(path -> path.startsWith(root) && Files.isRegularFile(path))
         .map(path -> root.toUri().relativize(path.toUri()).toASCIIString().replace(":", "%3A"))
         .map(uri -> new FileLocation(uri, line));
   }
 
-  /// Lists the entries of `directory` that could serve as the default location of a SARIF result.
-  /// Excludes `.git` and `.sarif` files, such as the report being written.
+  /// Lists the files in `directory` that a SARIF result can point to when the result has no file of
+  /// its own.
   private static List<Path> listFallbackFiles(Path directory) {
+    // Exclude the `.git` entry, and SARIF reports such as the one being written.
     return ExceptionTranslator.tryRead(() -> DirectoryLister.list(directory))
         .orElse(List.of())
         .stream()

@@ -3,8 +3,8 @@ package org.asaman.apps.report;
 import java.util.function.Consumer;
 import org.asaman.formats.problem.Hint;
 
-/// The callbacks that print a text report. Each callback must escape its input, which may come from
-/// a malicious package.
+/// The callbacks that print a text report. Each callback must escape control characters, because
+/// the text may come from a malicious package.
 ///
 /// @param prose prints a sentence, wrapped to `width` columns
 /// @param verbatim prints a line quoted from a file, without wrapping

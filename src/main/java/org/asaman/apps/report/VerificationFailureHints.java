@@ -20,10 +20,9 @@ import org.asaman.proof.result.recipe.BuildInputOrigin;
 
 /// The hints that a report prints after the verification failures.
 ///
-/// @param fixes the rebuilds and settings that might resolve a failure
-/// @param ruleIds the IDs of the sections of `docs/rules.md` that explain the failures, most severe
-///   first
-/// @param canAccept whether `--accept` can waive at least one failure
+/// @param fixes suggested next steps, such as adding a repository URL to the settings
+/// @param ruleIds the sections of `docs/rules.md` that explain the failures, most severe first
+/// @param canAccept true if the user can accept at least one failure with `--accept`
 record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, boolean canAccept) {
   static final Hint ACCEPT_HINT =
       Hint.of("to accept a reviewed finding, run `asaman verify` again with `--accept`");

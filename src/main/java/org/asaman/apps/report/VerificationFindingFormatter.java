@@ -30,8 +30,8 @@ final class VerificationFindingFormatter {
     return formatFileName(finding) + " " + VerificationMessageFormatter.describeFinding(finding);
   }
 
-  /// Returns a short excerpt of a differing file. Diff lines start with the side that they come
-  /// from, as in `published | import os`.
+  /// Returns a short excerpt of the file that `finding` is about. If the excerpt is a diff, each
+  /// line starts with one of the `labels`, as in `published | import os`.
   static List<String> formatPreview(
       VerificationFinding finding, DiffSideLabels labels, int maxLines) {
     List<DiffPreviewSelector.Line> lines = DiffPreviewSelector.selectLines(finding, maxLines);
@@ -105,8 +105,8 @@ final class VerificationFindingFormatter {
         + (codeFileCount == 0 ? "" : ", " + codeFileCount + " with code");
   }
 
-  /// Returns the risk level of the most dangerous file among the findings. For example, a `.pth`
-  /// file outranks a data file.
+  /// Returns the risk level of the most dangerous file among the findings. A file that runs
+  /// whenever Python starts has the highest risk.
   static FileExecutionRisk findHighestRisk(List<VerificationFinding> findings) {
     // Default to `CODE`, because a failure that names no file could involve executable code.
     return findings.stream()

@@ -12,8 +12,8 @@ import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// Suggests fixes for verification failures that `--accept` cannot waive, such as a quarantined
-/// package.
+/// Suggests fixes for verification failures that the user cannot accept with `--accept`, such as a
+/// package that PyPI has quarantined.
 public final class VerificationFixSuggester {
   private VerificationFixSuggester() {}
 
@@ -31,8 +31,9 @@ public final class VerificationFixSuggester {
         .toList();
   }
 
-  /// Returns the cause and the fix for a failure that the user must not ignore, such as a
-  /// quarantined package. Returns empty for other failures.
+  /// Returns a message that tells the user how to fix the failure of these wheels, such as removing
+  /// a package that PyPI has quarantined. Returns empty if the user may choose to tolerate the
+  /// failure instead.
   static Optional<Message> findRequiredFix(WheelsWithSameFindings group) {
     WheelVerificationResult wheel = group.firstResult();
     boolean isNonPackage = VerificationResultCounts.isNonPackageFailure(wheel);

@@ -105,10 +105,10 @@ public final class VerificationJsonFormatter {
 
   /// The JSON form of a wheel's findings that the user has not accepted.
   ///
-  /// @param members the archive members that differ from the rebuilt wheel
-  /// @param contents the files whose contents do not match the sdist, as found by `verify --quick`
+  /// @param members the files that differ from the rebuilt wheel
+  /// @param contents the files that differ from the sdist, as found by `verify --quick`
   /// @param repository the files that differ from the git repository
-  /// @param acceptable whether the user can accept any of the findings with `--accept`
+  /// @param acceptable true if the user can accept at least one finding with `--accept`
   record UnacceptedFindingsJson(
       List<String> members, List<String> contents, List<String> repository, boolean acceptable) {
     static UnacceptedFindingsJson of(WheelVerificationVerdict wheel) {

@@ -14,8 +14,8 @@ import org.asaman.proof.result.VerificationFinding;
 /// Formats a verification report as Markdown, for a CI job summary or pull request comment.
 /// Untrusted text is always formatted as code, so that it cannot inject links, mentions or HTML.
 public final class VerificationMarkdownFormatter {
-  /// The report length after which no more failures are added, because GitHub drops job summaries
-  /// over 1 MiB.
+  /// Once the report has this many characters, the remaining failures are left out. This keeps the
+  /// report well below GitHub's limit of 1 MiB for a job summary.
   private static final int SOFT_LIMIT_CHARS = 100_000;
 
   private static final int MAX_WHEELS = 40;

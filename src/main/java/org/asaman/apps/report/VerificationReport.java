@@ -67,14 +67,13 @@ public record VerificationReport(
         obsoleteAllowEntries);
   }
 
-  /// Returns the summary lines and their hints as one list of strings, for the JSON, Markdown and
-  /// SARIF reports.
+  /// Returns the report's summary lines, followed by one line for each hint to the user.
   public List<String> summaryWithHints() {
     return Stream.concat(summaryLines.stream(), summaryHints.stream().map(Hint::oneLine)).toList();
   }
 
-  /// Returns the failures to list in the report. Wheels of the same release share one entry where
-  /// possible.
+  /// Returns the failures to list in the report, combining the wheels of a release into one entry
+  /// if they have the same result.
   List<WheelsWithSameFindings> mergeFailuresByRelease() {
     // Omit the releases without an sdist if a single summary line already lists them.
     boolean hasMissingSdistSummary = formatMissingSdistSummary().isPresent();
@@ -105,9 +104,9 @@ public record VerificationReport(
         .filter(_ -> names.size() > 1);
   }
 
-  /// Returns true if the run checked several wheels of this wheel's release. A report must then
-  /// show the file name to tell the wheels apart.
+  /// Returns true if the report covers another wheel with the same package name and version.
   boolean hasOtherWheelsInRelease(DistributionFileId wheel) {
+    // A report must then show the file name to tell the wheels apart.
     return !wheel.filename().isEmpty()
         && counts.byRelease().getOrDefault(wheel.displayName(), 0L) > 1;
   }
@@ -163,7 +162,7 @@ public record VerificationReport(
         .toList();
   }
 
-  /// The `--verbose` details of comparing one wheel or sdist with its source.
+  /// A section of the `--verbose` report that shows how one wheel or sdist differs from its source.
   record ComparisonDetail(
       String title,
       String filename,

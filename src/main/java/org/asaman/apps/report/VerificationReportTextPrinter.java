@@ -140,8 +140,7 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
     }
   }
 
-  /// Prints the most serious differing files of a failed wheel, followed by the number of files not
-  /// shown.
+  /// Prints the group's most severe findings, followed by a count of the rest.
   private void printFindings(WheelsWithSameFindings group) {
     List<VerificationFinding> findings = group.findings();
     List<List<VerificationFinding>> findingGroups =

@@ -17,11 +17,9 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// The wheel counts of a verification run.
 ///
-/// @param screened the number of wheels that were only screened against their sdist, without a
-///   rebuild
+/// @param screened the number of wheels checked without a rebuild, as with `verify --quick`
 /// @param results the number of wheels with each result, such as `match`
-/// @param byRelease maps a release, such as `six 1.16.0`, to the number of its checked files,
-///   including sdists
+/// @param byRelease the number of checked wheels and sdists for each release, such as `six 1.16.0`
 public record VerificationResultCounts(
     long wheels,
     long failing,

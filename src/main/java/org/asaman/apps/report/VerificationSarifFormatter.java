@@ -40,14 +40,14 @@ public final class VerificationSarifFormatter {
   private final Map<String, Integer> fingerprintCounts = new HashMap<>();
   private final SarifLocationResolver locationResolver;
 
-  /// A SARIF result with its rule.
+  /// A GitHub code scanning alert.
   ///
-  /// @param risk the execution risk of the affected file, or empty if the alert is about a setting
+  /// @param risk how dangerous the reported file is; empty if the alert reports a changed setting
+  ///   instead of a file
+  /// @param sarifJson the alert as an entry of SARIF's `results` array
   private record Alert(SarifRule rule, Optional<FileExecutionRisk> risk, ObjectNode sarifJson) {
-    /// Orders alerts by importance, because only the first 5,000 are reported.
-    ///
-    /// Alerts about settings that make verification less strict come first. Such settings do not
-    /// fail the run, so they would otherwise go unnoticed.
+    /// Sorts the most important alerts first. Warnings about weakened verification settings rank
+    /// highest, because they are easy to miss in a run that passes.
     static final Comparator<Alert> WORST_FIRST =
         Comparator.comparing((Alert alert) -> alert.risk.isPresent())
             .thenComparing(alert -> alert.risk.orElse(FileExecutionRisk.DATA));
@@ -81,6 +81,7 @@ public final class VerificationSarifFormatter {
             .put("name", "asaman")
             .put("version", programVersion.replaceFirst("^asaman ", ""))
             .putArray("rules");
+    // Sort before truncating, so that only the least important alerts are dropped.
     List<Alert> reportedAlerts =
         formatter.alerts.stream().sorted(Alert.WORST_FIRST).limit(MAX_RESULTS).toList();
     Map<String, Alert> worstAlertByRuleId = new TreeMap<>();
@@ -110,14 +111,16 @@ public final class VerificationSarifFormatter {
     return JsonReportFormatter.serialize(sarifLog);
   }
 
-  /// Writes a rule's description into `ruleJson`. GitHub reads severity only from rules, so the
-  /// rule gets the severity of its worst alert.
+  /// Writes the ID, description and severity of a SARIF rule into `ruleJson`.
+  ///
+  /// @param worstAlert the most severe alert reported under the rule
   private static void putRuleDefinition(ObjectNode ruleJson, Alert worstAlert) {
     SarifRule rule = worstAlert.rule();
     ruleJson.put("id", rule.id());
     ruleJson.putObject("shortDescription").put("text", rule.title());
     ruleJson.putObject("fullDescription").put("text", rule.description());
     ruleJson.putObject("help").put("text", rule.help());
+    // GitHub reads severity only from rules, so the rule gets the severity of its worst alert.
     worstAlert.risk().ifPresent(risk -> putSecuritySeverity(ruleJson, risk));
   }
 
@@ -180,10 +183,11 @@ public final class VerificationSarifFormatter {
     }
   }
 
-  /// The content of one SARIF result.
+  /// The content of a GitHub code scanning alert.
   ///
-  /// @param subject what the result is about, usually a file path such as `pkg/a.py`
-  /// @param distinguishingDetail text that tells apart several findings in the same file
+  /// @param subject what the alert is about, usually a file path such as `pkg/a.py`
+  /// @param distinguishingDetail text that tells apart several alerts about one file, such as an
+  ///   added line
   private record AlertContent(
       String subject,
       String distinguishingDetail,
@@ -213,7 +217,7 @@ public final class VerificationSarifFormatter {
           List.of());
     }
 
-    /// Creates the alert content for a failure that is not about a specific file.
+    /// Creates the content of an alert about a whole package rather than one of its files.
     static AlertContent forGeneralFailure(String subject, String headline) {
       // Rate the risk as `CODE`, because executable code cannot be ruled out.
       return new AlertContent(subject, "", FileExecutionRisk.CODE, headline, List.of());
@@ -259,9 +263,11 @@ public final class VerificationSarifFormatter {
     alerts.add(new Alert(rule, Optional.of(content.risk()), result));
   }
 
-  /// Sets the fingerprints with which GitHub recognizes the same SARIF result across runs.
+  /// Adds fingerprints to a SARIF result, so that GitHub recognizes the result in later runs.
   ///
-  /// @param distinguishingDetail text that tells apart several findings in the same file
+  /// @param identityHash a hash of what the result is about, such as the package, rule and file
+  ///   path
+  /// @param distinguishingDetail text that tells apart results with the same `identityHash`
   private void putFingerprints(
       ObjectNode result, String identityHash, String distinguishingDetail) {
     // GitHub reads only `primaryLocationLineHash`. Its default is a hash of the lock file line,
@@ -287,10 +293,10 @@ public final class VerificationSarifFormatter {
     physicalLocation.putObject("region").put("startLine", fileLocation.line());
   }
 
-  /// Sets the level and message of `resultOrNotification`. Escapes brackets and braces, which SARIF
-  /// treats as links and placeholders.
+  /// Sets the message text and the level, such as `warning`, of a SARIF result or notification.
   private static void putMessage(
       ObjectNode resultOrNotification, String level, List<String> lines) {
+    // Escape brackets and braces too, because SARIF treats them as links and placeholders.
     String text =
         lines.stream().map(DisplayTextSanitizer::escape).collect(Collectors.joining("\n"));
     resultOrNotification

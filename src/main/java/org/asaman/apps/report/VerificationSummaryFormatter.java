@@ -440,8 +440,8 @@ record VerificationSummaryFormatter(
         "allowed: %s: %s (%s)".formatted(wheel.displayName(), label, allowEntry.reason()));
   }
 
-  /// Summarizes the signed rebuild results from other machines that the user trusts, such as how
-  /// many wheels they confirmed.
+  /// Adds summary lines about the rebuilds that trusted third parties reported, such as which
+  /// parties disagreed.
   private void addTrustedBuilderResults() {
     Set<String> agreeingBuilders = new TreeSet<>();
     int attestedOnlyCount = 0;
@@ -538,8 +538,7 @@ record VerificationSummaryFormatter(
             addLineIfAbsent("yanked: " + wheel.artifact().filename() + " (" + reason + ")"));
   }
 
-  /// Lists the capabilities, such as network access, that a release has gained since the previous
-  /// version.
+  /// Adds a summary line for each capability, such as network access, that is new in a release.
   private void addNewCapabilities(List<WheelVerificationResult> releaseWheels) {
     Set<String> headlines = new LinkedHashSet<>();
     releaseWheels.forEach(wheel ->

@@ -31,11 +31,13 @@ import org.asaman.proof.result.policy.VerificationPolicyDecision;
 import org.asaman.proof.result.policy.WheelPolicyViolations;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
-/// A group of wheels from one release that have the same verification result and findings. Reports
-/// show the group as a single entry.
+/// Wheels from one release that have the same verification findings, and so share one entry in a
+/// report.
 ///
+/// @param decision whether the wheels pass verification
 /// @param message the description of the failure
-/// @param findings the findings that the user has not accepted, most severe first
+/// @param findings the findings to show, most severe first; omits those accepted with `verify
+///   --accept`
 public record WheelsWithSameFindings(
     List<WheelVerificationVerdict> wheels,
     VerificationPolicyDecision<?> decision,
@@ -63,7 +65,7 @@ public record WheelsWithSameFindings(
         .map(WheelsWithSameFindings::of);
   }
 
-  /// Merges the report entries that have the same release and result, and drops duplicate findings.
+  /// Merges the groups that have the same release and verification result.
   static List<WheelsWithSameFindings> mergeByRelease(List<WheelsWithSameFindings> groups) {
     // Repository comparisons and entries that need their own summary line stay separate.
     return groupBy(
@@ -193,7 +195,7 @@ public record WheelsWithSameFindings(
         groupWheels, decision, comparison.label(), message, namesFirstFile, findings);
   }
 
-  /// Returns true if `finding` is the main reason why the comparison failed.
+  /// Returns true if `finding` is the main reason why a wheel does not match its sdist.
   private static boolean isMainCauseOfFailure(
       WheelToSdistComparisonResult comparison, VerificationFinding finding) {
     return comparison.explanation().isEmpty()
@@ -314,8 +316,8 @@ public record WheelsWithSameFindings(
         && !isUnconfirmed();
   }
 
-  /// Returns a note that the sdist has a build hook, which may have generated the reported files.
-  /// Applies only to wheels that were checked without a rebuild.
+  /// Returns a note for `verify --quick` reports that a build hook may have generated the wheel's
+  /// unexpected files. Returns empty if the note does not apply.
   Optional<String> formatBuildHookNote() {
     return decision.remainingResult() instanceof QuickVerificationResult quickCheck
             && !findings.isEmpty()
@@ -332,15 +334,16 @@ public record WheelsWithSameFindings(
     return decision.status() == PolicyDecisionStatus.UNCONFIRMED;
   }
 
-  /// Returns true if the failure message says more than the list of differing files, so that a
-  /// report must print both.
+  /// Returns true if the findings alone do not explain the failure, so that a report must also
+  /// print the failure message.
   boolean needsFailureMessage() {
     return !messageDescribesFirstFinding() || firstResult().builderResults().isPresent();
   }
 
-  /// Returns the result of the comparison with the Git repository, without the findings that the
-  /// user accepted. Returns empty if this report entry compares a wheel with its sdist instead.
+  /// Returns the result of comparing the release with its Git repository, if this group reports on
+  /// that comparison.
   Optional<GitRepositoryCheckResult> repositoryResult() {
+    // The remaining result omits the findings that the user accepted.
     return decision.remainingResult() instanceof GitRepositoryCheckResult repositoryResult
         ? Optional.of(repositoryResult)
         : Optional.empty();
@@ -350,22 +353,21 @@ public record WheelsWithSameFindings(
     return repositoryResult().map(GitRepositoryCheckResult::problems).orElse(List.of());
   }
 
-  /// Returns a report line that names the compared git repository and commit, if any.
+  /// Returns a report line that names the Git repository and commit that the release was compared
+  /// with, if any.
   Optional<String> formatRepositoryAndCommit() {
     return repositoryResult()
         .flatMap(GitRepositoryCheckResult::source)
         .map(commitSource -> "repository: " + commitSource.describe());
   }
 
-  /// Returns the SHA-256 hash of the compared wheel or sdist, or an empty string if unknown.
   String checkedFileSha256OrEmpty() {
     return repositoryResult()
         .map(repositoryResult -> repositoryResult.comparedFileOrEmpty().sha256())
         .orElse(artifact().sha256());
   }
 
-  /// Returns the compared file's name, with a suffix such as `and 2 more wheels` if several wheels
-  /// were compared.
+  /// Names the checked files for a report, such as `demo-1.0-py3-none-any.whl and 2 more wheels`.
   String formatFileNames() {
     String otherWheelsSuffix =
         wheels.size() == 1

@@ -6,8 +6,7 @@ import org.flywaydb.core.api.migration.Context;
 import org.flywaydb.core.api.migration.JavaMigration;
 import org.jdbi.v3.core.Jdbi;
 
-/// A Flyway schema migration that runs an SQL resource from `apps/serve/db/`. Flyway finds SQL
-/// files only in directories and jars, and an installed asaman stores its resources in neither.
+/// A Flyway schema migration that runs an SQL script from the resource directory `apps/serve/db/`.
 record DatabaseMigration(int versionNumber, String name) implements JavaMigration {
   @Override
   public MigrationVersion getVersion() {
@@ -30,6 +29,8 @@ record DatabaseMigration(int versionNumber, String name) implements JavaMigratio
   }
 
   private String readSql() {
+    // Load the script here, because Flyway finds SQL files only in directories and jars. An
+    // installed asaman stores its resources in a jlink runtime image.
     return ClasspathResources.text("apps/serve/db/%d-%s.sql".formatted(versionNumber, name));
   }
 

@@ -19,9 +19,6 @@ import org.asaman.formats.requirements.ProjectName;
 
 /// Serves downloads of wheels, sdists and wheel metadata. If `policy` is `STRICT`, unverified
 /// wheels are refused with HTTP 403.
-///
-/// @param hashCheckedFiles the cached files whose hashes were already checked, so that range
-///   requests do not hash a file again
 record FileDownloadHandler(
     ServerPackageCatalog catalog,
     UnverifiedWheelServingPolicy policy,
@@ -119,6 +116,7 @@ record FileDownloadHandler(
       cachedDigest = Optional.of(index.downloadPinned(project, file, store));
     }
     if (cachedDigest.isPresent()) {
+      // Check each file's hash only once, so that range requests do not hash the whole file again.
       HttpResponseSender.sendFile(
           hashCheckedFiles.computeIfAbsent(cachedDigest.get(), store::verifiedPath),
           request,

@@ -25,13 +25,14 @@ record GitRepositoryCheckResultStore(SqlStatementRunner database) {
         Map.of("json", json, "sha256", wheel.sha256(), "worker", workerId));
   }
 
-  /// Queues the verified wheels and built sdists that have not yet been compared with their Git
-  /// repository. Their existing results are kept.
+  /// Queues a Git repository check for every processed wheel or sdist that has not had one yet.
   void queueUnchecked() {
+    // The files keep their existing results while they wait in the queue.
     database.update(REQUEUE_SQL_PREFIX + "repository = ''", Map.of("due", 0));
   }
 
-  /// Requeues a wheel to be checked again after a delay, because its Git host did not respond.
+  /// Schedules another attempt at a wheel's Git repository check, for example after a network
+  /// error.
   void scheduleRetry(WheelVerificationRow wheel) {
     long dueEpochSeconds = Instant.now().plus(RETRY_DELAY).getEpochSecond();
     database.update(

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.result.WheelMatchLevel;
 
-/// The database queries for the verification results on the server's home page.
+/// Queries the database for the wheels to show on the server's home page.
 ///
-/// @param selectsRequestedWheels true to select the wheels that users asked for; false to select
-///   the wheels that the server queued automatically
+/// @param selectsRequestedWheels true for the wheels that users asked for; false for the wheels
+///   that the server queued automatically
 record HomePageDatabaseQueries(WheelVerificationDatabase database, boolean selectsRequestedWheels) {
   private static final String REQUESTED_FILTER_SQL = "(priority > 0) = :requested and ";
 

@@ -257,8 +257,8 @@ public final class PackageIndexServer implements AutoCloseable {
     }
   }
 
-  /// Works around bugs in the Helidon web server by closing the connection after a HEAD request or
-  /// a request with `Connection: close`.
+  /// Handles the request, then closes the connection if the client sent `Connection: close` or used
+  /// HEAD. The Helidon web server mishandles both cases.
   private static void closeConnectionIfNeeded(
       FilterChain chain, RoutingRequest request, RoutingResponse response) {
     // Work around two bugs in Helidon 4.5.0: it sends a body in reply to HEAD, and it acknowledges

@@ -37,8 +37,8 @@ final class ServerPackageCatalog {
   /// The cache is cleared when the cached project pages list more than this many files in total.
   private static final int MAX_CACHED_FILES = 500_000;
 
-  /// The length of the verification queue at which the server stops adding new releases
-  /// automatically. Wheels that clients download are still added, up to twice this length.
+  /// The server stops queuing new releases automatically once this many files are waiting for
+  /// verification.
   private static final int AUTO_ENQUEUE_LIMIT = 5_000;
 
   private final PackageIndexClient upstreamIndex;
@@ -52,8 +52,7 @@ final class ServerPackageCatalog {
 
   /// A project's downloadable files, with their verification status.
   ///
-  /// @param unverifiedReasons maps each unverified file to a message that explains why it did not
-  ///   pass
+  /// @param unverifiedReasons an explanation for each unverified file, such as "not verified yet"
   /// @param responseCache the HTML and JSON responses already rendered for this project
   record ProjectListing(
       IndexProjectPage project,
@@ -63,7 +62,8 @@ final class ServerPackageCatalog {
 
   private record CachedListing(
       Optional<ProjectListing> listing, Instant fetchedAt, Instant statusLoadedAt) {
-    /// Returns the size of this cache entry, measured in listed files.
+    /// Returns how much this entry counts toward the cache's size limit: roughly the number of
+    /// files that the entry lists.
     int computeCacheWeight() {
       // Add one, because even a "project not found" entry uses memory.
       return fetchedAt.equals(Instant.MIN)
@@ -156,7 +156,7 @@ final class ServerPackageCatalog {
   }
 
   /// Returns a copy of an upstream project page that is safe to pass on to installers. For example,
-  /// files with ambiguous names are removed.
+  /// it drops file names that contain `%`, which installers decode inconsistently.
   private IndexProjectPage sanitizePage(IndexProjectPage upstreamPage) {
     // Drop files with `%` in their name, because clients decode such names differently. Unless the
     // policy is WARN, also drop the PEP 658 metadata hashes, so that installers read the metadata
@@ -299,6 +299,7 @@ final class ServerPackageCatalog {
         && !isLocallyBuilt
         && file.isWheel()
         && database.countPending() < 2 * AUTO_ENQUEUE_LIMIT) {
+      // Wheels that clients download are queued up to twice the limit for automatic additions.
       file.version(name).ifPresent(version -> enqueue(new Release(name, version), file, priority));
     }
   }

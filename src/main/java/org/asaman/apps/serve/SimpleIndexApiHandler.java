@@ -19,12 +19,11 @@ record SimpleIndexApiHandler(
     WheelVerificationDatabase database) {
   private static final int MAX_LISTED_PROJECTS = 100_000;
 
-  /// The maximum number of cached responses per project. Responses can be cached per `Host` header,
-  /// so without a limit a client could exhaust memory by varying that header.
+  /// The maximum number of cached responses per project. The limit keeps a malicious client from
+  /// exhausting the server's memory.
   private static final int MAX_CACHED_PAGES_PER_PROJECT = 8;
 
-  /// Sends the list of projects in the server's database. The upstream index may have more
-  /// projects.
+  /// Sends the `/simple/` page, which lists the projects in the server's database.
   void sendProjectList(ServerRequest request, ServerResponse response) {
     String contentType = negotiateContentType(request);
     send(
@@ -61,6 +60,7 @@ record SimpleIndexApiHandler(
                 ? renderWithUnverifiedYanked(listing.get(), contentType, baseUrl)
                 : SimpleIndexResponseBody.renderProjectPage(
                     listing.get().project(), Map.of(), contentType);
+    // The cache key may contain the `Host` header, which a client can vary without end.
     boolean isCacheable =
         responseCache.size() < MAX_CACHED_PAGES_PER_PROJECT || responseCache.containsKey(cacheKey);
     send(

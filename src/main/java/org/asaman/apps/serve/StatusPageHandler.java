@@ -47,8 +47,7 @@ record StatusPageHandler(
       "default-src 'none'; style-src 'self' 'unsafe-inline'; script-src 'self'; img-src 'self';"
           + " connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-  /// Passed to the jte HTML templates in place of an optional rendering callback, which this server
-  /// does not need.
+  /// The null value for the optional `HtmlInterceptor` parameter of the generated HTML templates.
   @SuppressWarnings("NullAway") // The generated templates accept null.
   private static final HtmlInterceptor NO_INTERCEPTOR = null;
 

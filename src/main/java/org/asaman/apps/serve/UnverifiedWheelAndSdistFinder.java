@@ -15,17 +15,17 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
-/// Finds the wheels and sdists of a project that do not pass the verification policy.
+/// Finds the wheels and sdists of a project that failed verification or have not been checked yet.
 ///
-/// @param fullResultLoader loads a wheel's full verification result by the wheel's SHA-256
+/// @param fullResultLoader loads a wheel's full verification result, given the wheel's SHA-256
 record UnverifiedWheelAndSdistFinder(
     VerificationPolicy policy,
     Function<String, Optional<WheelVerificationResult>> fullResultLoader) {
   private static final String NOT_VERIFIED_YET_MESSAGE =
       "not verified yet; try again in a few minutes";
 
-  /// Returns a map from each unverified file of the project to a message that explains why the file
-  /// did not pass.
+  /// Maps each unverified file of the project to an explanation for the user, such as "not verified
+  /// yet".
   Map<DistributionFile, String> findUnverifiedReasons(
       IndexProjectPage project, Map<String, WheelVerificationRow> wheelsBySha256) {
     ProjectName name = project.name();
@@ -64,8 +64,7 @@ record UnverifiedWheelAndSdistFinder(
     return reasonsByFile;
   }
 
-  /// Returns a wheel's verification result, or empty if there is none yet. Loads the per-file
-  /// details only if the verification policy needs them.
+  /// Returns a wheel's verification result, or empty if there is none yet.
   Optional<WheelVerificationResult> loadResult(WheelVerificationRow wheel) {
     // The full report is needed only if the configuration accepts individual findings for this
     // project.
@@ -98,8 +97,8 @@ record UnverifiedWheelAndSdistFinder(
         .orElse(NOT_VERIFIED_YET_MESSAGE);
   }
 
-  /// Explains why a version's sdist is not verified against its Git repository. Returns an empty
-  /// string if the sdist passed or the check is disabled.
+  /// Returns the reason why a version's sdist has not passed the Git repository check. Returns an
+  /// empty string if the sdist passed or the check is disabled.
   private String describeSdistFailure(
       Optional<Version> version, Collection<WheelVerificationRow> projectRows) {
     if (!policy.requiresRepository()) {

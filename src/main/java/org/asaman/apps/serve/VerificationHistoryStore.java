@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.result.WheelMatchLevel;
 
-/// Stores the past verification results of wheels. A result moves here when an asaman upgrade makes
-/// verification stricter, so that the wheel must be verified again.
+/// Stores the wheel verification results that became outdated when an asaman upgrade made
+/// verification stricter.
 record VerificationHistoryStore(
     SqlStatementRunner database, VerificationResultRowMapper resultMapper) {
   private static final String WHERE_OUTDATED_SQL =

@@ -16,8 +16,8 @@ import org.jdbi.v3.core.statement.StatementContext;
 
 /// Converts database rows to wheel verification results.
 ///
-/// @param checksMachineCode whether this server verifies the native binaries in wheels; if false,
-///   they are reported as unverified even if an earlier run verified them
+/// @param checksMachineCode true if the server runs with `--machine-code`, which also verifies
+///   native binaries
 record VerificationResultRowMapper(boolean checksMachineCode) {
   WheelMatchLevel parseMatchLevel(String storedValue) {
     return checksMachineCode
@@ -25,7 +25,8 @@ record VerificationResultRowMapper(boolean checksMachineCode) {
         : WheelMatchLevel.parse(storedValue).withoutMachineCodeProof();
   }
 
-  /// Returns the SQL expression for a wheel's verification result, for use in a `where` clause.
+  /// Returns the SQL expression that reads a wheel's verification result, such as `match`, from the
+  /// `result` column.
   String buildResultColumnSql() {
     // Without `--machine-code`, report `equivalent` (machine code verified) as `compiled` (machine
     // code not verified).

@@ -81,8 +81,8 @@ public final class WheelVerificationDatabase implements AutoCloseable {
   /// Opens a database, and creates or migrates its tables.
   ///
   /// @param location a PostgreSQL JDBC URL, or the path of a SQLite file
-  /// @param checksMachineCode whether this server verifies the native binaries in wheels; if so,
-  ///   wheels with unchecked binaries are queued again
+  /// @param checksMachineCode true if the server runs with `--machine-code`, which also verifies
+  ///   native binaries
   public static WheelVerificationDatabase open(String location, boolean checksMachineCode) {
     boolean isPostgres = location.startsWith("jdbc:");
     try {
@@ -113,6 +113,7 @@ public final class WheelVerificationDatabase implements AutoCloseable {
       new VerificationHistoryStore(database.writer, database.resultMapper)
           .archiveOutdatedResults(FindingType.RULES_VERSION);
       if (checksMachineCode) {
+        // An earlier run without `--machine-code` may have left native binaries unchecked.
         database.requeueForMachineCodeCheck();
       }
       return database;
@@ -164,11 +165,10 @@ where state = 'done' and report not like '%"not-proven"%'
     readPool.close();
   }
 
-  /// Adds a wheel to the verification queue. If the wheel was added before, keeps the higher of the
-  /// two priorities.
+  /// Adds a wheel to the verification queue. A wheel that is added twice keeps the higher priority.
   ///
-  /// @param priority higher values are verified first; 0 means that no user has requested the wheel
-  ///   yet
+  /// @param priority higher values are verified first; use 0 for background work that no user
+  ///   requested
   public void enqueue(
       String sha256, String project, String version, String filename, int priority) {
     writer.update(
@@ -223,8 +223,8 @@ where state = 'done' and report not like '%"not-proven"%'
         Map.of("now", nowEpochSeconds(), "worker", workerId));
   }
 
-  /// Saves a wheel's verification result and marks the wheel as done. Does nothing if the wheel is
-  /// no longer assigned to the worker.
+  /// Saves a wheel's verification result and marks the job as done, unless the job was cancelled or
+  /// another worker took it over.
   public void saveResult(
       WheelVerificationRow wheel,
       String workerId,
@@ -312,8 +312,8 @@ where state = 'done' and report not like '%"not-proven"%'
     }
   }
 
-  /// Stores the wheel that a worker built from an sdist. Does nothing if the sdist is no longer
-  /// assigned to the worker.
+  /// Stores the wheel that a worker built from an sdist, unless the job was cancelled or another
+  /// worker took it over.
   void saveBuiltWheel(
       WheelVerificationRow sdist, String workerId, String filename, byte[] content) {
     String sha256 = sdist.sha256();
@@ -353,7 +353,7 @@ where state = 'done' and report not like '%"not-proven"%'
 
   /// A wheel that this server built from an sdist.
   record LocallyBuiltWheel(String sdistSha256, String filename, String sha256, long size) {
-    /// The URL that marks a locally built wheel, which has no upstream download URL.
+    /// A dummy download URL for wheels that this server built itself.
     static final URI PLACEHOLDER_URL = URI.create("built:here");
 
     /// Returns the entry that lists this wheel in the server's package index.
@@ -418,14 +418,18 @@ where state = 'done' and report not like '%"not-proven"%'
     boolean _ = updateWheel(REQUEUE_SQL + " and state = 'cancelled'", sha256);
   }
 
-  /// Requeues a finished or cancelled wheel. Returns false if no such wheel has the given hash.
+  /// Puts a finished or cancelled wheel back in the verification queue.
+  ///
+  /// @return true if the wheel was requeued
   boolean requeueIfFinished(String sha256) {
     return updateWheel(REQUEUE_SQL + " and state in ('done', 'built', 'cancelled')", sha256);
   }
 
-  /// Removes a wheel from the queue, and returns false if the wheel was neither queued nor running.
-  /// A running build continues, but its result is discarded.
+  /// Cancels a wheel's queued or running verification.
+  ///
+  /// @return true if there was a verification to cancel
   boolean cancel(String sha256) {
+    // A running build is not interrupted. Clearing `worker` ensures that its result is discarded.
     return updateWheel(
         """
         update wheel set worker = '',
@@ -453,10 +457,10 @@ where state = 'done' and report not like '%"not-proven"%'
         > 0;
   }
 
-  /// Returns cumulative counts per day of the wheels checked and the wheels that matched their
+  /// Returns day-by-day running totals of how many wheels were checked and how many matched their
   /// source.
   ///
-  /// @param maxDays the number of most recent days to return; days without results are skipped
+  /// @param maxDays the maximum length of the list; the most recent days are kept
   List<ServerHomePageModel.DailyTotal> computeDailyTotals(int maxDays) {
     List<ServerHomePageModel.DailyTotal> dailyCounts =
         reader.queryList(

@@ -23,8 +23,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// @param changedAt the time of the last state change
 /// @param isRequested whether a user asked for the file, for example by downloading it
 /// @param quickCheckFailed whether the wheel could not be rebuilt and also failed `verify --quick`
-/// @param strictFailureCauses why the wheel differs from its rebuild; holds only the causes that
-///   the verification policy needs, while the full report has all of them
+/// @param strictFailureCauses additional reasons to fail the wheel under `--strict`
 public record WheelVerificationRow(
     String sha256,
     String project,
@@ -57,6 +56,8 @@ public record WheelVerificationRow(
   /// Converts this row to a verification result that has a summary but no per-file details. Returns
   /// empty if the wheel has no result yet.
   Optional<WheelVerificationResult> toVerificationResult() {
+    // The row stores only the causes that the verification policy needs. The full report has all of
+    // them.
     return result
         .map(matchLevel ->
             WheelVerificationResult.of(
@@ -107,9 +108,10 @@ public record WheelVerificationRow(
     }
   }
 
-  /// Adds this row's SHA-256 to a package index entry that has the same file name but no hash, so
-  /// that the download can be checked.
+  /// Returns `indexEntry` with this wheel's SHA-256 filled in, if the index lists the wheel without
+  /// one.
   public DistributionFile addHashIfMissing(DistributionFile indexEntry) {
+    // Without a hash, the download could not be checked.
     return indexEntry.sha256().isEmpty() && indexEntry.filename().equals(filename)
         ? indexEntry.withHash(Hash.sha256(sha256))
         : indexEntry;

@@ -6,7 +6,9 @@ import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 /// project's settings instead of running a build.
 
 interface BuildBackendSimulator {
-  /// Predicts the wheel's files and adds them to `context`. Returns the wheel's predicted metadata,
-  /// such as its name and requirements.
+  /// Simulates a wheel build.
+  ///
+  /// @param context receives the files that the wheel would contain
+  /// @return the metadata that the wheel would have, such as its name and requirements
   DeclaredProjectMetadata simulate(BuildSimulationContext context);
 }

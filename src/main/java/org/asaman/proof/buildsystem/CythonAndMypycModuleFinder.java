@@ -2,8 +2,8 @@ package org.asaman.proof.buildsystem;
 
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
-/// Guesses which of a project's `.py` files Cython or mypyc compiles. Verification accepts a native
-/// extension in place of a `.py` file only for these files.
+/// Guesses which of a project's `.py` files Cython or mypyc compiles, so that verification can
+/// accept a native extension in place of each such file.
 final class CythonAndMypycModuleFinder {
   private CythonAndMypycModuleFinder() {}
 

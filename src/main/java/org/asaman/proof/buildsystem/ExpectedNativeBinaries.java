@@ -64,7 +64,8 @@ public final class ExpectedNativeBinaries {
     return executables.contains(name);
   }
 
-  /// Returns true if this object includes every extension module and executable of `otherBuild`.
+  /// Returns true if these binaries include every extension module and executable that `otherBuild`
+  /// compiles.
   public boolean containsAll(ExpectedNativeBinaries otherBuild) {
     return (mayHaveUnknownBinaries || !otherBuild.mayHaveUnknownBinaries)
         && extensionModules.containsAll(otherBuild.extensionModules)
@@ -72,8 +73,8 @@ public final class ExpectedNativeBinaries {
         && executables.containsAll(otherBuild.executables);
   }
 
-  /// Returns the native source files, such as `.c` files, that are compiled in this build but not
-  /// in `otherBuild`.
+  /// Returns the source files of these binaries, such as `speedups.c`, that `otherBuild` does not
+  /// compile.
   public Stream<String> findSourcesMissingFrom(ExpectedNativeBinaries otherBuild) {
     // Ignore `.pyx` files, because an sdist may ship the C files that Cython generated from them
     // instead.

@@ -31,8 +31,8 @@ record GitignorePatterns(List<IgnoreRule> rules) {
     return matches(path, false);
   }
 
-  /// Returns true if the path is ignored under both old and new versions of `pathspec`, the Python
-  /// library that hatchling uses for `.gitignore` patterns.
+  /// Returns true if the path is ignored whichever version of the `pathspec` library hatchling
+  /// uses. The versions differ in how they resolve conflicting patterns.
   boolean matchesInAllPathspecVersions(String path) {
     // Since pathspec 1.0, a directory pattern never overrides a pattern that matches the file
     // itself.

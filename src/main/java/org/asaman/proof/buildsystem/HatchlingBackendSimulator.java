@@ -108,8 +108,8 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
         : metadata;
   }
 
-  /// Predicts the wheel's files from the project's original layout, by undoing the moves that hatch
-  /// made in the sdist (such as `src/pkg` to `pkg`).
+  /// Predicts the wheel's files for a build from the project's checkout. The sdist can have a
+  /// different layout, such as `pkg` instead of `src/pkg`.
   private static void addFilesFromOriginalLayout(
       BuildSimulationContext context,
       TomlTableReader buildSettings,

@@ -39,8 +39,8 @@ final class HatchlingFileSelector {
   ///
   /// @param settings the `[tool.hatch.build]` table
   /// @param targetName `wheel` or `sdist`
-  /// @param keepAmbiguousFiles true to keep a file if old and new versions of hatchling's
-  ///   `pathspec` library disagree on whether it is excluded
+  /// @param keepAmbiguousFiles true to keep files that only some versions of hatchling's glob
+  ///   library exclude
   HatchlingFileSelector(
       BuildSimulationContext context,
       TomlTableReader settings,
@@ -221,10 +221,10 @@ final class HatchlingFileSelector {
                 : excludePatterns.matches(path)));
   }
 
-  /// Finds the files that hatch moved when it built the sdist, for example from `src/pkg` to `pkg`.
+  /// Finds the files that hatchling moved when it built the sdist, for example from `src/pkg` to
+  /// `pkg`.
   ///
-  /// @param wheelSelector reveals the original directories, through settings such as `packages =
-  ///   ["src/pkg"]`
+  /// @param wheelSelector holds the wheel's settings, which still refer to the original paths
   /// @return a map from each file's original path to its path in the sdist
   Map<String, String> findRelocatedFiles(HatchlingFileSelector wheelSelector) {
     Set<String> sdistFiles = new HashSet<>(selectFiles().values());

@@ -110,11 +110,10 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
         : Optional.empty();
   }
 
-  /// Reads one `meson.build`, and records the files that it installs or compiles as expected in the
-  /// wheel.
+  /// Adds the files that one `meson.build` installs or compiles to the predicted wheel.
   ///
-  /// @param guessedWheelFiles the wheel's files as guessed from the directory layout; a fallback
-  ///   for when a file's install directory is unknown
+  /// @param guessedWheelFiles an initial guess at the wheel's files, based on the project's
+  ///   directory layout
   /// @param listedSources collects the paths passed to `install_sources()`
   /// @return the nested `meson.build` files to analyze next
   private static List<MesonBuildFile> analyzeBuildFile(
@@ -178,6 +177,8 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
                 listVariables)) {
           String source =
               ArchiveMemberPaths.join(ArchiveMemberPaths.parentDirectory(scriptPath), name);
+          // If the install directory is unknown, derive the wheel path from the source path. Such a
+          // path counts only if it is in `guessedWheelFiles`.
           String wheelPath =
               installDirectory
                   .map(directory ->

@@ -6,8 +6,8 @@ import java.util.List;
 /// Matches paths against a glob with `*`, `?`, `[a-z]` and `**`.
 ///
 /// @param segments the glob, split at each slash
-/// @param workLimiter enforces a limit on the matching work per project, so that a malicious glob
-///   cannot hang the process
+/// @param workLimiter throws if matching takes too many steps, so that a malicious glob cannot hang
+///   the process
 record PathGlobMatcher(List<String> segments, ProjectFileReader workLimiter) {
   static boolean containsWildcard(String text) {
     return text.chars()
@@ -23,8 +23,8 @@ record PathGlobMatcher(List<String> segments, ProjectFileReader workLimiter) {
     return findMatchingDepths(path).nextSetBit(1) > 0;
   }
 
-  /// Returns the lengths, in segments, of the path prefixes that this glob matches. For example,
-  /// the glob `src/*` and the path `src/pkg/a.py` give `{2}`.
+  /// Returns the depths at which this glob matches the path. For example, `src/*` matches
+  /// `src/pkg/a.py` at depth 2 (`src/pkg`).
   BitSet findMatchingDepths(String path) {
     String[] pathSegments = path.split("/");
     BitSet depths = new BitSet();
@@ -51,7 +51,7 @@ record PathGlobMatcher(List<String> segments, ProjectFileReader workLimiter) {
   /// Returns true if the text matches the wildcard pattern. As in Python's `fnmatch`, `*` also
   /// matches a slash.
   ///
-  /// @param workLimiter enforces a limit on the matching work per project
+  /// @param workLimiter throws if matching takes too many steps
   static boolean fnmatch(String pattern, String text, ProjectFileReader workLimiter) {
     int patternIndex = 0;
     int indexAfterStar = -1;
@@ -81,9 +81,10 @@ record PathGlobMatcher(List<String> segments, ProjectFileReader workLimiter) {
     return pattern.substring(patternIndex).replace("*", "").isEmpty();
   }
 
-  /// Matches one character against the glob element, such as `?` or `[a-z]`, at `patternIndex`.
+  /// Matches one character against one element of a glob, such as `?` or `[a-z]`.
   ///
-  /// @param workLimiter enforces a limit on the matching work per project
+  /// @param patternIndex the index at which the element starts
+  /// @param workLimiter throws if matching takes too many steps
   /// @return the index of the next element, or -1 if the character does not match
   private static int matchCharacter(
       String pattern, int patternIndex, char character, ProjectFileReader workLimiter) {

@@ -128,8 +128,8 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
 
   /// Returns the files that pdm-backend would package, given its `includes` and `excludes` globs.
   ///
-  /// @param patternPriority breaks ties between overlapping globs, such as the includes `pkg/*` and
-  ///   `pkg/a.py`
+  /// @param patternPriority decides which glob applies when several globs of one list match the
+  ///   same file
   private static Set<String> selectFiles(
       ProjectFileReader projectFiles,
       List<String> includes,
@@ -162,8 +162,9 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Expands the globs, and returns a map from each path to the glob that matched it. If several
-  /// globs match a path, keeps the one that `patternPriority` sorts last.
+  /// Maps each matching path in the project to the highest-priority glob that matches it.
+  ///
+  /// @param patternPriority orders the globs from lowest to highest priority
   private static Map<String, String> expandGlobs(
       ProjectFileReader projectFiles, List<String> patterns, Comparator<String> patternPriority) {
     Map<String, String> patternByPath = new HashMap<>();

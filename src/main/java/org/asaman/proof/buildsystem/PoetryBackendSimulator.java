@@ -148,7 +148,7 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
             predictedContents.addFile(".data/scripts/" + ArchiveMemberPaths.fileName(path), path));
   }
 
-  /// Returns true if the project's settings allow a build with poetry-core 1.x.
+  /// Returns true if the project's `pyproject.toml` is compatible with poetry-core 1.x.
   private static boolean mayUsePoetryCore1(BuildSimulationContext context) {
     // poetry-core 1.x ignores `[project]`, so it needs the name in `[tool.poetry]`.
     return context.pyproject().tableAt("tool.poetry").has("name")

@@ -109,8 +109,8 @@ final class PoetryMetadataReader {
     return targets.flatMap(target -> EntryPoints.toLines("console_scripts", Map.of(name, target)));
   }
 
-  /// Returns the entry point values, such as `pkg.cli:main`, that Poetry may generate for one
-  /// script in `[tool.poetry.scripts]`. The value depends on the Poetry version.
+  /// Returns the entry point targets, such as `pkg.cli:main`, that different Poetry versions
+  /// generate for one script in `[tool.poetry.scripts]`.
   private static PartiallyKnownList<String> readScriptTargets(TomlTableReader script) {
     if (script.optionalString("type").equals(Optional.of("file"))) {
       return PartiallyKnownList.of(List.of());

@@ -24,10 +24,10 @@ public final class PredictedWheelContents {
   /// Specifies whether a predicted file must be present in the wheel.
   public enum ExpectedPresence {
     ALWAYS,
-    /// The file is listed in the build settings, but is not required, because custom code in a
-    /// setuptools build could leave it out.
+    /// The build settings list the file, but custom code in `setup.py` may still leave it out of
+    /// the wheel.
     LISTED,
-    /// The file is required only if the wheel contains another Python module from the same
+    /// The file must be in the wheel, unless the wheel omits all Python modules of the file's
     /// directory.
     WITH_FOLDER,
     /// The file may be absent, depending on build code, the platform or the backend version.
@@ -56,7 +56,8 @@ public final class PredictedWheelContents {
   final Map<String, String> generatedTextByPath = new TreeMap<>();
   final ExpectedNativeBinaries nativeBinaries = new ExpectedNativeBinaries();
 
-  /// Matches the source files that the build settings may exclude from the sdist.
+  /// Tests whether the build settings, such as an `exclude` pattern, allow a source file to be
+  /// missing from the sdist.
   Predicate<String> sdistOmissionFilter = _ -> false;
 
   void addFile(String installedPath, String sourcePath) {
@@ -85,8 +86,7 @@ public final class PredictedWheelContents {
     }
   }
 
-  /// Records that the wheel contains a package directory, without predicting any of the files
-  /// inside.
+  /// Records which source directory a package in the wheel comes from, such as `src/pkg` for `pkg`.
   void addPackageDirectory(String installedDirectory, String sourceDirectory) {
     sourceDirByInstalledDir.putIfAbsent(
         ArchiveMemberPaths.toDirectoryPath(installedDirectory),
@@ -106,8 +106,8 @@ public final class PredictedWheelContents {
     isIncomplete = true;
   }
 
-  /// Records the files in the project's package directories as optional in the wheel. Files that
-  /// are already required stay required.
+  /// Adds the remaining files in the project's package directories to the predicted wheel, as
+  /// optional files.
   ///
   /// @param sourceFilter selects the files by source path
   void addOptionalPackageFiles(ProjectFileReader projectFiles, Predicate<String> sourceFilter) {
@@ -165,7 +165,8 @@ public final class PredictedWheelContents {
     return isIncomplete;
   }
 
-  /// Returns true if the installed path is inside one of the project's packages.
+  /// Returns true if a path in the wheel, such as `pkg/a.py`, is inside one of the project's Python
+  /// packages.
   public boolean isInstalledPathInPackage(String installedPath) {
     return !installedPath.startsWith(".")
         && ArchiveMemberPaths.ancestorDirectories(installedPath).stream()
@@ -195,7 +196,8 @@ public final class PredictedWheelContents {
         .anyMatch(packageSourceDirectories.get()::contains);
   }
 
-  /// Returns true if the build settings may exclude the file from the sdist.
+  /// Returns true if the build settings, such as an `exclude` pattern, allow the file to be missing
+  /// from the sdist.
   public boolean mayBeOmittedFromSdist(String sourcePath) {
     return sdistOmissionFilter.test(sourcePath);
   }

@@ -64,8 +64,8 @@ public final class ProjectBuildScripts {
     plugins.add(name);
   }
 
-  /// Returns the name of the first build script or plugin that may write files, such as
-  /// `hatch_build.py`.
+  /// Returns the name of a build hook (a script such as `hatch_build.py`, or a plugin) that may
+  /// write files.
   public Optional<String> findFileWritingHook() {
     return Stream.concat(
             entryScripts.stream()
@@ -89,15 +89,16 @@ public final class ProjectBuildScripts {
   }
 
   /// Returns true if the build scripts mention the file or directory name, even if only in a
-  /// docstring. A match is no proof that the build uses the file.
+  /// docstring.
   public boolean mentionsInCodeOrDocs(String name) {
-    // Anyone can add a name to a comment. Callers may use this result to reject a file, but must
-    // use `mentionsInCode` to allow one.
+    // A mention does not prove that the build uses the file, because anyone can add a name to a
+    // comment. Callers may use this result to reject a file, but must use `mentionsInCode` to allow
+    // one.
     scanPendingScripts();
     return wordsIncludingComments.contains(name);
   }
 
-  /// Returns true if the build scripts mention the name in their code, ignoring comments and
+  /// Returns true if the word, such as `mypyc`, appears in a build script outside comments and
   /// docstrings.
   public boolean mentionsInCode(String word) {
     scanPendingScripts();

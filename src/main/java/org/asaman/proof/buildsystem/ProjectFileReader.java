@@ -17,14 +17,17 @@ import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// Reads and searches the files of an untrusted project, and records which paths were read. A step
-/// limit keeps malicious glob patterns from hanging the process.
+/// Reads and searches the files of an untrusted project. Limits the total work, so that a malicious
+/// glob cannot hang the process.
 final class ProjectFileReader {
   private static final long MAX_STEPS = 1_000_000_000;
 
   final FileTree tree;
   final Release release;
+
+  /// The paths that were passed to [#readText], including those of missing files.
   final Set<String> requestedPaths = new TreeSet<>();
+
   private final Map<String, List<String>> directoryListingCache = new HashMap<>();
   private long stepCount;
 

@@ -45,8 +45,8 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
     };
   }
 
-  /// Merges the lists that different branches of `setup.py` could produce. The result treats an
-  /// item as certainly present only if all branches produce it.
+  /// Merges the lists that different `if`/`else` branches of `setup.py` produce. Items that appear
+  /// in only some of the lists are marked as uncertain.
   <T> PartiallyKnownList<T> mergeAlternatives(
       List<PartiallyKnownList<T>> alternatives, BiPredicate<T, T> areEqual) {
     PartiallyKnownList<T> union = PartiallyKnownList.concat(alternatives.stream());
@@ -72,9 +72,10 @@ record SetupPyArgumentFlattener(ProjectFileReader projectFiles) {
         : strings;
   }
 
-  /// Applies `entryMapper` to each entry of a Python dict and concatenates the results. Entries
-  /// that cannot be determined without running `setup.py` are passed as one entry with the key `*`
-  /// and an unknown value.
+  /// Applies `entryMapper` to each entry of a Python dict and concatenates the results.
+  ///
+  /// @param entryMapper receives each key and value; the placeholder key `*` stands for all entries
+  ///   that could not be evaluated
   <T> PartiallyKnownList<T> flatMapEntries(
       SetupPyExpressionValue dict,
       BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<T>> entryMapper) {

@@ -90,7 +90,8 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
     return value.asText().map(this::createString).orElseGet(() -> new UnknownValue(List.of(value)));
   }
 
-  /// Applies `mapper` to each possible value of an expression and merges the results.
+  /// Applies `mapper` to each value that a Python expression may have, such as both `a` and `b` for
+  /// `a if condition else b`.
   private static SetupPyExpressionValue mapAlternatives(
       SetupPyExpressionValue value, UnaryOperator<SetupPyExpressionValue> mapper) {
     return value.alternatives().stream()
@@ -158,6 +159,8 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
   }
 
   private boolean isUnconditionalMutation(SetupPyExpressionValue receiver, Object creationBranch) {
+    // A change outside the branch that created the list or dict, such as an `append` inside a later
+    // `if`, may never run.
     return receiver.alternatives().size() == 1 && evaluator.currentBranch.equals(creationBranch);
   }
 
@@ -191,6 +194,8 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
   }
 
   /// Records that a Python list or dict may have been modified by code that cannot be analyzed.
+  ///
+  /// @param possiblyInsertedValue a value that the code may have added to `container`
   private void markContentsUnknown(
       SetupPyExpressionValue container, SetupPyExpressionValue possiblyInsertedValue) {
     if (container instanceof ListValue(List<SetupPyExpressionValue> items, _)) {

@@ -4,8 +4,8 @@ import java.util.List;
 
 /// Constants such as `None` and `True`, used in the static analysis of `setup.py`.
 ///
-/// Declaring them in [SetupPyExpressionValue] itself could deadlock class initialization, because
-/// they are instances of its subtypes.
+/// The constants are kept out of [SetupPyExpressionValue] because a type that instantiates its own
+/// subtypes during class initialization can deadlock.
 final class SetupPyConstantValues {
   static final SetupPyExpressionValue NONE = new SetupPyExpressionValue.Symbol("None");
   static final SetupPyExpressionValue TRUE = new SetupPyExpressionValue.Symbol("True");

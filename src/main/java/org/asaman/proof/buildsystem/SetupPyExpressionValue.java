@@ -38,8 +38,8 @@ sealed interface SetupPyExpressionValue {
 
   /// A Python list, tuple or set.
   ///
-  /// @param creationBranch an opaque ID of the code branch that created the list; used to detect
-  ///   conditional changes, such as an `append` inside a later `if`
+  /// @param creationBranch identifies the branch of `setup.py`, such as an `if` body, in which the
+  ///   list was created
   record ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
       implements SetupPyExpressionValue {}
 
@@ -47,8 +47,8 @@ sealed interface SetupPyExpressionValue {
   ///
   /// @param unknownEntrySources values that were merged into the dict but could not be evaluated,
   ///   such as `x` in `d.update(x)`
-  /// @param creationBranch an opaque ID of the code branch that created the dict; used to detect
-  ///   conditional changes, such as an assignment inside a later `if`
+  /// @param creationBranch identifies the branch of `setup.py`, such as an `if` body, in which the
+  ///   dict was created
   record DictValue(
       Map<String, SetupPyExpressionValue> entries,
       List<SetupPyExpressionValue> unknownEntrySources,
@@ -100,7 +100,8 @@ sealed interface SetupPyExpressionValue {
     return List.of(this);
   }
 
-  /// Returns true if both values are the same object, or are equal simple values such as strings.
+  /// Compares Python strings, names, numbers and paths by value, and everything else, such as
+  /// lists, by identity.
   @SuppressWarnings("ReferenceEquality")
   default boolean isSameAs(SetupPyExpressionValue other) {
     // Compare containers by identity. A list may contain itself, so `equals` could recurse forever.

@@ -44,8 +44,8 @@ final class SetupPyStaticEvaluator {
       Collections.newSetFromMap(new IdentityHashMap<>());
   private SetupPyExpressionValue returnValue = SetupPyConstantValues.ABSENT;
 
-  /// An opaque ID of the branch of `setup.py` that is being evaluated, such as the body of an `if`.
-  /// The initial value stands for the script's top level.
+  /// Identifies the branch of `setup.py` that is being evaluated, such as the body of an `if`.
+  /// `ABSENT` means outside any branch.
   Object currentBranch = SetupPyConstantValues.ABSENT;
 
   private int stepCount;

@@ -214,9 +214,9 @@ final class SetuptoolsFileSelector {
         optionalPackages.contains(packageName) ? ExpectedPresence.OPTIONAL : presence);
   }
 
-  /// Reads a setuptools option such as `package_data`, which maps package names to file globs. The
-  /// name `""` means all packages. Each glob is paired with whether every build uses it.
+  /// Reads the file globs that a setuptools option such as `package_data` lists for each package.
   private Map<String, Map<String, ExpectedPresence>> readPatternsByPackage(String option) {
+    // The package name `""` means all packages. A glob is `OPTIONAL` if only some builds use it.
     Map<String, Map<String, ExpectedPresence>> patterns = new HashMap<>();
     forEachPossibleItem(
         markIncompleteIfUncertain(

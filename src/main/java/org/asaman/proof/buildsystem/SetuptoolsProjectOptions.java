@@ -27,8 +27,8 @@ final class SetuptoolsProjectOptions {
   private final Map<String, SetupPyExpressionValue> setupCfgOptions = new HashMap<>();
   private final Map<String, SetupPyExpressionValue> pyprojectOptions = new HashMap<>();
 
-  /// The directory of each automatically discovered package, in the format of setuptools'
-  /// `package_dir` option. For example, `{"": "src"}` means that all packages are in `src`.
+  /// The value of setuptools' `package_dir` option that package discovery implies, such as `{"":
+  /// "src"}` for packages found in `src`.
   final Map<String, String> discoveredPackageDirs = new HashMap<>();
 
   SetuptoolsProjectOptions(ProjectFileReader projectFiles, TomlTableReader pyproject) {

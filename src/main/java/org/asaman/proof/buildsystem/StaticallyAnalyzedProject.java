@@ -18,8 +18,8 @@ import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 
-/// A Python project's build settings and the wheel contents predicted from them, without running
-/// any project code. The prediction does not rely on `PKG-INFO`, which an uploader could forge.
+/// Describes a Python project and predicts the contents of its wheel, without running any project
+/// code.
 ///
 /// @param buildScripts the scripts that a build would run, such as `setup.py`
 /// @param settingsPaths the configuration files that the analysis looked for, whether or not they
@@ -82,6 +82,7 @@ public record StaticallyAnalyzedProject(
   ///
   /// @throws AsamanException if the settings are malformed, too large or too complex
   public static StaticallyAnalyzedProject analyze(FileTree files, Release release) {
+    // The prediction does not rely on `PKG-INFO`, which an uploader could forge.
     ProjectFileReader projectFiles = new ProjectFileReader(files, release);
     try {
       return analyze(projectFiles, projectFiles.readToml("pyproject.toml"));

@@ -10,10 +10,11 @@ import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.proof.result.FindingType;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The signing key, program and timestamp with which attestations are issued.
+/// The issuer of new attestations.
 ///
 /// @param signingKey the key to sign with, or empty for unsigned attestations
-/// @param program the program's name and version, such as `asaman 1.0.0`
+/// @param program the name and version of the issuing program, such as `asaman 1.0.0`
+/// @param time the timestamp to write into each attestation
 public record AttestationAuthor(Optional<SigningKey> signingKey, String program, Instant time) {
   private static final String UNSIGNED_SUFFIX = ".intoto.json";
 

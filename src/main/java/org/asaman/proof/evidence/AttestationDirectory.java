@@ -62,8 +62,8 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
     writeIndexPages(wheel);
   }
 
-  /// Stores an attestation (SLSA provenance) of how a published wheel was rebuilt. Depending on the
-  /// rebuild's result, also adds or removes the attestation that the wheel passed verification.
+  /// Updates the attestations of a published wheel after a rebuild. They state how the wheel was
+  /// rebuilt and whether it passed verification.
   ///
   /// @param recipe the inputs and settings of the rebuild
   public void recordRebuild(
@@ -90,6 +90,7 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
           otherBuilderResults,
           comparison.repositoryCheck());
     } else {
+      // The wheel failed, so withdraw any earlier attestation that it passed.
       deleteVerificationSummary(wheel);
     }
   }
@@ -113,13 +114,12 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
     write(path, out -> Files.copy(file, out));
   }
 
-  /// Stores an attestation that a published wheel passed verification, or deletes that attestation
-  /// if `repositoryCheck` did not succeed.
+  /// Writes the attestation that a published wheel passed verification. If `repositoryCheck`
+  /// failed, the wheel has not passed, so the attestation is deleted instead.
   ///
-  /// @param rebuildResult the result of the local rebuild, if there was one
-  /// @param rebuildAttestation the provenance file of that rebuild
-  /// @param repositoryCheck the result of comparing the release with its Git repository, if that
-  ///   was done
+  /// @param rebuildResult the result of rebuilding the wheel on this machine, if it was rebuilt
+  /// @param repositoryCheck the result of comparing the release with its Git repository, if they
+  ///   were compared
   public void updateVerificationSummary(
       WheelName wheel,
       String sha256,

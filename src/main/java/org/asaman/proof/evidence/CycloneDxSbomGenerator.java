@@ -114,8 +114,8 @@ public final class CycloneDxSbomGenerator {
                             first.licenses().isEmpty() ? second.licenses() : first.licenses())));
   }
 
-  /// Returns the names of the native libraries that vulnerability scanners cannot look up. These
-  /// libraries have no CPE (the product ID in vulnerability databases) and come from no known Linux
+  /// Returns the names of the native libraries that vulnerability scanners cannot identify. A
+  /// scanner needs either a CPE (a product ID in vulnerability databases) or the name of a Linux
   /// distribution package.
   public List<String> findLibrariesWithoutCpe() {
     return embeddedComponents.values().stream()
@@ -183,9 +183,10 @@ public final class CycloneDxSbomGenerator {
     return JSON.writeValueAsString(document).replace("\r\n", "\n") + "\n";
   }
 
-  /// Returns the component's unique ID in the SBOM. A library's ID includes its hash to distinguish
-  /// builds; a crate is identified by name and version alone.
+  /// Returns the component's unique ID in the SBOM, which CycloneDX calls `bom-ref`.
   private static String toBomRef(SbomComponent component) {
+    // A library's ID includes its hash to distinguish builds. A crate is identified by name and
+    // version alone.
     return component.hasPurlType("cargo")
         ? SbomComponent.purl("cargo", component.name(), component.version())
         : (component.purl().isEmpty()
@@ -235,9 +236,9 @@ public final class CycloneDxSbomGenerator {
         .toList();
   }
 
-  /// Maps each wheel's ID to the packages that the wheel requires, including the requirements of
-  /// its requested extras.
+  /// Returns the direct dependencies of each wheel, keyed by the wheel's ID in the SBOM.
   private Map<String, Set<ProjectName>> resolveRequiredPackages() {
+    // Include the dependencies of each extra that the application or another wheel requests.
     Map<ProjectName, Set<String>> extras = new HashMap<>();
     Function<ProjectName, Set<String>> extrasOf =
         name -> extras.computeIfAbsent(name, _ -> new HashSet<>());

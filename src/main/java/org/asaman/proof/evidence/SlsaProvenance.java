@@ -47,7 +47,8 @@ public record SlsaProvenance(
   private static final String RESULT_IGNORING_NOTES_KEY = "without-inert-files";
   static final String PREDICATE_TYPE = "https://slsa.dev/provenance/v1";
 
-  /// The SLSA build type, which tells an ordinary build from the rebuild of a published wheel.
+  /// The kind of build that an attestation describes: an ordinary build, or the rebuild of a
+  /// published wheel.
   public enum BuildType {
     /// A build that `asaman build` ran.
     BUILD("build"),
@@ -69,8 +70,7 @@ public record SlsaProvenance(
   ///
   /// @param result how closely the wheels match
   /// @param summary the differences in one line
-  /// @param lenientResult how closely the wheels match if `minorDifferences` are ignored; empty if
-  ///   no better than `result`
+  /// @param lenientResult the better result, if any, that ignoring `minorDifferences` would give
   /// @param hasDifferentInstructions true if the machine code differs but was proven to behave the
   ///   same
   /// @param rulesVersion the version of asaman's verification rules, or 0 if unknown

@@ -14,8 +14,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Creates a SLSA Verification Summary Attestation (VSA), which states that a published wheel
-/// matches its sdist. A wheel that fails verification never gets one.
+/// Creates a SLSA Verification Summary Attestation (VSA) for a published wheel that passed
+/// verification. The attestation states that the wheel matches its sdist.
 final class SlsaVerificationSummary {
   static final String FILE_NAME_LABEL = "summary";
   static final String PREDICATE_TYPE = "https://slsa.dev/verification_summary/v1";

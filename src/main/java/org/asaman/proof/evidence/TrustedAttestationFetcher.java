@@ -42,13 +42,9 @@ import org.asaman.proof.result.WheelMatchLevel;
 /// Downloads and validates attestations: signed build results from third-party builders that the
 /// user trusts.
 ///
-/// @param requiredMatchLevel how closely a builder's wheel must match the wheel being verified
-/// @param acceptsEquivalentMachineCode true to accept a builder's proof that differing machine code
-///   is equivalent
+/// @param strictness decides whether minor differences between wheels are tolerated
 /// @param attestationSink receives the bytes of valid attestations, so that they can be republished
 /// @param unreachableBuilders collects the names of builders to skip after a failed download
-/// @param buildersWithAttestations collects the names of builders that returned at least one
-///   attestation
 public record TrustedAttestationFetcher(
     TrustedBuildersConfig trustConfig,
     WheelMatchLevel requiredMatchLevel,
@@ -110,20 +106,19 @@ public record TrustedAttestationFetcher(
     }
   }
 
-  /// An attestation's claim that machine code is equivalent is trusted only from this version of
-  /// asaman's verification rules onwards. Older versions made that claim wrongly in some cases.
+  /// The oldest version of asaman's verification rules whose machine code comparisons are trusted.
+  /// Earlier versions sometimes reported different machine code as equivalent.
   private static final int MIN_RULES_VERSION_FOR_MACHINE_CODE = 9;
 
-  /// If the user has not locked the build dependencies, an attestation must use at least this
-  /// version of asaman's verification rules. Older versions let the wheel's producer choose the
-  /// build dependencies, even malicious ones.
+  /// The oldest version of asaman's verification rules that is trusted when the build dependencies
+  /// are not locked. Earlier versions let whoever supplied the wheel choose malicious build
+  /// dependencies.
   private static final int MIN_RULES_VERSION_WITHOUT_LOCK = 10;
 
-  /// Identifies the wheel to fetch attestations for, and the inputs that the wheel must have been
-  /// built from.
+  /// Identifies the wheel to fetch attestations for.
   ///
-  /// @param expectedInputs the build inputs that the user's lock file and settings require; empty
-  ///   for a published wheel
+  /// @param expectedInputs for a locally built wheel, the build inputs that the user's lock file
+  ///   and settings require
   public record WheelQuery(
       SlsaProvenance.BuildType buildType,
       WheelName wheel,
@@ -141,10 +136,11 @@ public record TrustedAttestationFetcher(
     }
   }
 
-  /// Fetches the rebuild result that each trusted builder has signed for a published wheel. Returns
-  /// no results if `publishedWheel` is empty or the hash of its sdist is unknown.
+  /// Fetches each trusted builder's signed result of rebuilding a published wheel.
   public TrustedBuilderResults collectForPublishedWheel(
       Optional<WheelToVerify.Published> publishedWheel) {
+    // Attestations are matched by the hashes of the wheel and its sdist, so there are no results
+    // unless both are known.
     return publishedWheel
         .filter(wheel -> wheel.source().isPresent())
         .map(wheel ->
@@ -170,11 +166,13 @@ public record TrustedAttestationFetcher(
             .toList());
   }
 
-  /// Downloads a trusted builder's attestations for a wheel, and returns what the newest valid one
-  /// states. If all of them are rejected, the return value gives the reason instead.
+  /// Downloads a trusted builder's attestations for a wheel, and returns the build result from the
+  /// newest valid attestation.
   private BuilderResult fetchBuilderResult(
       TrustedBuildersConfig.TrustedBuilder builder, WheelQuery query) {
     String builderName = builder.name();
+    // If every attestation is rejected, the returned result gives the reason for the last
+    // rejection.
     Optional<AttestationRejectedException> lastRejection = Optional.empty();
     Optional<BuilderResult> latestResult = Optional.empty();
     Instant latestTime = Instant.MIN;
@@ -234,17 +232,17 @@ public record TrustedAttestationFetcher(
             lastRejection.isPresent()));
   }
 
-  /// Describes a failed attestation download, without hints that apply only to package indexes.
+  /// Returns the error message for a failed attestation download.
   private static Message describeFetchError(Problem problem) {
+    // The download uses the package index client, whose hints do not apply to attestations.
     Message message = ProblemFormatter.message(problem);
     return problem instanceof Problem.IndexFailed ? message.withoutHints() : message;
   }
 
-  /// Downloads the wheel that a trusted builder built, if it differs from the local build, so that
-  /// the two can be compared.
+  /// Downloads a trusted builder's wheel that differs from the locally built wheel.
   ///
-  /// @return the digest of the download in `store`, or empty if there is no differing wheel or the
-  ///   download fails
+  /// @return the digest of the downloaded wheel in `store`, or empty if the builder reported no
+  ///   differing wheel or the download fails
   public Optional<Digest> downloadDifferingWheel(
       BuilderResult builderResult, DiskCacheStore store) {
     return builderResult

@@ -28,14 +28,12 @@ import tools.jackson.databind.JsonNode;
 
 /// The build dependencies, Rust crates and native libraries that went into a wheel.
 ///
-/// @param isPublished true unless the wheel is known to be a local build. A publisher's real inputs
-///   are unknown, so `packageUrls` can then only describe a rebuild.
-/// @param packageUrls the known inputs, such as `pkg:pypi/setuptools@80.9.0`
+/// @param isPublished false if the wheel is known to be a local build
+/// @param packageUrls the known build inputs, such as `pkg:pypi/setuptools@80.9.0`
 /// @param isComplete true if `packageUrls` lists every input
-/// @param possiblyBundledLibraries the libraries that were available to the build; listed only if
-///   the wheel file cannot be inspected
-/// @param declaredComponents the components that the wheel itself names, such as in its SBOM; may
-///   be incomplete
+/// @param possiblyBundledLibraries the libraries that the build might have copied into the wheel
+/// @param declaredComponents the libraries and crates that the wheel itself names, such as in its
+///   SBOM; may be incomplete
 public record WheelBuildInputInventory(
     String wheelFileName,
     String sha256,
@@ -48,6 +46,8 @@ public record WheelBuildInputInventory(
       Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
 
   /// Lists the build dependencies, Rust crates and native libraries that went into a wheel.
+  ///
+  /// @param usesAuditwheel true if the project runs auditwheel on its native wheels
   public static WheelBuildInputInventory of(
       String fileName, SbomWheelEntry wheelWithInputs, boolean usesAuditwheel) {
     SbomPythonPackage wheel = wheelWithInputs.wheel();
@@ -126,6 +126,8 @@ public record WheelBuildInputInventory(
       } else {
         return Optional.empty();
       }
+      // A publisher's real inputs are unknown. For a published wheel, the attestation lists the
+      // inputs of a rebuild.
       JsonNode publishedWheel = statement.predicate().at("/runDetails/byproducts/0");
       JsonNode dependencies = statement.predicate().at("/buildDefinition/resolvedDependencies");
       List<String> packageUrls =

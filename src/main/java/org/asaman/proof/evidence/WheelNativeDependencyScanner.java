@@ -34,8 +34,7 @@ import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 
-/// Finds the native libraries and Rust crates inside a wheel, using the wheel's embedded SBOM, its
-/// locked build inputs and its files.
+/// Finds the native libraries and Rust crates inside a wheel.
 final class WheelNativeDependencyScanner {
   /// The size limit for files that are scanned for the identifying strings of known libraries.
   private static final long MAX_SCANNED_FILE_BYTES = 64L << 20;
@@ -104,8 +103,8 @@ final class WheelNativeDependencyScanner {
     return occurrences;
   }
 
-  /// Maps each embedded crate or library to its dependencies, based on the wheel's SBOM and on the
-  /// shared libraries that bundled files load.
+  /// Maps each Rust crate or native library in the wheel to the crates and libraries that it
+  /// depends on.
   Map<SbomComponent, List<SbomComponent>> buildDependencyGraph() {
     Map<SbomComponent, List<SbomComponent>> edges = new LinkedHashMap<>();
     sbom.dependencies()
@@ -168,8 +167,8 @@ final class WheelNativeDependencyScanner {
         .orElse(library);
   }
 
-  /// Returns the component with its hash from the lock file added. A well-known library also gets
-  /// its upstream name and CPE identifier.
+  /// Returns a copy of an SBOM component with any known details added, such as its SHA-256 from the
+  /// lock file.
   private SbomComponent enrichComponent(SbomComponent component) {
     if (component.hasPurlType("cargo")) {
       return wheel.crates().stream()
@@ -296,8 +295,8 @@ final class WheelNativeDependencyScanner {
 
   /// Adds a shared library file from the wheel to the SBOM.
   ///
-  /// @param libraryOrigin the build's record of where the library was copied from, if any
-  /// @param declaredLibraries the libraries already listed for the wheel, which are not added again
+  /// @param libraryOrigin where the build copied the library from, if known
+  /// @param declaredLibraries the libraries that the SBOM already lists
   private void addBundledLibrary(
       ZipArchive archive,
       ZipMember member,

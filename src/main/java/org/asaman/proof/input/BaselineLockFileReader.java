@@ -48,8 +48,8 @@ import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 
-/// Reads the earlier versions of the lock and requirements files for `verify --since`. If a file
-/// cannot be compared reliably, all of its dependencies count as new.
+/// Reads the earlier versions of the lock and requirements files, so that `verify --since` can skip
+/// unchanged dependencies.
 public final class BaselineLockFileReader {
   private final LockFileBaseline baseline;
   private final PythonInterpreter python;
@@ -60,11 +60,11 @@ public final class BaselineLockFileReader {
   private final List<RequirementLine> baselineLines = new ArrayList<>();
   private final List<RequirementLine> baselineDirectLines = new ArrayList<>();
 
-  /// Creates a reader for the lock files as they were at `baseline`.
+  /// Creates a reader for the earlier versions of the lock files.
   ///
+  /// @param baseline the Git revision or older file given with `--since`
   /// @param commandLineSelection the dependency groups and extras given on the command line
-  /// @param otherPlatformReleases the releases in the current lock files that are installed only on
-  ///   other platforms
+  /// @param otherPlatformReleases the releases to verify that are installed only on other platforms
   public BaselineLockFileReader(
       LockFileBaseline baseline,
       PythonInterpreter python,
@@ -279,10 +279,8 @@ public final class BaselineLockFileReader {
         : input;
   }
 
-  /// Returns true if the current lock files install the release in `earlierRequirement` only on
-  /// other platforms.
-  ///
-  /// @param earlierRequirement a requirement from the earlier lock file
+  /// Returns true if a requirement from the earlier lock file is still locked, and still applies
+  /// only to other platforms.
   private boolean isStillForOtherPlatform(RequirementLine earlierRequirement) {
     // A package that now applies to this platform counts as new, because it could not be rebuilt
     // here before.
@@ -307,8 +305,8 @@ public final class BaselineLockFileReader {
         .filter(dependency -> !noBinary.test(dependency.release().name()));
   }
 
-  /// Returns true if the two lists of package indexes are equal. Otherwise records the change in
-  /// [#loosenedSettings] and returns false.
+  /// Returns true if a lock or requirements file uses the same package indexes as its earlier
+  /// version. Otherwise records the change for the user to review.
   private boolean checkIndexesUnchanged(
       InterpreterFilteredRequirements input,
       List<String> baselineIndexes,
@@ -402,6 +400,8 @@ public final class BaselineLockFileReader {
 
   private List<DependencyToVerify> treatAllAsNew(
       InterpreterFilteredRequirements input, Message reason) {
+    // The file cannot be compared reliably with its earlier version, so none of its dependencies
+    // may be skipped.
     listener.warn(
         Message.of("verifying all packages in " + input.path() + ", not only the changed ones")
             .withCause(reason));

@@ -93,10 +93,10 @@ public record InstallableWheelFinder(
     }
   }
 
-  /// Selects the wheels of a dependency to verify.
+  /// Selects which of a dependency's wheels to verify.
   ///
-  /// @throws AsamanException if the index contradicts the locked hashes, or if neither the index
-  ///   nor the lock file lists files for the release
+  /// @throws AsamanException if the release cannot be found, or if a file has a different hash on
+  ///   the index than in the lock file
   public WheelSelection select(DependencyToVerify dependency) {
     Release release = dependency.release();
     indexClient.requireNotQuarantined(release.name());
@@ -188,8 +188,8 @@ public record InstallableWheelFinder(
         findLockedUploadTime(wheel, dependency));
   }
 
-  /// Returns the locked sdists that no wheel is compared with. For example, if a release has both a
-  /// `.tar.gz` and a `.zip` sdist, only one of them is used.
+  /// Returns the sdists in the lock file that verification leaves unchecked, such as a `.zip` sdist
+  /// when the release also has a `.tar.gz`.
   private static Stream<VerificationScope.SkippedItem> findUncomparedSdists(
       List<DistributionFile> wheels, List<DistributionFile> files, DependencyToVerify dependency) {
     // These sdists must be reported, because an installer may build any locked sdist when no wheel
@@ -227,8 +227,8 @@ public record InstallableWheelFinder(
         .findFirst();
   }
 
-  /// Returns `indexFiles` with the hashes needed to match them against the lock file. Downloads a
-  /// file to hash it if the index's hashes are not sufficient.
+  /// Returns `indexFiles` with missing hashes filled in, so that the files can be matched against
+  /// the lock file. May download files to hash them.
   private List<DistributionFile> fillInHashes(
       List<DistributionFile> indexFiles, DependencyToVerify dependency) {
     List<DistributionFile> files = new ArrayList<>(indexFiles);
@@ -254,11 +254,11 @@ public record InstallableWheelFinder(
   }
 
   /// Returns the files that an installer could pick for the dependency: its compatible wheels, or
-  /// its sdist if there are none. Searches only the first index that has the project.
+  /// its sdist if there are none.
   public List<DistributionFile> listInstallableFiles(DependencyToVerify dependency) {
     Release release = dependency.release();
-    // A file is downloaded only if the index's hashes are not enough to match it against the lock
-    // or requirements file.
+    // Search only the first index that has the project. A file is downloaded only if the index's
+    // hashes are not enough to match it against the lock or requirements file.
     List<DistributionFile> files =
         filterByRelease(release, indexClient.listFiles(release.name())).stream()
             .filter(file -> !file.isWheel() || nameMatcher.isInstallable(file))
@@ -272,7 +272,7 @@ public record InstallableWheelFinder(
   }
 
   /// Returns the files that belong to the release, including local versions: `==1.0` also matches
-  /// `1.0+local`. Throws if `projectFiles` is empty.
+  /// `1.0+local`.
   private List<DistributionFile> filterByRelease(
       Release release, List<DistributionFile> projectFiles) {
     if (projectFiles.isEmpty()) {
@@ -290,10 +290,10 @@ public record InstallableWheelFinder(
         .toList();
   }
 
-  /// Returns the files that have one of the dependency's locked hashes. Returns all files if none
-  /// matches, as happens for wheels when only the sdist's hash is locked.
+  /// Returns the files whose hash is in the lock file, or all of `files` if there is no match.
   private static List<DistributionFile> preferFilesWithLockedHash(
       List<DistributionFile> files, DependencyToVerify dependency) {
+    // For example, no wheel matches if only the sdist's hash is locked.
     List<DistributionFile> matchingFiles =
         files.stream().filter(file -> file.hasAnyHash(dependency.hashes())).toList();
     return matchingFiles.isEmpty() ? files : matchingFiles;
@@ -340,8 +340,8 @@ public record InstallableWheelFinder(
     return file.sha256().orElseGet(() -> indexClient.download(file, List.of(), store).hash());
   }
 
-  /// Returns `file` with the hashes needed to check it against the lock file. If the index's
-  /// SHA-256 is not enough, downloads the file to compute them.
+  /// Returns `file` with a hash for every algorithm that the lock file uses. May download the file
+  /// to hash it.
   private DistributionFile withComputedHashes(
       DistributionFile file, DependencyToVerify dependency) {
     Set<String> algorithms = new TreeSet<>(Set.of("sha256"));

@@ -104,10 +104,10 @@ public final class InstallableWheelNameMatcher {
             tagSets.get(0).contains(tag.interpreter()) && tagSets.get(1).contains(tag.abi()));
   }
 
-  /// Splits a compressed wheel tag such as `py2.py3` into single tags. For a tag with leading
-  /// zeros, such as `manylinux_2_017`, also returns `manylinux_2_17`, because uv treats the two as
-  /// equal.
+  /// Splits a compressed wheel tag such as `py2.py3` into single tags.
   private static Set<String> expandTagSet(String tagSet) {
+    // Also add each tag without leading zeros, because uv treats `manylinux_2_017` as
+    // `manylinux_2_17`.
     return Stream.of(tagSet.split("\\."))
         .flatMap(tag -> Stream.of(tag, PADDED_NUMBER_PATTERN.matcher(tag).replaceAll("$1")))
         .collect(Collectors.toSet());

@@ -32,10 +32,11 @@ import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The Git revision or older file that `--since` names, from which the earlier version of a lock or
-/// requirements file is read.
+/// The baseline that `verify --since` compares the current lock file with.
 ///
-/// @param reference a Git revision, or the path of an older copy of the file
+/// @param reference a Git revision such as `origin/main`, or the path of an older copy of the lock
+///   file
+/// @param environment the process's environment variables
 public record LockFileBaseline(String reference, Map<String, String> environment) {
   private static final List<String> SETTINGS_FILE_NAMES =
       Stream.of(
@@ -55,8 +56,8 @@ public record LockFileBaseline(String reference, Map<String, String> environment
   /// @param revision the Git revision that the file comes from, or empty if the user supplied the
   ///   file directly
   public record FileSnapshot(Path file, Path root, Optional<LocalGitRevision> revision) {
-    /// Rewrites the paths in `text` that point into the temporary copy of the revision, so that
-    /// they point into the git working tree.
+    /// Replaces the path of the temporary Git checkout in `text` with the path of the user's
+    /// working tree.
     String toWorkingTreePaths(String text) {
       return revision
           .map(gitRevision -> gitRevision.git().folder())
@@ -66,8 +67,8 @@ public record LockFileBaseline(String reference, Map<String, String> environment
           .orElse(text);
     }
 
-    /// Extracts from the git revision all files that the requirements file includes, directly or
-    /// indirectly.
+    /// Extracts from Git every file that this requirements file includes with `-r` or `-c`,
+    /// recursively.
     public void extractIncludedFiles(DependencyFileReader reader) {
       if (revision.isPresent() && !DependencyFileReader.isLock(file)) {
         Set<Path> seenFiles = new HashSet<>(Set.of(file));
@@ -80,16 +81,16 @@ public record LockFileBaseline(String reference, Map<String, String> environment
       }
     }
 
-    /// Reads the project's asaman settings as they were in the earlier Git revision. Any patch
-    /// files that the settings list are extracted from that revision too.
+    /// Reads the project's asaman settings as they were in the earlier Git revision.
     ProjectConfig readSettings() {
       return readSettingsBeside(ProjectDependencyFiles.settingsLookupPath(file));
     }
 
-    /// Reads the `asaman.toml` or `pyproject.toml` in the same directory as `extractedFile`, a file
-    /// extracted from an earlier Git revision. Also extracts any patch files that those settings
-    /// list.
+    /// Reads the settings from the `asaman.toml` or `pyproject.toml` next to `extractedFile`.
+    ///
+    /// @param extractedFile a file extracted from an earlier Git revision
     public ProjectConfig readSettingsBeside(Path extractedFile) {
+      // The settings may refer to patch files, so first extract those from the same revision.
       for (String name : List.of("asaman.toml", "pyproject.toml")) {
         Path path = extractedFile.resolveSibling(name);
         if (Files.isRegularFile(path)) {
@@ -116,12 +117,12 @@ public record LockFileBaseline(String reference, Map<String, String> environment
     }
   }
 
-  /// Extracts a lock file as it was at the merge base of the `--since` revision and `HEAD`. If
-  /// `--since` names an older file instead of a revision, returns that file.
+  /// Extracts a lock file as it was at the merge base of `HEAD` and the `--since` revision. If
+  /// `--since` names a file instead, returns that file.
   ///
-  /// @param lockFile the current lock file, with symbolic links in its directory resolved
+  /// @param lockFile the current lock file, under the real path of its directory
   /// @param scratchDirectory an empty directory for the extracted files
-  /// @throws AsamanException if the `--since` argument is ambiguous
+  /// @throws AsamanException if `--since` is ambiguous, as when it names both a branch and a file
   public FileSnapshot extractAtMergeBase(
       Path lockFile, Path scratchDirectory, ProgressListener listener) throws IOException {
     return extractSnapshot(
@@ -235,8 +236,8 @@ public record LockFileBaseline(String reference, Map<String, String> environment
     return Hint.of("to use the file, pass `--since ./" + reference + "`");
   }
 
-  /// Prepares an older copy of a lock or requirements file, such as `uv.lock.old`, for comparison
-  /// with `currentFile`. Throws if both are the same file.
+  /// Creates a snapshot from an older copy of `currentFile` that the user supplied, such as
+  /// `uv.lock.old`.
   private FileSnapshot createSnapshotFromOlderFile(
       Path olderFile, Path currentFile, Path scratchDirectory) throws IOException {
     throwUsageIf(

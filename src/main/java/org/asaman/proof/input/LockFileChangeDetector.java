@@ -16,21 +16,21 @@ import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 
 /// Decides which dependencies `verify --since` can skip because they are unchanged from an earlier
-/// lock file, the baseline. A requirement without hashes is compared by version.
+/// lock file, the baseline.
 ///
 /// @param loosenedSettings the verification settings that have become less strict since the
 ///   baseline
-/// @param skippableDependencies a dependency from an index is skipped if it matches one of these
-/// @param baselineLines all requirements of the baseline, used to look up a package's previous
-///   version
-/// @param skippableUrlLines a Git or URL dependency is skipped if it matches one of these
+/// @param skippableDependencies the baseline's index dependencies that may be skipped if unchanged
+/// @param baselineLines all of the baseline's requirements
+/// @param skippableUrlLines the baseline's Git and URL dependencies that may be skipped if
+///   unchanged
 public record LockFileChangeDetector(
     LoosenedVerificationSettingsReport loosenedSettings,
     List<DependencyToVerify> skippableDependencies,
     List<RequirementLine> baselineLines,
     List<RequirementLine> skippableUrlLines) {
-  /// Returns true if a git or URL dependency is pinned to the same commit or hashes as in the
-  /// baseline lock file.
+  /// Returns true if a Git or URL dependency is pinned to the same commit or hashes as in the
+  /// earlier lock file.
   public boolean isUnchanged(RequirementLine currentLine) {
     boolean isPinned =
         currentLine.target() instanceof RequirementTarget.NonIndexDependency nonIndexTarget
@@ -62,9 +62,10 @@ public record LockFileChangeDetector(
         .or(() -> sortedCandidates.stream().findFirst());
   }
 
-  /// Returns true if the baseline lock file lists the dependency with exactly the same files and
-  /// hashes. Does not contact the index.
+  /// Returns true if the earlier lock file lists the dependency with exactly the same files and
+  /// hashes.
   public boolean isUnchanged(DependencyToVerify currentDependency) {
+    // A requirement without hashes is compared by version.
     return findInBaseline(currentDependency)
         .anyMatch(oldDependency ->
             Set.copyOf(oldDependency.hashes()).equals(Set.copyOf(currentDependency.hashes()))
@@ -72,8 +73,8 @@ public record LockFileChangeDetector(
                     .equals(listFilesWithoutUploadTimes(currentDependency, _ -> true)));
   }
 
-  /// Returns true if the baseline lock file already allowed this wheel, with the same name, hash
-  /// and sdist. Other wheels of the dependency may have changed.
+  /// Returns true if the wheel and its sdist have the same names and hashes in the earlier lock
+  /// file as in the current one.
   public boolean isUnchanged(DependencyToVerify currentDependency, WheelToVerify.Published wheel) {
     Predicate<String> isWheelOrItsSdist =
         name -> name.equals(wheel.filename()) || !name.endsWith(".whl");

@@ -18,13 +18,12 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.VerificationScope;
 
-/// The result of checking that each of a dependency's locked hashes belongs to a file on the index.
-/// An unmatched hash would let an installer accept a file that was never verified.
+/// The result of looking up a dependency's locked hashes on the package index.
 ///
-/// @param unavailableFiles the locked files that should be verified but that the index lacks
-/// @param otherPlatformWheels the locked wheels for other platforms that the index lacks
-/// @param surplusHashes the unmatched hashes that only cause a warning, because every installable
-///   wheel on the index has a locked hash
+/// @param unavailableFiles the files to verify that are missing from the index
+/// @param otherPlatformWheels the wheels for other platforms that are missing from the index
+/// @param surplusHashes the locked hashes left over after all installable wheels were matched;
+///   reported as a warning
 record LockFileHashCheck(
     List<UnavailableDistributionFile> unavailableFiles,
     List<String> otherPlatformWheels,
@@ -32,7 +31,8 @@ record LockFileHashCheck(
   /// Compares a dependency's locked hashes with the files on the index. Throws if a locked file
   /// appears to have been replaced or renamed.
   ///
-  /// @param unconfiguredIndex the index that the lock file names, if the user has not configured it
+  /// @param unconfiguredIndex present if the lock file takes the dependency from an index that
+  ///   asaman is not configured to search
   static LockFileHashCheck check(
       DependencyToVerify dependency,
       List<DistributionFile> indexFiles,
@@ -69,6 +69,7 @@ record LockFileHashCheck(
             new UnavailableDistributionFile(name, lockedHashes, unconfiguredIndex));
       }
     }
+    // An unmatched hash would let an installer accept a file that was never verified.
     List<Hash> unmatchedHashes = findUnmatchedBareHashes(dependency, indexFiles);
     if (!unmatchedHashes.isEmpty()) {
       if (unconfiguredIndex.isEmpty()
@@ -112,8 +113,8 @@ record LockFileHashCheck(
                     VerificationScope.SkipReason.HASH, release.displayName() + " " + hash)));
   }
 
-  /// Returns the dependency's locked hashes that match none of `files`. Considers only hashes that
-  /// are locked without a file name, as in `requirements.txt`.
+  /// Returns the dependency's bare hashes, such as `--hash` values in `requirements.txt`, that
+  /// match none of `files`.
   static List<Hash> findUnmatchedBareHashes(
       DependencyToVerify dependency, List<DistributionFile> files) {
     Set<Hash> matchedHashes = new HashSet<>();

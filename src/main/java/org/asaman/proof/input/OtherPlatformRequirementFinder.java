@@ -52,8 +52,8 @@ final class OtherPlatformRequirementFinder {
         DependencyToVerify.of(line).map(DependencyToVerify::release));
   }
 
-  /// Pins a requirement to each version that the file's constraints give for it, such as `foo==1`
-  /// on Linux and `foo==2` on Windows. Returns the requirement unchanged if no constraint pins it.
+  /// Applies each of the file's constraints separately to a requirement. For example, `foo` may
+  /// become `foo==1` for Linux and `foo==2` for Windows.
   private static Stream<RequirementLine> applyEachConstraint(
       RequirementLine line, RequirementsFile file) {
     List<RequirementLine> pinnedLines = new ArrayList<>();

@@ -45,8 +45,9 @@ final class ProjectSettingsComparer {
   /// strict.
   ///
   /// @param baselineConfig the earlier settings, read from a temporary Git checkout
-  /// @param toWorkingTreePaths converts paths in that checkout to paths in the working tree, so
-  ///   that they can be compared
+  /// @param settingsFile the path to show in reports, such as `pyproject.toml`
+  /// @param toWorkingTreePaths converts paths in the temporary checkout to paths in the working
+  ///   tree
   ProjectSettingsComparer(
       ProjectConfig baselineConfig,
       ProjectConfig currentConfig,
@@ -115,10 +116,11 @@ final class ProjectSettingsComparer {
         || packagesWithRevokedAcceptance.contains(name);
   }
 
-  /// Returns the findings that `settings` accepts and `otherSettings` does not. Entries that differ
-  /// only in their `reason` text count as equal.
+  /// Returns the verification findings that are marked as accepted in `settings` but not in
+  /// `otherSettings`.
   private static Stream<AcceptedFinding> findAcceptedFindingsOnlyIn(
       VerificationConfig settings, VerificationConfig otherSettings) {
+    // Entries that differ only in their `reason` text count as equal.
     Function<AcceptedFinding, List<?>> toKey =
         finding -> List.of(finding.name(), finding.check(), finding.subject(), finding.seenIn());
     Set<List<?>> otherKeys =

@@ -37,8 +37,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
 
   /// Selects which wheels of a release to verify.
   public enum WheelFilter {
-    /// All wheels, pure or native, that some installer could pick as the best match for this
-    /// platform.
+    /// Every wheel that an installer might choose on this platform, whether pure Python or native.
     BEST,
     /// Only pure Python wheels, which run on every platform.
     PURE,
@@ -77,8 +76,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .max(Comparator.naturalOrder());
   }
 
-  /// Looks up a wheel and the sdist of its release. For a local wheel that the index does not list,
-  /// the result may hold only the sdist.
+  /// Looks up a wheel and the sdist of the same release.
   public WheelAndSdist findWheelAndSdist(WheelToVerify target) {
     return switch (target) {
       case WheelToVerify.Published published -> findByHashes(published);
@@ -95,8 +93,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     };
   }
 
-  /// Returns the sdist of the given wheel's release, or the published wheel itself if the release
-  /// has no sdist.
+  /// Returns the file to compare with the project's Git repository: the release's sdist if there is
+  /// one, or else the published wheel.
   public DistributionFile findSdistOrWheel(WheelToVerify target) {
     if (target instanceof WheelToVerify.Published wheel && wheel.source().isEmpty()) {
       return findWheelFile(wheel);
@@ -165,7 +163,7 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .map(file -> file.withHash(hash));
   }
 
-  /// Downloads a published wheel unless it is cached, and returns its digest in the cache.
+  /// Downloads a published wheel into the cache if needed, and returns the wheel's digest.
   public Digest download(WheelToVerify.Published wheel) {
     return store
         .findBySha256(wheel.sha256())
@@ -181,9 +179,10 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .map(file -> file.sha256().orElseGet(() -> download(name.name(), file).hash()));
   }
 
-  /// Returns the SHA-256 that a local wheel must have: the hash of the published wheel with the
-  /// same name. For a release that is not uploaded yet, returns the local file's hash.
+  /// Returns the SHA-256 that a local wheel is expected to have, normally that of the published
+  /// wheel with the same name.
   public Optional<String> findExpectedSha256(WheelToVerify.OnDisk wheel) {
+    // A release that is not uploaded yet has no published hash, so use the local file's own hash.
     return wheel.unpublishedSdist().isPresent()
         ? Optional.of(wheel.digest().hash())
         : findPublishedSha256(wheel.name());
@@ -327,8 +326,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .allMatch(tag -> tag.isAnyPlatform() && tag.abi().equals("none"));
   }
 
-  /// Downloads a wheel unless it is cached, and checks it against the index's hash. Returns the
-  /// wheel's digest in the cache.
+  /// Downloads a wheel into the cache if needed, and returns the wheel's digest. Throws if the
+  /// download does not match the index's hash.
   public Digest download(ProjectName project, DistributionFile wheel) {
     return index.downloadPinned(project, wheel, store);
   }

@@ -68,8 +68,8 @@ public record SkippedRequirementCollector(
         .toList();
   }
 
-  /// Returns a report of everything that was not verified. Also warns about skipped dependency
-  /// groups, and about dependencies that the requirements files omit.
+  /// Returns a report of everything that was not verified, and warns the user about gaps such as
+  /// skipped dependency groups.
   ///
   /// @param skippedFiles individual files that were not verified, such as wheels for other
   ///   platforms

@@ -16,12 +16,11 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// A file that an installer could install but asaman cannot verify. Either no configured index has
-/// the file, or it is a wheel with an invalid name.
+/// A wheel or sdist that asaman cannot verify, because it is missing from the configured indexes or
+/// has an invalid name.
 ///
-/// @param filename empty if the lock file lists only hashes, without file names
-/// @param origin the index that the file comes from according to the lock file; present only if the
-///   user has not configured that index
+/// @param filename empty if the lock file lists only hashes
+/// @param origin the index that the user would have to add to get the file, if known
 public record UnavailableDistributionFile(
     String filename, List<Hash> hashes, Optional<LockedPackageIndex> origin) {
   static boolean isValidName(String filename) {
@@ -29,6 +28,7 @@ public record UnavailableDistributionFile(
   }
 
   public WheelVerificationResult toUnknownResult(Release release) {
+    // An installer could still install the file, so it must appear in the report.
     Hash hash = hashes.getFirst();
     DistributionFileId artifact =
         new DistributionFileId(

@@ -66,7 +66,7 @@ public final class VerifyCommandArgumentParser {
     return parser.build();
   }
 
-  /// Selects the lock or requirements files of the project in `directory` for verification.
+  /// Returns the verification targets for a project directory: its lock or requirements files.
   public static VerifyTargets findProjectTargets(Path directory) {
     VerifyCommandArgumentParser parser = new VerifyCommandArgumentParser();
     parser.addProject(directory);
@@ -129,9 +129,8 @@ public final class VerifyCommandArgumentParser {
                 release.name(), Optional.of(release.version()), DependencyUrlOrPath.UNKNOWN)));
   }
 
-  /// Returns the lock or requirements files to verify when the user names `directory`. Returns none
-  /// for a virtual environment or a directory of downloaded wheels, even if it contains a
-  /// requirements file.
+  /// Returns the lock or requirements files of the project in `directory`. Returns an empty list
+  /// for other kinds of directory, such as a virtual environment.
   public static List<Path> findDependencyFiles(Path directory) {
     boolean isWorkingDirectory =
         directory.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());

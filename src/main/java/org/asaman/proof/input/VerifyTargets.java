@@ -60,6 +60,7 @@ public record VerifyTargets(
   /// @param requirementsByFile the requirements of each file, grouped by project name
   /// @param readFiles the absolute paths of all files that were read, including those pulled in
   ///   with `-r` or `-c`
+  /// @param changeDetector present if `--since` limits the run to changed dependencies
   public record ResolvedInputs(
       Set<Release> otherPlatformReleases,
       Set<ProjectName> noBinaryProjects,
@@ -122,8 +123,7 @@ public record VerifyTargets(
         resolvedInputs);
   }
 
-  /// Returns a copy that also verifies the wheel at `path`, which was found by searching a local
-  /// directory.
+  /// Returns a copy with the local wheel at `path` added to the wheels to verify.
   public VerifyTargets withWheel(Path path) {
     List<WheelToVerify> newWheelsAndRecipes = new ArrayList<>(wheelsAndRecipes);
     List<WheelWithBuildRecord> newWheelsWithRecords = new ArrayList<>(wheelsWithRecords);
@@ -162,10 +162,10 @@ public record VerifyTargets(
         resolvedInputs);
   }
 
-  /// Returns a predicate that tests whether a package may be listed in one of the project's other
-  /// lock or requirements files, which this run did not read.
+  /// Returns a predicate that is true for packages that might appear in a lock or requirements file
+  /// that this run did not read.
   ///
-  /// @param projectFile any file in the project directory, such as `pyproject.toml`
+  /// @param projectFile any file in the directory to search, such as `pyproject.toml`
   public Predicate<ProjectName> mayBeListedInUnreadFiles(Path projectFile) {
     if (dependencyFiles.isEmpty() || !pipedFiles.isEmpty()) {
       return _ -> true;

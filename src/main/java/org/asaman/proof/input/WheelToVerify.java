@@ -15,18 +15,17 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// A wheel to verify: a wheel on an index, a local file, or a wheel named in a file of saved
-/// rebuild settings.
+/// A wheel to verify, such as a wheel on a package index or a local file.
 public sealed interface WheelToVerify {
 
   Release release();
 
   /// A wheel that is published on a package index.
   ///
-  /// @param source the SHA-256 of the sdist that the wheel must be built from; empty if the release
-  ///   has no sdist
-  /// @param earlierSdist if the release has no sdist, the newest earlier version that has one
-  /// @param lockedTime the upload time from the lock file; present only if the index reports none
+  /// @param source the SHA-256 of the release's sdist, if there is one
+  /// @param earlierSdist the last version that had an sdist, shown to the user if this release has
+  ///   none
+  /// @param lockedTime the upload time from the lock file, as a fallback if the index reports none
   record Published(
       String filename,
       String sha256,
@@ -48,10 +47,10 @@ public sealed interface WheelToVerify {
     }
   }
 
-  /// A local wheel file, which may differ from the published wheel of the same name.
+  /// A local wheel file.
   ///
-  /// @param unpublishedSdist the sdist in the same directory; present only if the release is not
-  ///   published yet
+  /// @param unpublishedSdist the local sdist to compare the wheel with, if the release is not on
+  ///   the index yet
   record OnDisk(Path path, WheelName name, Optional<DistributionFile> unpublishedSdist)
       implements WheelToVerify {
     public OnDisk(Path path, WheelName name) {

@@ -23,7 +23,7 @@ public record WheelsFromAsamanSync(
   ///
   /// @param rebuildResult the result of comparing the wheel with a rebuild; empty if no rebuild has
   ///   run yet
-  /// @param hintsIfModified the advice to print if the wheel was modified
+  /// @param hintsIfModified the hints to print if someone changed the wheel file after the build
   public record LocallyBuiltWheel(
       WheelRebuildRequest rebuildRequest,
       Optional<WheelReproducibilityResult> rebuildResult,
@@ -31,10 +31,9 @@ public record WheelsFromAsamanSync(
 
   /// A published wheel that is used instead of a local build because of `only-binary`.
   ///
-  /// @param isNamedInSettings true if `only-binary` is set for this package in the project's
-  ///   settings, and not merely recorded in asaman's lock file
-  /// @param canRebuild false if the wheel is compiled for another CPU architecture; its files are
-  ///   then only compared with the sdist
+  /// @param isNamedInSettings true if the user's settings list the package under `only-binary`;
+  ///   false if only the generated lock file does
+  /// @param canRebuild false if the wheel is compiled for another CPU architecture
   public record OnlyBinaryWheel(
       RequirementLine line,
       Path file,

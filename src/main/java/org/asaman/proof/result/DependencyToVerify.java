@@ -12,11 +12,10 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// A release to verify, with the files that the lock or requirements file allows an installer to
-/// use.
+/// A package release to verify, as pinned by a lock file or a requirement.
 ///
-/// @param hashes the allowed hashes; empty if every file of the release is allowed
-/// @param files the file names that the lock file lists with the hashes
+/// @param hashes the hashes that an installer may accept; empty to accept any file of the release
+/// @param files the wheels and sdists that the lock file lists
 /// @param index the package index that the lock file names for the release
 public record DependencyToVerify(
     Release release,

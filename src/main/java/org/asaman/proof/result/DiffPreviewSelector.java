@@ -139,8 +139,8 @@ public final class DiffPreviewSelector {
     };
   }
 
-  /// Returns the non-blank diff lines of the finding. Lines of the published file start with `-`,
-  /// and lines of the expected file start with `+`.
+  /// Returns the non-blank lines of the finding's diff. Lines from the published file start with
+  /// `-`, and lines from the source or rebuild start with `+`.
   public static Stream<String> findChangedLines(VerificationFinding finding) {
     return VerificationFinding.toDiffLines(
             finding.differences().stream()

@@ -7,8 +7,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// Identifies the subject of a verification result, usually a wheel file. For a whole release or a
-/// directory, the components that do not apply are empty strings.
+/// Identifies what was verified, usually a wheel file. Fields that do not apply are empty strings,
+/// such as `filename` for a whole release.
 public record DistributionFileId(String name, String version, String filename, String sha256) {
   public static DistributionFileId of(WheelName wheel, String sha256) {
     return new DistributionFileId(

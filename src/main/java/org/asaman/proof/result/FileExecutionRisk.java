@@ -5,13 +5,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Classifies a file by its path as code that runs at Python startup, ordinary code, or data. The
-/// constants are ordered from most to least dangerous.
-///
-/// Also has helpers that recognize the paths of tests and samples.
+/// How dangerous a tampered file would be, judged by when the file can run. The constants are
+/// ordered from most to least dangerous.
 public enum FileExecutionRisk {
-  /// A file that Python runs at every startup, such as a `.pth` file. Changed requirements and
-  /// entry points are rated as equally dangerous.
+  /// The highest risk, for example a `.pth` file, which Python runs at every startup.
   STARTUP,
   /// A Python module, native library or script.
   CODE,
@@ -48,8 +45,8 @@ public enum FileExecutionRisk {
     return STARTUP_PATH_PATTERN.matcher(path).matches();
   }
 
-  /// Returns true if the path names a file that Python can run at startup, such as a `.pth` file,
-  /// in any directory.
+  /// Returns true for a file such as `src/hook.pth`, which Python would run at startup once
+  /// installed in `site-packages`.
   public static boolean mayRunAtPythonStartup(String path) {
     // Any parent directory could end up as `site-packages`, so match at every depth.
     return path.matches("(?s)(.*/)?" + STARTUP_FILE_REGEX);

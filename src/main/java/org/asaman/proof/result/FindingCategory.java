@@ -11,23 +11,22 @@ public enum FindingCategory {
   OTHER_CODE,
   /// The machine code in the published wheel differs from the rebuilt machine code.
   MACHINE_CODE,
-  /// The published wheel bundles a shared library that a tool such as auditwheel added after the
-  /// build. The library comes from the publisher's system, not from the sdist.
+  /// The published wheel bundles a shared library that a tool such as auditwheel copied ("grafted")
+  /// from the publisher's system.
   GRAFTED,
   /// The published wheel declares different entry points (commands or plugins).
   ENTRY_POINTS,
   /// The published wheel declares different dependencies.
   REQUIREMENTS,
-  /// The published wheel has a file copied from the sdist, but the rebuilt wheel has no such copy:
-  /// the build leaves the file out or rewrites it.
+  /// The published wheel includes a file from the sdist that the rebuild leaves out or rewrites.
   MORE_FILES,
-  /// The published wheel lacks a file or some lines that the rebuilt wheel has.
+  /// The published wheel has less content than the rebuilt wheel: a file or some lines are missing.
   LESS,
   /// The published machine code comes from a different compiler. Nothing suspicious was found, but
   /// the code is not proven equivalent to the rebuild.
   COMPILED,
-  /// The published machine code differs in bytes from the rebuild, but has the same instructions
-  /// and data.
+  /// A published native binary is not byte-identical to the rebuilt binary, but its machine code is
+  /// proven equivalent.
   EQUIVALENT,
   /// A harmless difference. It is shown to the user, but by default does not fail verification.
   INERT,
@@ -35,8 +34,8 @@ public enum FindingCategory {
   COMPRESSED,
   /// The descriptive package metadata differs between the two wheels.
   METADATA,
-  /// The `RECORD` file differs because the listed files differ, or does not match the wheel's
-  /// contents.
+  /// The wheel's `RECORD` file (its list of files and hashes) is incorrect or differs from the
+  /// rebuilt one.
   RECORD,
   /// The zip archives differ in timestamps, permissions, entry order or compression.
   ARCHIVE;

@@ -1,12 +1,10 @@
 package org.asaman.proof.result;
 
-/// Identifies a reported difference by file path and content hashes. A difference that the user
-/// accepted is therefore reported again if the file changes.
+/// Identifies a difference between a published file and its source. The hashes ensure that a user's
+/// approval of the difference expires when the content changes.
 ///
-/// @param path the file path, with any version removed from `.dist-info` and `.data` directory
+/// @param path the file path, with the version removed from `.dist-info` and `.data` directory
 ///   names so that it is stable across releases
-/// @param sha256 the hash of the published file (or of its requirements or entry points); empty if
-///   the file is missing
-/// @param source the matching hash from the rebuilt wheel, sdist or commit; empty if the file is
-///   missing there
+/// @param sha256 the hash of the published content; empty if absent
+/// @param source the hash of the content in the rebuilt wheel, sdist or commit; empty if absent
 public record FindingFingerprint(String path, String sha256, String source) {}

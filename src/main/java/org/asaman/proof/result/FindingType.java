@@ -64,7 +64,7 @@ public enum FindingType {
   NOT_DECLARED_IN_COMMIT(FindingCategory.REQUIREMENTS),
   NOT_CHECKED(FindingCategory.OTHER_CODE),
   OTHER_BUILDER(FindingCategory.OTHER_CODE),
-  /// A finding loaded from a stored report that does not record the finding's type.
+  /// The fallback for a finding that was saved without a type. It counts as a code change.
   UNNAMED(FindingCategory.OTHER_CODE);
 
   /// The version of the verification rules. Increment this number when the rules get stricter, so

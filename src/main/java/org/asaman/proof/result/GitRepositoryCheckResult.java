@@ -64,7 +64,8 @@ public record GitRepositoryCheckResult(
       Optional<String> tag,
       Optional<String> branch,
       String subdirectory) {
-    /// Returns a description such as `URL at COMMIT (tag v1, branch main), named by the metadata`.
+    /// Returns one line for reports that gives the repository URL, the commit, and where asaman
+    /// found the URL.
     public String describe() {
       String details =
           Stream.of(
@@ -129,9 +130,10 @@ public record GitRepositoryCheckResult(
     private static final String NO_EARLIER_REPOSITORY_SUFFIX =
         " names none; if it is the right one, add it to [tool.asaman.verify.repositories]";
 
-    /// Creates the problem for a repository URL that cannot be confirmed, because the package's
-    /// `earlierVersion` lists no repository to compare with.
+    /// Creates the problem to report when a release names a Git repository, but `earlierVersion` of
+    /// the same package named none.
     public static RepositoryProblem ofUnconfirmedRepository(Version earlierVersion) {
+      // Without an earlier URL to compare with, the release's repository URL cannot be confirmed.
       return new RepositoryProblem(
           ProblemReason.NEW_REPOSITORY, earlierVersion + NO_EARLIER_REPOSITORY_SUFFIX);
     }

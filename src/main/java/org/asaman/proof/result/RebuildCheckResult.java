@@ -4,12 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.Message;
 
-/// The result of comparing a wheel with a reference copy, usually one rebuilt from source.
+/// The result of comparing a wheel with the expected wheel, which is usually rebuilt from source.
 ///
-/// @param summary a one-line description, which is also written to signed attestations
+/// @param summary a one-line description for reports and signed attestations
 /// @param timestampsCopied true if the wheels match except for file timestamps
-/// @param passesWithNotes true if the wheel passes despite harmless differences. Stored separately
-///   because `asaman serve` lists results without their `findings`
+/// @param passesWithNotes true if the wheel passes despite harmless differences
 public record RebuildCheckResult(
     WheelMatchLevel matchLevel,
     String summary,
@@ -57,6 +56,8 @@ public record RebuildCheckResult(
 
   @Override
   public RebuildCheckResult withFindings(List<VerificationFinding> newFindings) {
+    // Keep `passesWithNotes` instead of deriving it from the findings, because `asaman serve` lists
+    // results without their findings.
     return new RebuildCheckResult(
         matchLevel,
         summary,

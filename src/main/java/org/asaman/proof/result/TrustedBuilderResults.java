@@ -100,8 +100,9 @@ public record TrustedBuilderResults(
     return text.toString();
   }
 
-  /// Maps each reason for not confirming the wheel to the names of the remote builders with that
-  /// reason, such as `alice, bob`.
+  /// Groups the remote builders that did not confirm the wheel by their reason.
+  ///
+  /// @return a map from each reason to builder names, such as `alice, bob`
   public SortedMap<String, String> groupDisagreeingBuildersByReason() {
     return groupDisagreeingBuildersByReason(_ -> true);
   }

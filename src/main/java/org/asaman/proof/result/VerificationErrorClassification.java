@@ -72,9 +72,9 @@ public record VerificationErrorClassification(
     };
   }
 
-  /// Returns the error message to print after a release's name, such as `has no source distribution
-  /// ...`.
+  /// Returns the error message that reports show for the problem.
   public Message describe(Problem problem) {
+    // Reports print the release's name before this message.
     return cause == VerificationResultCause.NO_SDIST && problem instanceof Problem.NotFound notFound
         ? Message.of("has no source distribution " + notFound.location())
         : ProblemFormatter.message(problem);
@@ -86,8 +86,8 @@ public record VerificationErrorClassification(
     return createResult(release, message, message.withoutHints().lines());
   }
 
-  /// Creates the result for a release that could not be verified, with the standard description of
-  /// the error's cause as the message.
+  /// Creates the result for a release that could not be verified, with a generic message such as
+  /// "there is no source distribution".
   public WheelVerificationResult toVerificationResult(Release release) {
     return createResult(release, Message.of(cause.description()), List.of());
   }

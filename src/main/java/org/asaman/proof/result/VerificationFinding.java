@@ -30,8 +30,8 @@ public record VerificationFinding(
     Optional<FileTextExcerpt> excerpt,
     Optional<MachineCodeEquivalenceReport> machineCodeReport,
     Optional<FindingFingerprint> fingerprint) {
-  /// Orders findings from most to least serious. Among equally risky findings, modified files come
-  /// before added files, because a changed line is easier to overlook.
+  /// Orders findings from most to least serious. In a tie, modified files come before added files,
+  /// because a changed line is easier to overlook.
   public static final Comparator<VerificationFinding> WORST_FIRST =
       Comparator.comparing((VerificationFinding finding) -> finding.category().matchLevel())
           .reversed()
@@ -99,18 +99,18 @@ public record VerificationFinding(
             : fallbackCategory);
   }
 
-  /// Returns the form of this finding that is used to rank rebuild attempts, never for the final
-  /// result. A harmless finding gets its specific category, such as `METADATA`, instead of the
-  /// general category for notes.
+  /// Replaces the generic category of a harmless finding with a specific one, such as `METADATA`,
+  /// so that rebuild attempts can be ranked more precisely.
   public VerificationFinding normalizeForRanking() {
+    // The copy is only for ranking, and must never appear in the final result.
     return isNote() && type.category().matchLevel() != WheelMatchLevel.DIFFERS
         ? withTypeAndCategory(type, type.category())
         : this;
   }
 
-  /// Returns a copy with the given type and that type's default category. If this finding is only
-  /// an informational note, so is the copy.
+  /// Returns a copy of this finding with the given type.
   public VerificationFinding withType(FindingType newType) {
+    // An informational note stays a note. Any other finding gets the new type's default category.
     return withTypeAndCategory(newType, isNote() ? category : newType.category());
   }
 
@@ -231,8 +231,8 @@ public record VerificationFinding(
     return category == FindingCategory.GRAFTED;
   }
 
-  /// Returns true if the project's machine code is proven equivalent to the rebuild, and any
-  /// remaining mismatches are bundled libraries.
+  /// Returns true if the wheel's machine code is proven equivalent to the rebuild, ignoring
+  /// third-party libraries bundled in the wheel.
   public static boolean isProvenExceptBundledLibraries(List<VerificationFinding> findings) {
     return findings.stream().anyMatch(finding -> finding.category == FindingCategory.EQUIVALENT)
         && findings.stream()
@@ -247,9 +247,9 @@ public record VerificationFinding(
         .toList();
   }
 
-  /// Returns the execution risk of the differing file. Missing files and harmless differences are
-  /// rated `DATA`, because they add no code.
+  /// Returns whether the differing file runs at Python startup, is ordinary code, or is only data.
   public FileExecutionRisk executionRisk() {
+    // Missing files and harmless differences add no code, so they count as data.
     if (!existsInPublished || category.matchLevel() == WheelMatchLevel.REPACKED) {
       return FileExecutionRisk.DATA;
     }

@@ -1,11 +1,11 @@
 package org.asaman.proof.result;
 
-/// A detail quoted in the one-line description of a finding, such as an added line. The text is
-/// untrusted.
+/// Text to quote in the message of a verification finding, such as a line that was added to a file.
+/// The text may come from a malicious package.
 public sealed interface VerificationFindingDetail {
   String text();
 
-  /// The first line that is in the published file but not in the expected file.
+  /// The first line of a published file that does not come from the package's source.
   record AddedLine(String text) implements VerificationFindingDetail {}
 
   /// The path of a second file that a finding's message mentions, such as the sdist file that a
@@ -20,7 +20,7 @@ public sealed interface VerificationFindingDetail {
   /// cannot, such as loading an additional library.
   record NewCapability(String text) implements VerificationFindingDetail {}
 
-  /// The name of a trusted builder whose rebuild produced a different file.
+  /// The name of a trusted third party that rebuilt the wheel and got a different file.
   record BuilderName(String text) implements VerificationFindingDetail {}
 
   /// The name of the rule that judged a difference harmless, such as `version-file` for a generated

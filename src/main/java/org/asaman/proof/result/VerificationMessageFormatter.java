@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.Message;
 
-/// Formats verification results and findings as one-line messages. The messages are also stored in
-/// signed attestations and by the server.
+/// Formats verification results and findings as one-line messages for reports, signed attestations
+/// and `asaman serve`.
 public final class VerificationMessageFormatter {
   /// The ELF sections that hold the code and data used at run time, as opposed to build
   /// information.
@@ -29,8 +29,8 @@ public final class VerificationMessageFormatter {
   public static final String OTHER_COMPILER_SUMMARY =
       "only machine code differs, as it does with another compiler";
 
-  /// Starts the detail of a finding whose machine code cannot be parsed. SARIF fingerprints hash
-  /// this text.
+  /// The start of the message for a binary whose machine code cannot be parsed. Do not reword it:
+  /// SARIF reports identify a finding by a hash that includes this text.
   public static final String UNREADABLE_CODE_PREFIX = "its machine code cannot be read: ";
 
   public static String addNotesPrefix(boolean hasNotes, String summary) {

@@ -3,8 +3,7 @@ package org.asaman.proof.result;
 import java.util.Locale;
 
 /// A reason why a published wheel differs from its rebuild or could not be verified, such as
-/// different line endings or a missing sdist. Causes that concern only the zip format are listed
-/// after the others.
+/// different line endings or a missing sdist.
 public enum VerificationResultCause {
   LINE_ENDINGS("line endings differ: the wheel or the source distribution was made on Windows"),
   VERSION_FILE("a file with the version was generated from the project's repository"),
@@ -39,6 +38,7 @@ public enum VerificationResultCause {
   NO_WHEEL("no such wheel is published: pip builds it from the source distribution"),
   UNREADABLE("the wheel or the source distribution is damaged, or has the wrong hash"),
   NO_ANSWER("an index or a tool did not answer"),
+  // Causes that concern only the zip format are listed after the others.
   CLOCK("file timestamps differ: the build had no SOURCE_DATE_EPOCH"),
   MODES("permission bits of files differ"),
   ORDER("the files are in another order"),

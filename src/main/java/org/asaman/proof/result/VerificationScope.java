@@ -13,8 +13,8 @@ import org.asaman.formats.requirements.ProjectName;
 /// @param hasNoDependencies true if the input is valid but lists no packages
 /// @param loosenedSettings the settings that are less strict than in the revision given with
 ///   `--since`
-/// @param wheelDirectory the `DIR` of `verify .venv --wheels DIR`, which only compares installed
-///   files with local wheels
+/// @param wheelDirectory present if the run only compared a virtual environment with the wheels in
+///   this directory
 /// @param isQuickCheck true if the run compared files without building
 public record VerificationScope(
     Optional<String> pythonVersion,
@@ -104,7 +104,8 @@ public record VerificationScope(
     UNCHANGED_WHEEL,
     /// The user's own project, listed in a requirements file or installed in a virtual environment.
     OWN_PROJECT,
-    /// An additional sdist of a release that has several. Wheels are compared with only one sdist.
+    /// A second sdist of the same release. It is skipped because asaman compares wheels with only
+    /// one sdist.
     SDIST,
     /// A hash in the lock or requirements file that matches no file on the configured indexes.
     HASH,
@@ -123,8 +124,8 @@ public record VerificationScope(
     FILE_MANAGER,
     /// A directory outside the virtual environment that a wheel's `.pth` file adds to `sys.path`.
     OUTSIDE_PATH,
-    /// An installed file that Python does not import, such as a C header outside the virtual
-    /// environment's module and script directories.
+    /// An installed file outside the virtual environment's module and script directories, such as a
+    /// C header.
     NOT_IMPORTED;
 
     @Override

@@ -6,34 +6,28 @@ import java.util.List;
 /// results signed by trusted builders.
 public enum VerificationStrictness {
   DEFAULT(0),
-  /// Fails on harmless differences, which by default are only reported as notes. Selected by
-  /// options such as `--require match`.
-  ///
-  /// The argument is the oldest [FindingType#RULES_VERSION] whose stored results can be reused.
-  /// Older results may omit the notes.
+  /// Fails verification even for harmless differences, which by default are only reported as notes.
   NOTES_FAIL(8),
   /// The `--strict` mode, which fails even on differences that look harmless, such as equivalent
   /// machine code with different instructions.
-  ///
-  /// The argument is the oldest [FindingType#RULES_VERSION] whose stored results can be reused. A
-  /// malicious release could evade the older rules.
   STRICT(12);
 
+  /// The oldest version of asaman's verification rules ([FindingType#RULES_VERSION]) whose stored
+  /// results can be reused at this strictness.
   private final int minRulesVersion;
 
   VerificationStrictness(int minRulesVersion) {
     this.minRulesVersion = minRulesVersion;
   }
 
-  /// Returns `matchLevel`, or `DIFFERS` if the wheel has harmless differences and this mode does
-  /// not tolerate them.
+  /// Downgrades `matchLevel` to `DIFFERS` if the wheel has harmless differences and this strictness
+  /// is above `DEFAULT`.
   public WheelMatchLevel computeEffectiveMatchLevel(
       WheelMatchLevel matchLevel, boolean hasHarmlessDifferences) {
     return hasHarmlessDifferences && this != DEFAULT ? WheelMatchLevel.DIFFERS : matchLevel;
   }
 
-  /// Returns the result with all informational notes converted into failing findings. `DEFAULT`
-  /// returns the result unchanged.
+  /// Converts the result's informational notes into failures if this strictness is above `DEFAULT`.
   public WheelVerificationResult apply(WheelVerificationResult originalResult) {
     WheelVerificationResult escalatedResult =
         this == DEFAULT
@@ -73,6 +67,8 @@ public enum VerificationStrictness {
   ///
   /// @param rulesVersion the version of asaman's verification rules that produced the result
   public boolean trustsRulesVersion(int rulesVersion) {
+    // Results from before version 8 may omit the notes that `NOTES_FAIL` needs. `STRICT` needs
+    // version 12, because a malicious release could evade the older rules.
     return rulesVersion >= minRulesVersion;
   }
 }

@@ -47,8 +47,8 @@ public enum WheelMatchLevel {
     return compareTo(other) <= 0;
   }
 
-  /// Returns the level to report when `--machine-code` is off: `EQUIVALENT` (binaries proven
-  /// equivalent) becomes `COMPILED` (not proven).
+  /// Downgrades `EQUIVALENT` (binaries proven equivalent) to `COMPILED` (not proven). Used when a
+  /// run without `--machine-code` reuses the result of a run with that option.
   public WheelMatchLevel withoutMachineCodeProof() {
     return this == EQUIVALENT ? COMPILED : this;
   }

@@ -10,8 +10,8 @@ import org.asaman.formats.requirements.Version;
 /// @param yankReason present if the wheel is yanked; may be an empty string
 /// @param lastVersionWithSdist the latest earlier version with an sdist, if this release has no
 ///   sdist
-/// @param newCapabilities additions since the previously locked version that deserve review, such
-///   as a new entry point; only collected with `--since`
+/// @param newCapabilities risky features, such as an entry point, that the package has gained since
+///   the revision given with `--since`
 public record WheelPublicationInfo(
     Status status,
     Optional<WheelPublisherIdentity> publisher,

@@ -3,7 +3,7 @@ package org.asaman.proof.result;
 /// The publisher of a wheel, as reported by the index (PEP 740). asaman does not verify this claim.
 ///
 /// @param name the publisher, such as `GitHub psf/requests`; empty if the index reports none
-/// @param before the publisher of the previous release; empty if the publisher has not changed
+/// @param before the previous release's publisher if it differs from `name`, otherwise empty
 public record WheelPublisherIdentity(String name, String before) {
   public boolean hasChanged() {
     return !before.isEmpty();

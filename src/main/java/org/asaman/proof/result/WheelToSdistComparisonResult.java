@@ -9,8 +9,10 @@ import org.asaman.formats.problem.Message;
 /// The result of comparing a wheel with its sdist, with or without a rebuild.
 public sealed interface WheelToSdistComparisonResult extends VerificationCheckResult
     permits RebuildCheckResult, QuickVerificationResult, VerificationNotRunResult {
-  /// Creates the result of comparing a wheel with its rebuild. A `matchLevel` of `UNKNOWN` means
-  /// that the comparison did not run.
+  /// Creates the result of an attempt to rebuild a wheel.
+  ///
+  /// @param matchLevel how closely the rebuild matches the wheel, or `UNKNOWN` if there is no
+  ///   rebuild
   static WheelToSdistComparisonResult of(
       WheelMatchLevel matchLevel,
       String summary,
@@ -108,8 +110,8 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
     return false;
   }
 
-  /// Returns the full error message, with causes and hints, if the comparison ended in an error
-  /// such as a failed build. JSON reports and attestations keep only the one-line [#summary].
+  /// Returns the full error message for the terminal if the comparison ended in an error, such as a
+  /// failed build.
   default Optional<Message> explanation() {
     return Optional.empty();
   }

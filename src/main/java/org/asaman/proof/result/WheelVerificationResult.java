@@ -14,10 +14,10 @@ import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
 /// The combined results of all checks on one wheel.
 ///
-/// @param wheelComparison the result of comparing the wheel with the sdist
+/// @param wheelComparison the result of comparing the wheel with the sdist, usually by rebuilding
+///   the wheel
 /// @param commitComparison the result of comparing the sdist with the commit
-/// @param quickCheck the result of the file comparison without a build; kept even if the wheel was
-///   rebuilt afterwards
+/// @param quickCheck the result of the preliminary comparison with the sdist, which needs no build
 /// @param requirementLocation the line of the lock or requirements file that lists the wheel
 public record WheelVerificationResult(
     DistributionFileId artifact,
@@ -89,8 +89,8 @@ public record WheelVerificationResult(
         : Optional.empty();
   }
 
-  /// Returns the result of comparing the wheel with its sdist. If no rebuild was possible, falls
-  /// back to the direct comparison of their files.
+  /// Returns the result of the rebuild. If the wheel was not rebuilt, returns the result of
+  /// comparing its files directly with the sdist.
   public WheelToSdistComparisonResult effectiveWheelComparison() {
     return wheelComparison instanceof VerificationNotRunResult && quickCheck.isPresent()
         ? quickCheck.get()
@@ -122,8 +122,8 @@ public record WheelVerificationResult(
             .isPresent();
   }
 
-  /// Returns the result to report when `--machine-code` is off: `EQUIVALENT` (binaries proven
-  /// equivalent) becomes `COMPILED` (not proven).
+  /// Returns this result as a run without `--machine-code` would report it, that is, without the
+  /// proof that the binaries are equivalent.
   public WheelVerificationResult withoutMachineCodeProof() {
     if (matchLevel() != WheelMatchLevel.EQUIVALENT) {
       return this;
@@ -271,10 +271,11 @@ public record WheelVerificationResult(
         || localRebuild.provenance().filter(BuildInputOrigin::isForLocallyBuiltWheel).isPresent();
   }
 
-  /// Creates the failed result for a file written by `asaman sync`, such as a wheel, that does not
-  /// match the project's lock file or settings. The user cannot waive this failure.
+  /// Creates the failure to report when an output file of `asaman sync` does not match the
+  /// project's lock file or settings.
   public static WheelVerificationResult ofSyncOutputMismatch(
       DistributionFileId file, Message reason) {
+    // The cause `NOT_IN_PLAN` prevents the user from waiving this failure.
     return of(
         file,
         WheelToSdistComparisonResult.ofFailure(

@@ -16,8 +16,8 @@ import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 import org.asaman.proof.service.WheelVerificationPipeline.CheckMode;
 
-/// Decides whether `asaman verify wheels` rebuilds each wheel selected by `only-binary`, or only
-/// compares the wheel's files with its sdist.
+/// Decides how to verify each wheel that `asaman sync` downloaded: by rebuilding it, or just by
+/// comparing its files with the sdist.
 final class DownloadedWheelRebuildPolicy {
   private final Set<String> packageNames = new HashSet<>();
   private final Map<String, CheckMode> checkModeByFileName = new HashMap<>();
@@ -51,8 +51,8 @@ final class DownloadedWheelRebuildPolicy {
         : CheckMode.REBUILD;
   }
 
-  /// Returns a copy of the result that tolerates unverified native binaries, if the user chose to
-  /// trust the package's binaries with `only-binary`.
+  /// Downgrades findings about native binaries to notes, if the user chose to trust the package's
+  /// binaries with `only-binary`.
   WheelVerificationResult applyMachineCodeExemption(WheelVerificationResult quickCheckResult) {
     return Optional.ofNullable(exemptionsByFileName.get(quickCheckResult.artifact().filename()))
         .map(exemption -> exemption.downgradeBuildOutputFindings(quickCheckResult))

@@ -30,7 +30,7 @@ record DownloadedWheelVerificationPlanner(WheelsFromAsamanSync.OnlyBinaryWheel w
   /// Checks the wheel against the lock file's hashes, and returns a plan for the remaining
   /// verification.
   ///
-  /// @param checksRepository true to compare a wheel that has no sdist with its Git repository
+  /// @param checksRepository true if the release must also be compared with its Git repository
   ReleaseVerificationPlan createPlan(InstallableWheelFinder wheelFinder, boolean checksRepository) {
     RequirementLine requirement = wheel.line();
     List<Hash> allowedHashes = requirement.hashesOf(wheel.name().fileName());

@@ -82,8 +82,8 @@ record FileChangesSinceLastReviewFinder(
             .toList());
   }
 
-  /// Returns a copy of the finding that shows the changes from `acceptedFile` to `currentFile`.
-  /// Returns empty if either file is unavailable or no useful diff exists.
+  /// Returns a copy of the finding with a diff from the file that the user last accepted to the
+  /// current file. Returns empty if no diff is available.
   private static Optional<VerificationFinding> diffAgainstAcceptedFile(
       VerificationFinding finding,
       AcceptedFinding.File currentFile,

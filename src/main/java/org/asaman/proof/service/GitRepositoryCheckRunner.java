@@ -93,11 +93,10 @@ final class GitRepositoryCheckRunner {
             : session.rebuilders();
   }
 
-  /// Compares the wheel's sdist, or the wheel itself if there is no sdist, with the release's Git
-  /// commit.
+  /// Compares the wheel's release with its Git commit.
   ///
-  /// @param sdistCheckResult the result of checking the wheel against its sdist. If that check
-  ///   rebuilt the wheel, the commit is built with the same settings
+  /// @param sdistCheckResult the result of verifying the wheel against its sdist, which supplies
+  ///   the settings for building the commit
   GitRepositoryCheckResult checkWheel(WheelToVerify wheel, WheelVerificationResult sdistCheckResult)
       throws InterruptedException {
     try {

@@ -115,8 +115,8 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
         && (isAdded || NonRuntimeFileDetector.isStubOrCompilerInput(path));
   }
 
-  /// Returns true if a binary outside the wheel's Python packages belongs to the project, judging
-  /// by its path. An example is `numpy.libs/libopenblas.so` for numpy.
+  /// Returns true if a binary belongs to the project despite lying outside the project's package
+  /// directories. For example, `numpy.libs/libopenblas.so` belongs to numpy.
   private boolean isProjectBinaryOutsidePackages(String path, Set<String> packageDirectories) {
     String name = ArchiveMemberPaths.topLevelName(path.replaceFirst("^[^/]+\\.data/scripts/", ""));
     boolean hasProjectName = (ProjectName.normalize(name) + "-").startsWith(project.value() + "-");

@@ -250,8 +250,8 @@ final class PublishedWheelVerificationRunner {
         : WheelVerificationPipeline.CheckMode.REBUILD;
   }
 
-  /// Wraps a listener so that progress messages do not yet call a wheel verified. In a virtual
-  /// environment, the wheel's installed files still have to be checked.
+  /// Wraps a listener so that a passing wheel is shown only as "read" or "rebuilt". The wheel can
+  /// still fail later, when its installed files are checked.
   private ProgressListener withProvisionalSuccessLabels(ProgressListener delegate) {
     return event ->
         delegate.onEvent(
@@ -264,8 +264,8 @@ final class PublishedWheelVerificationRunner {
                 : event);
   }
 
-  /// Returns an interpreter with the Python version of the virtual environments, or the default
-  /// interpreter if `environments` is empty.
+  /// Returns an interpreter for the Python version that all `environments` must share, or the
+  /// default interpreter if the list is empty.
   static PythonInterpreter selectTargetInterpreter(
       WheelBuildService.RebuildSession session, List<VirtualEnvironment> environments) {
     List<PythonInterpreter> interpreters =

@@ -94,18 +94,19 @@ record ReleaseVerificationPlan(
     return dependency.release();
   }
 
-  /// Returns the locked files to report as missing from the index. Omits a missing sdist if a wheel
-  /// is missing too, to avoid a redundant error.
+  /// Returns the locked files to report as missing from the package index.
   private static Stream<UnavailableDistributionFile> selectMissingFilesToReport(
       InstallableWheelFinder.WheelSelection selection) {
+    // If a wheel is missing, the release already gets an error, so a second error for the sdist
+    // would be redundant.
     boolean lacksWheel =
         selection.missing().stream().anyMatch(file -> file.filename().endsWith(".whl"));
     return selection.missing().stream()
         .filter(file -> !lacksWheel || !DistributionFileId.isSdist(file.filename()));
   }
 
-  /// Returns a copy of this plan with only the wheels that were added to the lock file after the
-  /// Git revision given by `--since`.
+  /// Returns a copy of this plan without the wheels that were already locked at the Git revision
+  /// given by `--since`.
   ReleaseVerificationPlan withoutUnchangedWheels(Optional<LockFileChangeDetector> lockFileChanges) {
     List<WheelToVerify> changedWheels = new ArrayList<>();
     List<VerificationScope.SkippedItem> allSkippedItems = new ArrayList<>(skippedItems);

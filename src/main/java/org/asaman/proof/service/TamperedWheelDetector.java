@@ -27,10 +27,11 @@ final class TamperedWheelDetector {
 
   private TamperedWheelDetector() {}
 
-  /// Returns true if two rebuilds match each other but not the wheel, and a different compiler or
-  /// Python cannot explain the mismatch.
+  /// Returns true if a locally built wheel appears to have been modified after it was built.
   static boolean isTampered(
       WheelRebuildRequest request, WheelReproducibilityResult reproducibility) {
+    // Two rebuilds must match each other but differ from the wheel. A different compiler or Python
+    // must also be ruled out as the cause.
     return reproducibility.differsFromConsistentRebuilds()
         && (request
                 .plan()
@@ -52,8 +53,8 @@ final class TamperedWheelDetector {
         .withFindings(createFindings(wheel, reproducibility));
   }
 
-  /// Describes the most suspicious file or line that the wheel has and its rebuilds lack. Returns
-  /// empty if there is none, or if the rebuilds differ from each other.
+  /// Describes the most suspicious file or line that was added to the wheel, compared with two
+  /// identical rebuilds. Returns empty if no addition can be shown.
   static Optional<String> describeAddedContent(
       WheelWithBuildRecord wheel, WheelReproducibilityResult reproducibility) {
     // Report additions even if the wheel's build record names a different Python or compiler,

@@ -53,8 +53,8 @@ record VenvToPublishedWheelsComparer(
     Map<Path, InstalledWheelComparer> comparisonCache) {
   /// Creates a comparer for one virtual environment.
   ///
-  /// @param fallbackInterpreter the Python to use if the one that created the environment cannot be
-  ///   found; must have the same version
+  /// @param fallbackInterpreter an interpreter of the environment's Python version, used if
+  ///   `baseInterpreter` was not found
   VenvToPublishedWheelsComparer(
       VirtualEnvironment environment,
       VenvBaseInterpreter baseInterpreter,
@@ -105,8 +105,7 @@ record VenvToPublishedWheelsComparer(
   /// each modified package.
   ///
   /// @param seedWheels the wheels of preinstalled packages, such as pip
-  /// @param onSkipped receives the unmodified preinstalled packages and the files that were not
-  ///   checked
+  /// @param onSkipped receives each package or file that the report should list as skipped
   List<WheelVerificationResult> verifyInstalledFiles(
       List<WheelVerificationResult> wheelResults,
       Map<Release, Path> seedWheels,
@@ -177,11 +176,10 @@ record VenvToPublishedWheelsComparer(
     return fileVerifier;
   }
 
-  /// Returns a result that says whether an installed package is unchanged, was modified, or seems
-  /// to come from a local build.
+  /// Classifies an installed package as unchanged, modified, or probably built locally.
   ///
-  /// @param unownedFileFindings the findings for files that belong to no package; this method
-  ///   removes those that a local build explains
+  /// @param unownedFileFindings the findings for files of unknown origin; this method removes those
+  ///   that turn out to belong to the package
   private WheelVerificationResult classifyInstalledChanges(
       WheelVerificationResult wheelResult,
       List<VerificationFinding> changes,
@@ -225,8 +223,8 @@ record VenvToPublishedWheelsComparer(
         .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 
-  /// Returns failures for modified files of the user's own projects, for problems in `pyvenv.cfg`,
-  /// and for files that belong to no package.
+  /// Returns the virtual environment's failures that concern no dependency, such as a bad
+  /// `pyvenv.cfg` or a stray file in `site-packages`.
   List<WheelVerificationResult> collectEnvironmentFailures(
       VenvFileVerifier fileVerifier, List<VerificationFinding> unownedFileFindings) {
     List<WheelVerificationResult> results = new ArrayList<>();

@@ -29,8 +29,7 @@ public record VerificationAttestationWriter(
     DiskCacheStore store) {
   private static final int MAX_NOTES = 100;
 
-  /// Writes an attestation for each wheel that was rebuilt locally or by trusted builders. A
-  /// downloaded wheel gets none if it differs from the index's copy.
+  /// Writes attestations for the wheels that were rebuilt, either locally or by trusted builders.
   public void writeTo(AttestationDirectory attestationDirectory) {
     results.stream()
         .filter(wheelResult -> !(wheelResult.wheelComparison() instanceof QuickVerificationResult))
@@ -39,6 +38,7 @@ public record VerificationAttestationWriter(
 
   private void writeAttestation(
       WheelVerificationResult wheelResult, AttestationDirectory attestationDirectory) {
+    // A downloaded wheel gets no attestation if it differs from the index's copy.
     Optional<TrustedBuilderResults> builderResults = wheelResult.builderResults();
     DistributionFileId artifact = wheelResult.artifact();
     WheelVerificationResult strictResult = VerificationStrictness.NOTES_FAIL.apply(wheelResult);

@@ -36,7 +36,8 @@ record VerificationProgressReporter(ProgressListener listener, VerificationPolic
         .ifPresent(listener::onEvent);
   }
 
-  /// Shows a release as finished with its worst result, and returns `results` unchanged.
+  /// Tells the progress listener that verification of a release has finished, and returns `results`
+  /// unchanged.
   List<WheelVerificationResult> reportFinishedRelease(
       ReleaseVerificationPlan plan, List<WheelVerificationResult> results) {
     // Skip wheels that asaman built, because their rebuilds emit their own progress events.

@@ -34,8 +34,8 @@ public record VerifyOptions(
     VerificationPolicy policy) {
   public static final int DEFAULT_MAX_BUILD_ATTEMPTS = 24;
 
-  /// Returns true if options such as `--strict` or `--machine-code` require rebuilding even the
-  /// native packages listed in `only-binary`.
+  /// Returns true if an option such as `--strict` requires rebuilding all native packages. By
+  /// default, the binaries of `only-binary` packages are trusted without a rebuild.
   boolean mustRebuildAllNativePackages() {
     return checksMachineCode
         || hasExplicitRequireOption

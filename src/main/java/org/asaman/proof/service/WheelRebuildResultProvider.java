@@ -86,11 +86,10 @@ record WheelRebuildResultProvider(
         new ConcurrentHashMap<>());
   }
 
-  /// Returns the wheel's rebuild result, and rebuilds locally if the [WhenToRebuildWheelLocally]
-  /// requires it.
+  /// Returns the result of comparing the wheel with a rebuild, made either locally or by trusted
+  /// builders.
   ///
-  /// @param quickCheck the result of comparing the wheel's files with the sdist, which helps to
-  ///   avoid needless build attempts
+  /// @param quickCheck the result of comparing the wheel's files with its sdist, if available
   WheelVerificationResult check(
       WheelToVerify wheel,
       PerReleaseRebuildCache releaseCache,
@@ -115,7 +114,8 @@ record WheelRebuildResultProvider(
             .withBuilderAndLocalResults(builderResults.get());
   }
 
-  /// Returns true if the wheel needs a local rebuild whose build settings are not yet known.
+  /// Returns true if asaman must try out build settings locally to find those that reproduce the
+  /// wheel.
   boolean needsBuildSettingsSearch(WheelToVerify wheel) {
     // No search is needed if a `.recipe.json` file supplies the settings, or if trusted builders'
     // results replace the local rebuild.
@@ -123,8 +123,8 @@ record WheelRebuildResultProvider(
         && collectBuilderResults(wheel).filter(this::shouldSkipLocalRebuild).isEmpty();
   }
 
-  /// Returns the rebuild result that trusted builders attest for the wheel, if any. A match needs
-  /// the configured number of builders, but one builder is enough to report a mismatch.
+  /// Returns the trusted builders' result for the wheel, if enough of them reproduced the wheel or
+  /// any of them reported a mismatch.
   Optional<WheelVerificationResult> findTrustedBuilderResult(WheelToVerify wheel) {
     return collectBuilderResults(wheel)
         .flatMap(builderResults ->
@@ -136,9 +136,10 @@ record WheelRebuildResultProvider(
                         : findReportedDifference(builderResults).map(result::withWheelComparison)));
   }
 
-  /// Returns the cached result of an earlier local rebuild, if any. Returns empty if a quorum of
-  /// trusted builders has verified the wheel, because their result takes precedence.
+  /// Returns the cached result of an earlier local rebuild of the wheel, if a usable one exists.
   Optional<WheelVerificationResult> findCachedLocalResult(WheelToVerify wheel) {
+    // Ignore the cached result if enough trusted builders have verified the wheel, because their
+    // result takes precedence.
     return cache
         .findLatest(wheel)
         .or(() ->
@@ -153,10 +154,10 @@ record WheelRebuildResultProvider(
             collectBuilderResults(wheel).map(result::withBuilderAndLocalResults).orElse(result));
   }
 
-  /// Returns a failing result if any trusted builder's rebuild differed from the wheel. One such
-  /// report overrides a passing `--quick` check.
+  /// Returns a failing result if any trusted builder's rebuild differed from the published wheel.
   private static Optional<WheelToSdistComparisonResult> findReportedDifference(
       TrustedBuilderResults builderResults) {
+    // A mismatch from a single builder overrides a passing `--quick` check.
     return builderResults.votes().stream()
         .filter(
             builderResult -> builderResult.result().equals(Optional.of(WheelMatchLevel.DIFFERS)))
@@ -219,6 +220,7 @@ record WheelRebuildResultProvider(
       PerReleaseRebuildCache releaseCache,
       Optional<QuickVerificationResult> quickCheck)
       throws InterruptedException {
+    // Knowing which files differ from the sdist helps the rebuild to avoid needless build attempts.
     Set<String> unexplainedPaths =
         quickCheck.stream()
             .flatMap(outcome -> outcome.findingsWithoutNotes().stream())

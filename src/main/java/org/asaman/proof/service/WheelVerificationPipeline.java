@@ -46,11 +46,11 @@ record WheelVerificationPipeline(
 
   /// How a published wheel is checked against its sdist.
   enum CheckMode {
-    /// Screens the wheel by comparing its files with the sdist, without a build. The result of an
-    /// earlier rebuild may override the outcome.
+    /// Screens the wheel by comparing its files with the sdist instead of rebuilding it. Results of
+    /// earlier rebuilds count too.
     SCREEN,
-    /// Only screens the wheel by comparing its files with the sdist, and ignores earlier rebuilds.
-    /// Used for `only-binary` wheels, which may bundle libraries that a rebuild lacks.
+    /// Screens the wheel by comparing its files with the sdist, and ignores the results of earlier
+    /// rebuilds.
     SCREEN_ONLY,
     REBUILD,
     /// Rebuilds the wheel even if a rebuild result is cached.
@@ -243,6 +243,8 @@ record WheelVerificationPipeline(
     Optional<QuickVerificationResult> quickCheckDetails =
         quickResult.flatMap(WheelVerificationResult::quickCheck);
     try {
+      // `SCREEN_ONLY` ignores earlier rebuilds, because `only-binary` wheels may bundle libraries
+      // that a rebuild lacks.
       WheelVerificationResult result =
           switch (checkMode) {
             case SCREEN -> applyExistingRebuildResult(wheel, quickResult.orElseThrow());
@@ -275,7 +277,7 @@ record WheelVerificationPipeline(
   }
 
   /// Rebuilds the wheel from its Git commit after the sdist failed to build. Returns `failedResult`
-  /// if the retry is not possible or does not help.
+  /// if no wheel can be built from the commit either.
   private WheelVerificationResult retryBuildFromCommit(
       WheelToVerify wheel, WheelVerificationResult failedResult) throws InterruptedException {
     // There is no retry if trusted builders must agree on the result.

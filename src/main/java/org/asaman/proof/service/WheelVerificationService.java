@@ -68,8 +68,7 @@ public record WheelVerificationService(
   /// Verifies the requested files and packages, and returns their results with a pass or fail
   /// decision for each.
   ///
-  /// @param syncOutput further wheels to verify, written by `asaman sync`, and the failures already
-  ///   found in its output
+  /// @param syncOutput the wheels from `asaman sync` to verify in addition to `targets`
   public ResultWithTargets verify(VerifyTargets targets, SyncOutputValidationResult syncOutput)
       throws InterruptedException {
     validateOptions(targets, syncOutput);
@@ -398,8 +397,8 @@ public record WheelVerificationService(
     }
   }
 
-  /// Opens a session for rebuilding wheels, which reads the user's requirements or lock files and
-  /// finds the Python interpreters. The session caches index pages until it is closed.
+  /// Opens a session that holds what is needed to rebuild wheels: the user's requirements, the
+  /// Python interpreters and a cache of index pages.
   public WheelBuildService.RebuildSession openRebuildSession() throws InterruptedException {
     return openRebuildSession(VerificationPythonFinder.Scope.ALL);
   }

@@ -62,8 +62,8 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
                 WheelMatchLevel.UNKNOWN, reason, VerificationResultCause.OTHER_INPUTS)));
   }
 
-  /// Returns a copy of this wheel's result that records, for the report, whether the lock file
-  /// lists the package. Results of other wheels are returned unchanged.
+  /// If `result` is for this wheel, returns a copy that states whether the lock file lists the
+  /// package. Otherwise returns `result` unchanged.
   WheelVerificationResult addLockStatus(WheelVerificationResult result) {
     BuildInputOrigin.LockStatus lockStatus =
         expectedInputs.line().isEmpty()

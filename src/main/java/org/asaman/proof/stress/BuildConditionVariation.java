@@ -104,8 +104,8 @@ public enum BuildConditionVariation {
               .withVariable("EDITOR", "ed")
               .withVariable("SHLVL", "3"));
 
-  /// The conditions that must not affect a wheel for it to count as reproducible. The build sandbox
-  /// keeps all other conditions constant.
+  /// The variations under which a reproducible wheel must stay identical. The other variations are
+  /// optional, because the build sandbox normally keeps those conditions constant.
   public static final Set<BuildConditionVariation> REQUIRED_FOR_REPRODUCIBILITY =
       EnumSet.of(CLOCK, CPU_COUNT, JOBS, KERNEL, CALLER);
 

@@ -53,8 +53,8 @@ public final class BuildScriptNondeterminismScanner {
     return Map.entry(cause, Pattern.compile(regex));
   }
 
-  /// Returns the build script lines that may make the wheel depend on `cause`, each formatted as
-  /// `setup.py:12: <code>`.
+  /// Returns the build script lines that may introduce the given cause of non-reproducibility, such
+  /// as `setup.py:12: now = time.time()`.
   public static List<String> findSuspectLines(Path projectDirectory, BuildDifferenceCause cause) {
     List<String> suspectLines = new ArrayList<>();
     Pattern suspectPattern = SUSPECT_PATTERNS_BY_CAUSE.getOrDefault(cause, Pattern.compile("(?!)"));

@@ -33,7 +33,8 @@ final class NondeterminismCauseFinder {
   /// differences are ignored, because they cannot be attributed to a build condition.
   private final Set<String> unstableMembers;
 
-  /// Rebuilds the wheel under unchanged conditions, to get a baseline for later comparisons.
+  /// Creates a finder, and immediately rebuilds the wheel under unchanged conditions as a baseline
+  /// for later comparisons.
   ///
   /// @param freezeClock true to run rebuilds at a fixed time
   NondeterminismCauseFinder(
@@ -133,8 +134,7 @@ final class NondeterminismCauseFinder {
 
   /// Returns the differences caused by a build that embeds its environment variables in the wheel.
   ///
-  /// @param findings the causes found so far; the check runs only if they include the job count,
-  ///   which is set through environment variables
+  /// @param findings the causes of non-reproducibility found so far
   Map<String, ArchiveDifference> findEnvironmentLeaks(List<NondeterminismFinding> findings)
       throws InterruptedException {
     // The job count is varied through environment variables. A wheel that seems to depend on the

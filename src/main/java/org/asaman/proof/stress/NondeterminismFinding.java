@@ -12,12 +12,11 @@ import org.asaman.proof.compare.diff.BuildDifferenceCause;
 import org.asaman.proof.compare.diff.BuildInputDifference;
 import org.asaman.proof.result.ArchiveDifference;
 
-/// One cause of non-reproducibility, such as the time zone, and the resulting differences in the
-/// wheel.
+/// One reason why two builds of a wheel differ, such as the time zone.
 ///
-/// @param variations the smallest set of changed build conditions that triggers the differences
-/// @param inputDifferences the build inputs that differ from those recorded for the original build
-/// @param differences the differences between the wheels, one per location
+/// @param variations the smallest set of changed build conditions that makes the wheels differ
+/// @param inputDifferences how the inputs of the two builds differ, such as in the compiler version
+/// @param differences how the two wheels differ
 public record NondeterminismFinding(
     BuildDifferenceCause cause,
     Set<BuildConditionVariation> variations,

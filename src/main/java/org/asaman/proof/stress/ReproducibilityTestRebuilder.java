@@ -18,11 +18,12 @@ record ReproducibilityTestRebuilder(
   /// The time at which the clock is frozen while other build conditions are varied.
   private static final String FROZEN_CLOCK_TIME = "2027-02-03T04:05:06Z";
 
-  /// Rebuilds the wheel with the given build conditions changed, and returns the result.
+  /// Rebuilds the wheel with the given build conditions changed.
   ///
-  /// @param round selects which of each condition's two test values to use
+  /// @param round selects the values to try, such as 1 CPU in the first round and 7 in the second
   /// @param freezeClock true to build at a fixed time; ignored if the clock is being varied
-  /// @param nonce a number added to the cache key to force a separate build, or 0 for none
+  /// @param nonce a number added to the cache key so that an identical build runs again, or 0 to
+  ///   leave the key unchanged
   RebuildResult rebuildWith(
       Collection<BuildConditionVariation> variations,
       ReproducibilityCheckRound round,

@@ -24,13 +24,13 @@ import org.asaman.proof.compare.diff.BuildInputDifference;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.stress.WheelReproducibilityResult.RebuildSummary;
 
-/// Checks whether each built wheel is reproducible by rebuilding it under different conditions. If
-/// a rebuild differs, searches for the cause.
+/// Checks whether a wheel is reproducible, by rebuilding it under different conditions, such as
+/// another date or CPU count.
 ///
 /// @param checksWithoutAsaman true to also check whether the wheel would be reproducible with an
 ///   ordinary build frontend, such as pip
 /// @param isSandboxed whether builds run in a sandbox, which is required to vary most conditions
-/// @param expectedWheels previously built wheels that the new builds must match
+/// @param expectedWheels existing wheels that the rebuilds must match, if any
 /// @param remoteBuilders the build servers to rebuild on, or an empty list to rebuild locally
 public record WheelReproducibilityVerifier(
     VariedConditionsWheelRebuilder rebuilder,
@@ -79,8 +79,10 @@ public record WheelReproducibilityVerifier(
     return remainingVariations;
   }
 
-  /// Returns findings that blame the differences between two wheels on the build inputs that
-  /// changed, such as the compiler. Blames `fallbackCause` if no input changed.
+  /// Returns the likely causes of the differences between two wheels: one for each build input that
+  /// changed, such as the compiler.
+  ///
+  /// @param fallbackCause the cause to report if no build input changed
   private static List<NondeterminismFinding> explainDifferences(
       List<BuildInputDifference> inputDifferences,
       BuildDifferenceCause fallbackCause,
@@ -105,12 +107,10 @@ public record WheelReproducibilityVerifier(
     private final RebuiltWheelPairComparer comparer =
         new RebuiltWheelPairComparer(rebuilder.store(), false);
 
-    /// The rebuilds to list in the result. Excludes the extra rebuilds that search for the cause of
-    /// a difference.
+    /// The rebuilds to list in the wheel's reproducibility report.
     private final List<RebuildSummary> rebuildsToReport = new ArrayList<>();
 
-    /// Messages for the user: build warnings, and the reasons why some conditions could not be
-    /// varied.
+    /// Warnings for the reproducibility report, such as "building at another date was not tested".
     private final List<String> notes = new ArrayList<>();
 
     /// True if rebuilds can use libfaketime to freeze the clock. Becomes false if the package fails
@@ -137,8 +137,8 @@ public record WheelReproducibilityVerifier(
           : explainMismatch(expectedWheel, fileName);
     }
 
-    /// Returns the result for a build that reproduced the wheel being verified. If that build came
-    /// from the cache, first confirms it with a rebuild.
+    /// Confirms that the expected wheel was really reproduced, by building it again if the matching
+    /// build came from the cache.
     private WheelReproducibilityResult confirmMatchingBuild() throws InterruptedException {
       // One fresh, matching build is enough. A cached build proves nothing, because it may be the
       // very build that produced the expected wheel.
@@ -227,8 +227,8 @@ public record WheelReproducibilityVerifier(
           originalBuild, NondeterminismFinding.mergeByCause(causes), Optional.empty());
     }
 
-    /// Rebuilds the wheel locally, varying every requested condition that this machine and package
-    /// support.
+    /// Checks reproducibility by rebuilding the wheel on this machine under different conditions,
+    /// such as another date.
     private WheelReproducibilityResult checkWithVariations() throws InterruptedException {
       if (!isSandboxed) {
         return checkWithVariations(
@@ -254,11 +254,13 @@ public record WheelReproducibilityVerifier(
           "building at another date was not tested: " + fakeClockUnavailableReason.get());
     }
 
-    /// Checks reproducibility by varying the build conditions that are both requested and
-    /// supported.
+    /// Checks reproducibility by rebuilding the wheel under different conditions, such as another
+    /// date.
     ///
-    /// @param skippedVariationsNote tells the user why some conditions are unsupported; empty if
-    ///   all are supported
+    /// @param supportedVariations the conditions that can be varied for this package on this
+    ///   machine
+    /// @param skippedVariationsNote tells the user why the other conditions are skipped, or is
+    ///   empty
     private WheelReproducibilityResult checkWithVariations(
         Set<BuildConditionVariation> supportedVariations, String skippedVariationsNote)
         throws InterruptedException {
@@ -278,8 +280,8 @@ public record WheelReproducibilityVerifier(
       return createResult(originalBuild, causes, causesWithoutAsaman);
     }
 
-    /// Rebuilds the wheel twice with the given variations, and returns the causes of any
-    /// differences. An empty list means that the wheel is reproducible.
+    /// Rebuilds the wheel under varied conditions, such as another date, and returns the causes of
+    /// any differences from the original build.
     List<NondeterminismFinding> findNondeterminismCauses(Set<BuildConditionVariation> variations)
         throws InterruptedException {
       ReproducibilityTestRebuilder variationRunner =
@@ -304,6 +306,7 @@ public record WheelReproducibilityVerifier(
         return List.of();
       }
       reportPhase("causes");
+      // The extra rebuilds that search for the cause are left out of the report.
       NondeterminismCauseFinder causeFinder =
           new NondeterminismCauseFinder(variationRunner, comparer, originalBuild, canFreezeClock);
       if (canFreezeClock && causeFinder.baseline instanceof RebuildResult.Failure) {

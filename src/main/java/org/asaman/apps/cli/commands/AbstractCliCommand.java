@@ -43,8 +43,8 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     command.addOption(option.toBuilder().description(description).build());
   }
 
-  /// Returns a file, such as `uv.lock`, whose directory is searched for the project's settings.
-  /// Returns empty if this command reads no settings.
+  /// Returns the command's input file, such as `uv.lock`, so that the project's settings can be
+  /// found next to it. Returns empty if this command reads no settings.
   public Optional<Path> settingsLookupPath() {
     return Optional.empty();
   }
@@ -57,7 +57,8 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
         .orElse(List.of());
   }
 
-  /// Makes hints suggest `asaman sync` if that command manages the request's project.
+  /// Stops error hints from suggesting `asaman build` or `asaman lock` if the project uses `asaman
+  /// sync` instead.
   void adaptHintsToProject(BuildRequest request) {
     if (request.packages().isSynced()) {
       console.suggestSyncCommandInHints();

@@ -53,8 +53,8 @@ final class AcceptFindingsOptions {
         Hint.of("to accept every finding without a prompt, pass `--reason` with your reason"));
   }
 
-  /// Records the findings that the user accepts in each project's `asaman-accepted.toml`, and
-  /// removes entries that no longer apply.
+  /// Updates each project's `asaman-accepted.toml`: adds the findings that the user accepts, and
+  /// removes obsolete entries.
   void updateAcceptedFindings(
       MultiProjectVerificationPolicy projectPolicies,
       VerificationRunResult verification,

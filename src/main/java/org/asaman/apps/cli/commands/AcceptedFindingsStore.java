@@ -20,8 +20,8 @@ import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.result.policy.MultiProjectVerificationPolicy;
 import org.asaman.proof.result.policy.VerificationPolicy;
 
-/// Reads and writes the files in which projects record the verification findings that they have
-/// accepted.
+/// Reads and writes `asaman-accepted.toml`, which lists the verification findings that the user has
+/// reviewed and accepted.
 public final class AcceptedFindingsStore {
   private record ProjectFindings(List<Path> inputs, Path file, List<AcceptedFinding> findings) {}
 
@@ -35,8 +35,8 @@ public final class AcceptedFindingsStore {
 
   /// Reads the `asaman-accepted.toml` of each project that is being verified.
   ///
-  /// @param defaultProjectFile the `pyproject.toml` or similar file to use if `targets` has no lock
-  ///   or requirements file
+  /// @param defaultProjectFile a file such as `pyproject.toml`, used to locate the project if
+  ///   `targets` includes no lock or requirements file
   static AcceptedFindingsStore read(
       VerifyTargets targets, Path defaultProjectFile, VerificationPolicy policy) {
     // Lock and requirements files that share an `asaman-accepted.toml` count as one project.
@@ -58,8 +58,8 @@ public final class AcceptedFindingsStore {
     return new AcceptedFindingsStore(projects, policy);
   }
 
-  /// Returns the verification policy for all projects. A finding that one project has accepted
-  /// still fails in the other projects.
+  /// Creates the policies that decide which wheels pass verification. An accepted finding applies
+  /// only to the project that accepted it.
   MultiProjectVerificationPolicy createProjectPolicies(VerifyTargets targets) {
     // The policy can evaluate results only if `targets` already holds the packages listed in each
     // lock or requirements file.

@@ -31,8 +31,8 @@ final class AttestationSigningOptions {
               + " (default: ./evidence, or next to each wheel for `asaman build`).")
   Optional<Path> directory = Optional.empty();
 
-  /// Reads the private key named by `--sign`, or returns empty without that option. May prompt for
-  /// a passphrase, so call this method before any long-running build.
+  /// Reads the private key named by `--sign`, if any. Call this before building, so that the user
+  /// need not wait for the passphrase prompt.
   Optional<SigningKey> readKey(Console console) {
     throwUsageIf(
         directory.isPresent() && keyFile.isEmpty(),

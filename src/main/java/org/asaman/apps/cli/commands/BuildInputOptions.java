@@ -121,8 +121,8 @@ public final class BuildInputOptions {
     return Stream.concat(sdistFiles.stream(), sdistsInDirectories).toList();
   }
 
-  /// Returns a file, such as `requirements.txt`, whose directory is searched for the project's
-  /// settings.
+  /// Returns the first input file, or `pyproject.toml` by default. The project's settings are
+  /// looked up in that file's directory.
   private Path findSettingsLookupPath() {
     return Stream.of(requirementsFiles, targets)
         .flatMap(List::stream)
@@ -134,8 +134,8 @@ public final class BuildInputOptions {
 
   /// Returns the project's `[tool.asaman]` settings as command-line arguments.
   ///
-  /// @param defaultToCurrentProject true if a command without arguments builds the current project,
-  ///   rather than the project's dependencies
+  /// @param defaultToCurrentProject true if the command's default input is the current project,
+  ///   false if it is the project's lock file
   List<String> readDefaultArguments(boolean defaultToCurrentProject) {
     int targetCount =
         Stream.of(targets, requirementsFiles, sdistFiles, sdistDirectories)
@@ -159,11 +159,10 @@ public final class BuildInputOptions {
         .anyMatch(file -> Files.isRegularFile(directory.resolve(file)));
   }
 
-  /// Classifies each positional argument as a requirements file, sdist or directory, and rejects
-  /// invalid arguments.
+  /// Classifies each positional argument as a requirements file, sdist or directory.
   ///
-  /// @param defaultToCurrentProject true if a command without arguments builds the current project,
-  ///   rather than the project's dependencies
+  /// @param defaultToCurrentProject what to build if there are no arguments: true for the current
+  ///   project, false for its dependencies
   void resolveTargets(boolean defaultToCurrentProject) {
     requirementsFiles = new ArrayList<>(requirementsFiles);
     sdistFiles = new ArrayList<>(sdistFiles);
@@ -200,7 +199,8 @@ public final class BuildInputOptions {
         && Stream.of(requirementsFiles, sdistFiles, sdistDirectories).allMatch(List::isEmpty);
   }
 
-  /// Returns the project's `dist` directory, where `--release` writes by default.
+  /// Returns the project's `dist` directory, the default output directory of `asaman build
+  /// --release`.
   Path defaultReleaseDirectory() {
     return projectDirectories.getFirst().resolve("dist").normalize();
   }

@@ -166,8 +166,8 @@ public final class CanonicaliseCommand extends AbstractCliCommand {
     }
   }
 
-  /// Copies `file` into a private directory, where no other user can replace it, and returns the
-  /// copy's path.
+  /// Copies `file` into the private `workDirectory`, so that other users cannot swap the file while
+  /// it is processed. Returns the copy's path.
   private static Path copyToWorkDirectory(Path file, Path workDirectory, boolean failIfSymlink)
       throws IOException {
     Path copy = Files.createDirectory(workDirectory.resolve("given")).resolve(file.getFileName());

@@ -263,18 +263,17 @@ public final class CommonCommandOptions {
     return createRequest(inputOptions, WheelRepairSettings.NONE, servers);
   }
 
-  /// Creates a build request for a command that has no option for a wheel output directory, such as
-  /// `asaman lock`.
+  /// Creates a build request that uses the default output directory, `./wheels`.
   public BuildRequest createRequest(
       BuildInputOptions inputOptions, WheelRepairSettings repair, RemoteServerOptions servers) {
     return createRequest(
         inputOptions, Path.of("wheels"), false, OutputFolderLayout.WHEELS, repair, servers);
   }
 
-  /// Creates a build request from the shared command-line options and the given input and output
-  /// settings.
+  /// Creates a build request from the command-line options.
   ///
-  /// @param keepRawWheels whether to keep each wheel exactly as the build backend wrote it
+  /// @param keepRawWheels true to skip normalizing the built wheels (timestamps, file order and so
+  ///   on)
   public BuildRequest createRequest(
       BuildInputOptions inputOptions,
       Path outputDirectory,

@@ -30,10 +30,10 @@ final class DependencyGroupsAndExtrasOptions {
 
   @Mixin AllGroupsAndExtrasOptions selectAllOptions = new AllGroupsAndExtrasOptions();
 
-  /// Returns the dependency groups and extras selected on the command line.
+  /// Returns the dependency groups and extras that the user selected from `dependencyFiles`.
   ///
-  /// @param forInstall true if the selected packages will be installed, false if they will be built
-  ///   from source
+  /// @param forInstall true if published wheels may be used, false if the packages must be
+  ///   buildable from source
   GroupAndExtraSelection toSelection(List<Path> dependencyFiles, boolean forInstall) {
     GroupAndExtraSelection selection =
         selectAllOptions.toSelection(
@@ -45,8 +45,8 @@ final class DependencyGroupsAndExtrasOptions {
     return selection;
   }
 
-  /// Returns the dependency groups and extras to use. Command-line options override those saved in
-  /// the project's settings.
+  /// Returns the dependency groups and extras to select from `dependencyFiles`. Command-line
+  /// options override the project's saved selection.
   GroupAndExtraSelection overrideSavedSelection(
       GroupAndExtraSelection savedSelection, List<Path> dependencyFiles) {
     GroupAndExtraSelection commandLineSelection = toSelection(dependencyFiles, false);

@@ -57,8 +57,8 @@ public final class DiffCommand extends AbstractCliCommand {
     return comparison.grade() == ArchiveSimilarityLevel.IDENTICAL ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /// Returns the differences in how the two archives were built, according to their `.build.json`
-  /// files. Returns an empty list if either file is missing.
+  /// Compares the build inputs that asaman recorded in a `.build.json` file next to each archive.
+  /// Returns an empty list if a `.build.json` file is missing.
   private List<BuildInputDifference> compareBuildInputs() {
     Path leftRecord = Path.of(leftArchive + BuildRecord.SUFFIX);
     Path rightRecord = Path.of(rightArchive + BuildRecord.SUFFIX);

@@ -80,8 +80,8 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   private final VerificationPolicy policy;
   private final Set<ProgressEvent> reportedMessages = ConcurrentHashMap.newKeySet();
 
-  /// The session for looking up index files, the Python interpreter and the parsed requirements.
-  /// Builds use their own sessions.
+  /// Provides access to the package index, the Python interpreter and the parsed requirements
+  /// files.
   private final WheelBuildService.RebuildSession lookupSession;
 
   private final InstallableWheelFinder wheelFinder;

@@ -14,8 +14,8 @@ import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.config.RemoteExecutionConfig;
 import picocli.CommandLine.Option;
 
-/// The `--remote*` options and `ASAMAN_REMOTE*` environment variables, which configure remote build
-/// and cache servers.
+/// The `--remote*` options, which configure servers for remote execution and remote caching of
+/// builds.
 final class RemoteExecutionOptions {
   private static final String VARIABLE_PREFIX = "ASAMAN_REMOTE";
 
@@ -100,13 +100,13 @@ final class RemoteExecutionOptions {
         readEnvironmentConfig(environment));
   }
 
-  /// Reads the `ASAMAN_REMOTE*` environment variables. The header and property variables hold one
-  /// `NAME=VALUE` pair per line.
+  /// Reads the remote execution settings from the `ASAMAN_REMOTE*` environment variables.
   private static RemoteExecutionConfig readEnvironmentConfig(Map<String, String> environment) {
     Function<String, Optional<String>> readVariable =
         suffix ->
             Optional.ofNullable(environment.get(VARIABLE_PREFIX + suffix))
                 .filter(value -> !value.isEmpty());
+    // `ASAMAN_REMOTE_HEADER` and `ASAMAN_REMOTE_PROPERTY` hold one `NAME=VALUE` pair per line.
     Function<String, SortedMap<String, String>> readPairs =
         suffix ->
             parseNameValuePairs(

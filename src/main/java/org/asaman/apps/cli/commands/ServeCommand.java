@@ -145,8 +145,8 @@ public final class ServeCommand extends AbstractCliCommand {
     return Optional.of(projectFile());
   }
 
-  /// Returns the file that identifies the user's project: the first `-r` file, or `pyproject.toml`
-  /// by default.
+  /// Returns the first `-r` file, or `pyproject.toml` by default. The server uses the settings of
+  /// the project that contains this file.
   Path projectFile() {
     return requirementsFiles.isEmpty() ? Path.of("pyproject.toml") : requirementsFiles.getFirst();
   }

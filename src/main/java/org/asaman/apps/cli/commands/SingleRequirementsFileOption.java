@@ -36,8 +36,8 @@ final class SingleRequirementsFileOption {
     return allFiles().isEmpty();
   }
 
-  /// Returns a file, such as `requirements.txt`, whose directory is searched for the project's
-  /// settings.
+  /// Returns the command's input file, such as `requirements.txt`, so that the project's settings
+  /// can be found next to it.
   Path settingsLookupPath() {
     return isEmpty()
         ? findDefaultFile().orElse(Path.of("pyproject.toml"))

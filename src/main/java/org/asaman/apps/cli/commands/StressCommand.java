@@ -32,8 +32,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Implements `asaman stress`, which rebuilds wheels under different conditions, such as another
-/// clock or CPU count, and reports which conditions change a wheel.
+/// Implements `asaman stress`, which tests reproducibility by rebuilding wheels under varied
+/// conditions, such as a different system time or CPU count.
 @Command(
     name = "stress",
     customSynopsis = "asaman stress [TARGET...] [OPTIONS]",

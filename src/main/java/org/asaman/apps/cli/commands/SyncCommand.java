@@ -218,8 +218,8 @@ public final class SyncCommand extends AbstractCliCommand {
     return ExitCode.OK;
   }
 
-  /// Reports a change that `asaman sync` made to the project, either immediately or by adding it to
-  /// `summaryChanges`.
+  /// Prints a change to the project's settings immediately, and collects any other change in
+  /// `summaryChanges` for the final summary.
   private static void reportChange(
       SyncChange change, ProgressDisplay progress, List<SyncChange> summaryChanges) {
     // Print edits to the settings file immediately, so that the user sees them even if the run is
@@ -309,7 +309,7 @@ public final class SyncCommand extends AbstractCliCommand {
     return url;
   }
 
-  /// Forwards an event to the progress display. Finished builds get their own line only with
+  /// Forwards an event to the progress display. Downloads and finished builds are logged only with
   /// `--verbose`.
   private void showProgressEvent(ProgressEvent event, ProgressDisplay progress) {
     // Finished builds need no line of their own, because the final summary and the error messages

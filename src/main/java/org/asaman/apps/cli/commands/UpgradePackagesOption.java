@@ -25,8 +25,8 @@ final class UpgradePackagesOption {
               + " or bundled library. May be repeated.")
   List<String> packageNames = List.of();
 
-  /// Makes `--upgrade requirements.txt` mean `requirements.txt --upgrade`. The parser would
-  /// otherwise treat the file name as a package to upgrade.
+  /// Moves paths that were parsed as package names, as in `--upgrade requirements.txt`, to
+  /// `inputFileOption`.
   void moveFileArgumentsTo(SingleRequirementsFileOption inputFileOption) {
     if (inputFileOption.isEmpty()) {
       List<Path> files =

@@ -221,8 +221,7 @@ public class VerifyCommand extends AbstractCliCommand {
     return commandLine;
   }
 
-  /// Maps each positional argument to the directories of locally built wheels found at that path.
-  /// The list is empty for an argument such as `uv.lock`.
+  /// The directories of locally built wheels, keyed by the command-line argument that selects them.
   private final Supplier<Map<String, List<SyncOutputFolder>>> outputDirectoriesByTarget =
       new Lazy<>(() -> {
         Map<String, List<SyncOutputFolder>> directoriesByTarget = new LinkedHashMap<>();
@@ -245,7 +244,8 @@ public class VerifyCommand extends AbstractCliCommand {
     return listOutputDirectories().stream().filter(SyncOutputFolder::isSynced);
   }
 
-  /// Returns the positional arguments, except for wheel directories written by `asaman sync`.
+  /// Returns the positional arguments, except for the output directories of `asaman sync`, which
+  /// are verified separately.
   private List<String> listTargetsExceptSyncOutputs() {
     // `ProjectVerifier` checks the excluded directories.
     return targets.stream()
@@ -316,7 +316,8 @@ public class VerifyCommand extends AbstractCliCommand {
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /// Returns true if the target is a wheel in a directory that `asaman sync` manages.
+  /// Returns true if the command-line argument names a wheel in an output directory of `asaman
+  /// sync`.
   private static boolean isSyncedWheel(String argument) {
     return argument.endsWith(".whl")
         && PortablePath.parse(argument)

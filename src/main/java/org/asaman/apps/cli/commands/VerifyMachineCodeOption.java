@@ -7,7 +7,8 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import picocli.CommandLine.Option;
 
-/// The `--machine-code` option, which also verifies the compiled binaries in published wheels.
+/// The `--machine-code` option, which turns on the verification of compiled code in published
+/// wheels.
 final class VerifyMachineCodeOption {
   @Option(
       names = "--machine-code",

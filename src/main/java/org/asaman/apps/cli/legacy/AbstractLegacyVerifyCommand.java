@@ -63,10 +63,9 @@ abstract class AbstractLegacyVerifyCommand extends AbstractCliCommand {
     return commandLine;
   }
 
-  /// Runs `asaman verify` with the user's options plus `arguments`, and returns its exit code and
-  /// JSON report.
+  /// Runs `asaman verify` with the user's options plus `arguments`.
   ///
-  /// @param recipeDirectory the output directory for the files that record how each wheel was
+  /// @param recipeDirectory where to save the `.recipe.json` files, which record how each wheel was
   ///   rebuilt
   VerifyOutcome runVerify(List<String> arguments, Path recipeDirectory) {
     List<String> verifyArguments =

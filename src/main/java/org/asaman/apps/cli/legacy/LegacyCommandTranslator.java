@@ -42,8 +42,8 @@ public final class LegacyCommandTranslator {
 
   private LegacyCommandTranslator() {}
 
-  /// Translates a command line from deprecated to current syntax. Returns a list of command lines,
-  /// because one old `asaman verify` call may become `asaman stress` followed by `asaman verify`.
+  /// Translates a legacy command line into one or more current command lines. For example, `asaman
+  /// canonicalise` becomes `asaman canonicalize`.
   public static List<List<String>> translate(List<String> arguments, Console console) {
     if (arguments.equals(List.of("completion", "fish"))) {
       return List.of(List.of("debug", "fish"));

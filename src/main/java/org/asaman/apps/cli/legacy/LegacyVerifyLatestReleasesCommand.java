@@ -68,12 +68,11 @@ final class LegacyVerifyLatestReleasesCommand extends AbstractLegacyVerifyComman
   @Option(names = "--title", paramLabel = "TEXT", description = "The title of the HTML report.")
   String title = "";
 
-  /// The content of `plan.json`, which makes repeated runs of `asaman survey` verify the same
-  /// versions.
+  /// The releases that `asaman survey` chose to verify, saved in `plan.json` so that the next run
+  /// verifies the same versions.
   ///
-  /// @param list the hash of the project list and the `--most` limit; the plan is recreated if
-  ///   either changes
-  /// @param wheels the releases whose wheels are verified, such as `six==1.16.0`
+  /// @param list a hash that detects changes to the project list or to the `--most` option
+  /// @param wheels the wheels to verify, as requirements such as `six==1.16.0`
   record SurveyPlan(String schema, String list, List<String> wheels, List<SkippedProject> skipped) {
     SurveyPlan {
       wheels = wheels.stream().map(text -> Release.parse(text).toString()).toList();

@@ -41,7 +41,7 @@ public final class AcceptFindingsPrompt {
     return hasQuit;
   }
 
-  /// One package's verification findings that the user has not yet accepted.
+  /// One package's violations of the verification policy, for the user to review.
   public record PackageViolations(
       ProjectName name,
       VerificationReport report,
@@ -155,10 +155,12 @@ public final class AcceptFindingsPrompt {
         .print(packageViolations.report());
   }
 
-  /// Asks the user for a reason, then accepts all findings of the package `name` and of
-  /// `otherPackages`. Accepts nothing if the user gives no reason.
+  /// Asks the user why the violations are harmless, and accepts all of them if the user gives a
+  /// reason.
   ///
-  /// @param unacceptedViolations the violations of the package `name`; cleared once accepted
+  /// @param unacceptedViolations the violations of the package `name`; this list is cleared on
+  ///   acceptance
+  /// @param otherPackages more packages whose violations are accepted for the same reason
   private List<AcceptedFinding> promptAndAcceptAll(
       ProjectName name,
       List<VerificationPolicyViolation> unacceptedViolations,
@@ -176,8 +178,8 @@ public final class AcceptFindingsPrompt {
     return acceptedFindings;
   }
 
-  /// Suggests a path pattern for accepting similar files at once, such as `pkg/data/*.json` for the
-  /// added file `pkg/data/a.json`.
+  /// Suggests a glob with which the user can accept several violations at once, such as
+  /// `pkg/data/*.json` for the unexpected file `pkg/data/a.json`.
   private static Optional<String> suggestPathPattern(
       List<VerificationPolicyViolation> unacceptedViolations) {
     return unacceptedViolations.stream()
@@ -195,8 +197,12 @@ public final class AcceptFindingsPrompt {
         .findFirst();
   }
 
-  /// Lets the user accept all files that match a glob such as `pkg/data/*.json`. Returns the new
-  /// entries for `asaman-accepted.toml`, and removes the matches from `unacceptedViolations`.
+  /// Asks the user for a glob such as `pkg/data/*.json`, and accepts the violations in all matching
+  /// files.
+  ///
+  /// @param unacceptedViolations the violations left to review; accepted ones are removed from this
+  ///   list
+  /// @return the entries to add to `asaman-accepted.toml`
   private List<AcceptedFinding> promptAndAcceptPattern(
       ProjectName name,
       String suggestedPattern,

@@ -89,9 +89,9 @@ public final class Console {
     text.lines().forEach(line -> out.writeBytes((sanitize(line) + "\n").getBytes(UTF_8)));
   }
 
-  /// Prints JSON to standard output, with non-ASCII characters written as JSON escapes so that no
-  /// value is corrupted.
+  /// Prints JSON to standard output, with non-ASCII characters written as JSON escapes.
   public void printJson(String text) {
+    // Without JSON escapes, `sanitize` could rewrite an unusual character and corrupt a value.
     printDocument(JsonReportFormatter.escapeCharacters(text, NON_ASCII_CHARACTER));
   }
 
@@ -152,7 +152,8 @@ public final class Console {
     }
   }
 
-  /// Returns the column widths, reduced so that the table fits in 80 characters where possible.
+  /// Returns the width of each table column. Narrows columns if the table would be wider than 80
+  /// characters.
   private static int[] computeColumnWidths(List<List<String>> rows) {
     List<String> headings = rows.getFirst();
     int[] widths =
@@ -191,12 +192,12 @@ public final class Console {
     resultPrinter().status(text);
   }
 
-  /// Prints a `hint:` line as part of the command's result, normally to standard output.
+  /// Prints a `hint:` line to the same stream as the command's result.
   public void printResultHint(Hint hint) {
     resultPrinter().hint(hint);
   }
 
-  /// Returns callbacks that print a text report, normally to standard output.
+  /// Returns an output that prints a text report as the command's result.
   public TextReportSink resultReportOutput() {
     TextReportSink output = resultPrinter().toReportOutput();
     return isSyncedProject
@@ -208,12 +209,12 @@ public final class Console {
         : output;
   }
 
-  /// Prints a `note:` line as part of the command's result, normally to standard output.
+  /// Prints a `note:` line to the same stream as the command's result.
   void printResultNote(Message message) {
     resultPrinter().note(message);
   }
 
-  /// Prints an error as part of the command's result, normally to standard output.
+  /// Prints an `error:` message to the same stream as the command's result.
   void printResultError(Message message) {
     resultPrinter().error(message);
   }
@@ -227,8 +228,8 @@ public final class Console {
     return isSyncedProject;
   }
 
-  /// Stops later hints from suggesting `asaman build` or `asaman lock`. Call this for a project
-  /// that uses `asaman sync`, which replaces both commands.
+  /// Makes hints suggest `asaman sync` instead of `asaman build` or `asaman lock`. Call this when
+  /// the user's project is managed with `asaman sync`.
   public void suggestSyncCommandInHints() {
     isSyncedProject = true;
   }
@@ -292,9 +293,9 @@ public final class Console {
     ProblemFormatter.messages(problem).forEach(this::error);
   }
 
-  /// Executes a picocli command on this console's streams, and returns the exit code. Picocli's
-  /// help output is trusted, so it is printed without escaping.
+  /// Executes a picocli command on this console's streams, and returns the exit code.
   public int execute(CommandLine command, String... args) {
+    // Picocli's help output is trusted, so it is printed without escaping.
     command.setOut(new PrintWriter(out, true, out.charset()));
     command.setErr(new PrintWriter(err, true, err.charset()));
     int exitCode = command.execute(args);

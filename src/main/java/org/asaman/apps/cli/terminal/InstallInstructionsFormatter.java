@@ -83,9 +83,9 @@ public record InstallInstructionsFormatter(
   /// Returns the `asaman-generate` command that writes a requirements file with the hashes of the
   /// locally built wheels.
   ///
-  /// @param dependencyFile the user's lock or requirements file, whose hashes match only the
-  ///   published files
+  /// @param dependencyFile the command's input, such as `uv.lock`
   private String formatGenerateCommand(Path dependencyFile) {
+    // A new file is needed because the hashes in `dependencyFile` match only the published files.
     List<Object> arguments = new ArrayList<>(List.of("asaman-generate"));
     if (!wheelDirectory().equals(Path.of("wheels"))) {
       arguments.addAll(List.of("-w", wheelDirectory()));
@@ -159,9 +159,11 @@ public record InstallInstructionsFormatter(
     return result.interpreterResults().getFirst().interpreter();
   }
 
-  /// Returns false if the active virtual environment has no pip. The `pip` command would then
-  /// install into a different environment.
+  /// Returns true if the active virtual environment contains pip, or if no virtual environment is
+  /// active.
   private boolean canUsePip() {
+    // In a virtual environment without pip, the `pip` command would install into a different
+    // environment.
     String activeVirtualEnv = environment.getOrDefault("VIRTUAL_ENV", "");
     return activeVirtualEnv.isEmpty()
         || Files.exists(Path.of(activeVirtualEnv, OperatingSystem.current().scriptPath("pip")));

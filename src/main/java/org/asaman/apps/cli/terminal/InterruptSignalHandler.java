@@ -4,14 +4,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.asaman.formats.problem.Message;
 
-/// Interrupts the thread that created this handler on Ctrl-C or SIGTERM. The JVM then waits up to
-/// 20 seconds for the thread to clean up and close the handler.
+/// Lets a command clean up after Ctrl-C or SIGTERM. Interrupts the command's thread, and delays the
+/// JVM's exit until this handler is closed, for at most 20 seconds.
 public final class InterruptSignalHandler implements AutoCloseable {
   private static final long CLEANUP_TIMEOUT_SECONDS = 20;
 
   private final CompletableFuture<Boolean> cleanupFinished = new CompletableFuture<>();
   private final Thread shutdownHook;
 
+  /// Installs a handler that interrupts the calling thread.
   public InterruptSignalHandler(Console console) {
     Thread ownerThread = Thread.currentThread();
     shutdownHook =

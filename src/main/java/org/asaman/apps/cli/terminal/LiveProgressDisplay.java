@@ -40,7 +40,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
   private int plannedTaskCount;
   private String stage = "";
 
-  /// Selects the word for successful tasks in the totals row, as in `3 built` or `3 locked`.
+  /// The outcome that labels the count of successful tasks, as in `3 built` or `3 locked`.
   private Outcome successOutcome = Outcome.BUILT;
 
   LiveProgressDisplay(Terminal terminal, boolean useColours, boolean verbose) {

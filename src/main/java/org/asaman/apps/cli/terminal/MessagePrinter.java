@@ -22,8 +22,8 @@ import picocli.CommandLine.Help.Ansi.Style;
 ///   wrapping and colours
 public record MessagePrinter(
     Consumer<List<String>> out, IntSupplier terminalWidth, boolean allowsColours) {
-  /// The format string for a fatal error with one hint. The compiler inlines this constant, so it
-  /// works even when the JVM can no longer load classes.
+  /// The format string for a fatal error and its hint. This is a compile-time constant, so that
+  /// even a failure to load classes can be reported.
   public static final String FATAL_ERROR_FORMAT = "error: %s%nhint: %s%n";
 
   private static final Pattern HINT_LABEL =
@@ -31,8 +31,7 @@ public record MessagePrinter(
   private static final Pattern LEADING_HINT_LABEL =
       Pattern.compile("^[ \\p{M}]*+" + HINT_LABEL.pattern());
 
-  /// The narrowest terminal width to expect, in columns. Shorter lines need no wrapping, which
-  /// saves querying the terminal.
+  /// A line of up to this many characters is assumed to fit on any terminal.
   private static final int ALWAYS_FITTING_LINE_CHARS = 40;
 
   private static final int MAX_REPORT_WIDTH = 100;
@@ -151,6 +150,7 @@ public record MessagePrinter(
   }
 
   private List<String> formatProse(String text) {
+    // Avoid the cost of querying the terminal for a short line.
     int width = text.length() > ALWAYS_FITTING_LINE_CHARS ? terminalWidth.getAsInt() : 0;
     return LineWrapper.wrapProse(DisplayTextSanitizer.escape(text), width).stream()
         .map(this::escapeLine)

@@ -39,7 +39,7 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
     return new PlainTextProgressDisplay(console, verbose);
   }
 
-  /// Prints an event for a command that has no progress display.
+  /// Prints the message of a progress event, such as a warning, directly to the console.
   static void print(ProgressEvent event, Console console) {
     print(event, console.messagePrinter(), /* verbose= */ false);
   }

@@ -17,8 +17,8 @@ import org.asaman.proof.stress.WheelReproducibilityResult;
 
 /// Reports the results of a reproducibility check as text, and optionally as JSON and HTML.
 ///
-/// @param projectDirectories the built projects, whose build scripts are searched for lines that
-///   may cause a difference
+/// @param projectDirectories the source directories to search for build script lines that may make
+///   a wheel unreproducible
 public record ReproducibilityReportPrinter(
     Console console, boolean quiet, ReportFileWriter reportWriter, List<Path> projectDirectories) {
   private static final int MAX_LISTED_ITEMS = 5;
@@ -87,8 +87,8 @@ public record ReproducibilityReportPrinter(
     });
   }
 
-  /// Prints a table that shows which conditions, such as the clock, change the wheel when it is
-  /// built with and without asaman.
+  /// Prints a table that compares how reproducible the wheel is when built with asaman and when
+  /// built with other tools.
   private void printComparisonWithOtherTools(WheelReproducibilityResult result) {
     List<NondeterminismFinding> findingsWithoutAsaman =
         result.causesWithoutAsaman().orElse(List.of());

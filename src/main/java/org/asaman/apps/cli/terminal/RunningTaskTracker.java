@@ -12,7 +12,8 @@ import org.asaman.formats.problem.ProblemFormatter;
 
 /// Tracks the phase, progress and elapsed time of each running build or download.
 final class RunningTaskTracker {
-  /// A build must advance by 1/20 of its steps before its remaining time is estimated.
+  /// The remaining time is estimated only after a build has advanced by `totalSteps /
+  /// MIN_PROGRESS_DIVISOR` steps (5%).
   private static final int MIN_PROGRESS_DIVISOR = 20;
 
   private static final Duration MIN_TIME_BEFORE_ESTIMATE = Duration.ofSeconds(20);

@@ -31,8 +31,8 @@ public final class SyncChangeFormatter {
   private static final int MAX_LISTED_PACKAGES = 8;
   private static final int MAX_LISTED_BUILD_DEPENDENCIES = 3;
 
-  /// Explanations to show in the terminal next to settings with obscure names. They are not written
-  /// to the settings file.
+  /// The explanatory comment that the terminal output shows next to each setting, keyed by setting
+  /// name.
   private static final Map<String, String> COMMENTS_BY_SETTING =
       Map.of(
           "build-rules", "  # version of asaman's compiler flags and defaults",
@@ -42,10 +42,12 @@ public final class SyncChangeFormatter {
 
   private SyncChangeFormatter() {}
 
-  /// Returns the lines that describe what `asaman sync` changed, grouped by file or virtual
-  /// environment. Each release is listed only once.
+  /// Returns the lines that describe what `asaman sync` changed, under headings such as `updated
+  /// .venv`.
   public static List<String> formatChanges(
       List<SyncChange> changes, boolean listNewlyLockedPackages) {
+    // List each release only once, even if it changed in both the lock file and the virtual
+    // environment.
     Set<Release> alreadyListedReleases = new HashSet<>();
     Set<Release> releasesRemovedFromLock =
         changes.stream()
@@ -205,9 +207,11 @@ public final class SyncChangeFormatter {
         .toList();
   }
 
-  /// Returns one line for each changed bundled library or setting, followed by a single line for
-  /// all changed build dependencies.
+  /// Returns the lines that describe changes to the locked build inputs, such as `openssl 3.0 ->
+  /// 3.1 in cryptography`.
   private static Stream<String> formatBuildInputChanges(BuildLockDiff changes) {
+    // Each bundled library or setting gets its own line, while all build dependencies share one
+    // line.
     List<String> lines = new ArrayList<>();
     List<String> buildDependencyChanges = new ArrayList<>();
     SortedSet<ProjectName> affectedPackages = new TreeSet<>();
@@ -236,8 +240,8 @@ public final class SyncChangeFormatter {
     return lines.stream();
   }
 
-  /// Returns one line for each release, marked `-` if removed, `+` if added, or `~` if replaced
-  /// (present in both sets).
+  /// Returns one line for each release, marked `-` if removed, `+` if added, or `~` if removed and
+  /// added again, as in a reinstall.
   private static List<String> formatReleaseChanges(
       Set<Release> removedReleases, Set<Release> addedReleases) {
     return Stream.concat(removedReleases.stream(), addedReleases.stream())

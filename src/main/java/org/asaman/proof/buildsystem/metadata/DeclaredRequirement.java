@@ -118,9 +118,10 @@ public record DeclaredRequirement(
 
   /// Returns a copy of this requirement that applies only when the given extra is requested.
   ///
-  /// @param extrasRequireKey a key of setuptools' `extras_require`, which may include a marker:
-  ///   `test`, `test:os_name=="nt"` or just `:os_name=="nt"`
+  /// @param extrasRequireKey the extra's name with an optional marker, such as `test` or
+  ///   `test:os_name=="nt"`
   public DeclaredRequirement forExtra(String extrasRequireKey) {
+    // setuptools also allows a marker without an extra's name, as in `:os_name=="nt"`.
     String[] parts = extrasRequireKey.split(":", 2);
     return withMarker(parts.length > 1 ? parts[1] : "")
         .withMarker(

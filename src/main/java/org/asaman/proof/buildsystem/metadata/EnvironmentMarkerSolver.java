@@ -44,8 +44,8 @@ final class EnvironmentMarkerSolver {
     return stepCount;
   }
 
-  /// Returns true if, whenever the environment markers of `requirement` hold, the markers of at
-  /// least one alternative hold too. Returns false if the markers are too complex to decide.
+  /// Returns true if at least one of `alternatives` provably applies in every environment where
+  /// `requirement` applies.
   boolean implies(DeclaredRequirement requirement, List<DeclaredRequirement> alternatives) {
     try {
       List<Set<Comparison>> conclusionClauses =
@@ -71,6 +71,7 @@ final class EnvironmentMarkerSolver {
       }
       return true;
     } catch (IllegalArgumentException _) {
+      // The markers are too complex to decide, so the implication is unproven.
       return false;
     }
   }

@@ -136,9 +136,8 @@ public final class RequirementSetComparer {
     return expandedRequirements.stream();
   }
 
-  /// Returns true if the comparison has used up its work limit. Callers then fall back to a cheap
-  /// equality check.
   private boolean isStepLimitExceeded() {
+    // Beyond this limit, requirements are compared only by a cheap equality check.
     return stepCount > MAX_STEPS;
   }
 

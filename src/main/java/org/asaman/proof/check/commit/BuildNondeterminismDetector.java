@@ -8,11 +8,9 @@ import java.util.stream.Stream;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Checks whether nondeterminism explains why a released file differs from a local build. For
-/// example, a line with a timestamp also differs between two local builds.
+/// Detects whether a released file differs from its rebuild only in lines that change with every
+/// build, such as a timestamp.
 final class BuildNondeterminismDetector {
-  /// Replaces the lines that vary between builds, such as timestamps, before two files are
-  /// compared.
   private static final String VARYING_LINES_PLACEHOLDER = "\n";
 
   private BuildNondeterminismDetector() {}
@@ -56,7 +54,8 @@ final class BuildNondeterminismDetector {
   }
 
   private static List<String> maskVaryingLines(List<String> lines, Set<String> stableLines) {
-    // The lines contain no line breaks, so the marker cannot be confused with a real line.
+    // Replace each run of varying lines with one placeholder. The placeholder is a line break,
+    // which no real line contains.
     return IntStream.range(0, lines.size())
         .filter(i ->
             i == 0 || stableLines.contains(lines.get(i)) || stableLines.contains(lines.get(i - 1)))

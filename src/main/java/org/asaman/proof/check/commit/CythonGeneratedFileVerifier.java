@@ -41,9 +41,10 @@ record CythonGeneratedFileVerifier(
   private static final String BACKEND_FILE_NAME = "cython_backend.py";
 
   private record CythonJob(String outputPath, Version cythonVersion, boolean usesCythonize) {
-    /// Returns the line that tells the sandboxed build script how to generate one file. The line
-    /// holds the output path and then the command, as in `a.c cython -3 a.pyx`.
+    /// Formats this Cython job as one line: the output path, followed by the command. An example is
+    /// `a.c cython -3 a.pyx`.
     String formatJobLine(String languageLevelOption) {
+      // `cython_backend.py` reads these lines in the sandbox.
       String compiler = outputPath.endsWith(".cpp") ? "cython --cplus" : "cython";
       return String.join(
           " ",
@@ -140,8 +141,8 @@ record CythonGeneratedFileVerifier(
     return FilenameUtils.removeExtension(outputPath) + ".pyx";
   }
 
-  /// Creates a Python project that contains the commit's files and a build backend that runs Cython
-  /// on them.
+  /// Wraps the commit's files in a temporary Python project, so that building this project runs
+  /// Cython in the sandbox.
   private Path createWrapperProject(Path workDirectory) throws IOException {
     Path wrapperProject = Files.createDirectory(workDirectory.resolve("cython"));
     commitFiles.commit().export(Files.createDirectory(wrapperProject.resolve("tree")));

@@ -6,11 +6,12 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.VerificationFinding;
 
-/// The files of a release that are already known to differ from its Git commit, so that no file is
-/// reported twice.
+/// Tracks the files in which a release differs from its Git commit, so that no file is reported
+/// twice.
 ///
 /// @param reportedFiles the files that are already in the report
-/// @param acceptedFiles the files that differ harmlessly or could not be checked
+/// @param acceptedFiles the files whose differences are tolerated, such as a generated
+///   `_version.py`
 public record FilesKnownToDifferFromCommit(
     Set<FindingFingerprint> reportedFiles, Set<FindingFingerprint> acceptedFiles) {
   static FindingFingerprint toFileNameKey(FindingFingerprint file) {
@@ -18,8 +19,8 @@ public record FilesKnownToDifferFromCommit(
         ArchiveMemberPaths.fileName(file.path()), file.sha256(), file.source());
   }
 
-  /// Returns true if a difference in a wheel's file was already reported for the source file that
-  /// it was copied from.
+  /// Returns true if a finding about a wheel's file duplicates an earlier finding about the
+  /// corresponding source file.
   ///
   /// @param predictedContents maps paths in the wheel to source paths
   boolean isAlreadyReported(
@@ -37,6 +38,7 @@ public record FilesKnownToDifferFromCommit(
   }
 
   boolean isAlreadyAccepted(VerificationFinding wheelFinding) {
+    // The accepted files also include those that could not be checked.
     return wheelFinding
         .fingerprint()
         .map(FilesKnownToDifferFromCommit::toFileNameKey)

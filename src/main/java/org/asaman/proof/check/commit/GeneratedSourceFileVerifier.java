@@ -115,8 +115,8 @@ record GeneratedSourceFileVerifier(
         .map(version -> "cython==" + version);
   }
 
-  /// Returns the settings for building a package's Git commit: the user's build dependencies and
-  /// environment variables, but not the user's patches.
+  /// Returns the user's settings that apply when building a package's Git commit, such as
+  /// environment variables.
   static PackageBuildConfig createBuildConfig(
       ProjectConfig config, Release release, String projectDirectory) {
     // Drop patches and extra sources, which are not part of the commit.
@@ -167,7 +167,7 @@ record GeneratedSourceFileVerifier(
     return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || VerificationFinding.isDistInfoPath(path);
   }
 
-  /// Parses a package metadata file, such as `PKG-INFO`, so that two versions can be compared with
+  /// Parses a package metadata file, such as `PKG-INFO`, into a value that can be compared with
   /// `equals`. Returns empty if the file is missing or is not package metadata.
   private static Optional<Object> readComparableMetadata(FileTree tree, String path) {
     return tree.readBytes(path)

@@ -35,9 +35,8 @@ public final class ReleaseToCommitComparer {
   ///
   /// @param obstacles the reasons why the comparison is incomplete, such as a submodule that could
   ///   not be fetched
-  /// @param uncheckedFindings the files that could not be checked, such as compiled binaries
-  /// @param uncommittedFileDetector detects whether a wheel installs any of the sdist's uncommitted
-  ///   files
+  /// @param uncheckedFindings one finding per file that could not be checked, such as a compiled
+  ///   binary
   public record ComparisonResult(
       List<GitRepositoryCheckResult.RepositoryProblem> obstacles,
       List<VerificationFinding> findings,
@@ -95,11 +94,12 @@ public final class ReleaseToCommitComparer {
     return collector.toResult(releaseFiles.files(), commit);
   }
 
-  /// Analyzes the build settings in a Git commit. If `publishedFiles` is an sdist, first maps the
-  /// commit's files to the paths that they have in that sdist.
+  /// Analyzes the build settings in a Git commit, in preparation for comparing the commit with
+  /// `publishedFiles`.
   private static StaticallyAnalyzedProject analyzeProject(
       CommitFileTree commit, FileTree publishedFiles, Release release) {
     commit.prefetch(StaticallyAnalyzedProject.FILES_TO_PREFETCH);
+    // A file may have a different path in the sdist than in the commit, so align the paths first.
     if (publishedFiles instanceof SdistFileTree sdist) {
       CommitToSdistPathMapper.remapCommitPaths(commit, sdist);
     }
@@ -188,8 +188,8 @@ public final class ReleaseToCommitComparer {
             memberSource -> findings.addUncheckedFile(memberSource.path(), "it is machine code"));
   }
 
-  /// Returns true if the release may differ from its Git commit only because the publisher ran
-  /// `setup.py` with another Python version.
+  /// Returns true if all findings are about package metadata that `setup.py` might generate
+  /// differently for each Python version.
   private static boolean mayDependOnPythonVersion(
       CommitFileTree commit, FindingCollector findings) {
     // A `setup.py` that reads `sys.version_info` may choose its requirements and entry points by

@@ -190,8 +190,8 @@ record SdistToCommitComparer(
                     && !pathInWheel.contains("/."))));
   }
 
-  /// Returns true if setuptools treats the Python file as optional data, because the file is inside
-  /// a directory without an `__init__.py`.
+  /// Returns true if setuptools treats the `.py` file as package data, because the file is inside a
+  /// directory without an `__init__.py`.
   private boolean isSetuptoolsDataFile(PredictedWheelContents.PredictedFile pythonFile) {
     return commitProject.usesAnyBackend("setuptools")
         && pythonFile.presence() == PredictedWheelContents.ExpectedPresence.OPTIONAL

@@ -13,8 +13,8 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Detects files in a wheel that come from the sdist but were never committed to Git. An sdist may
-/// contain such files, but a wheel must not install them.
+/// Detects files in a wheel that come from the sdist but were never committed to Git. Someone who
+/// reviews the repository would never see these files.
 ///
 /// @param findingsByContentHash the finding to report for each uncommitted file
 public record UncommittedFileInWheelDetector(
@@ -50,9 +50,11 @@ public record UncommittedFileInWheelDetector(
     return new UncommittedFileInWheelDetector(findingsByHash);
   }
 
-  /// Returns a finding for each file that the wheel takes from the sdist but that was never
-  /// committed to Git. Documents in `.dist-info`, such as licenses, are not reported.
+  /// Returns a finding for each file in the wheel that comes from the sdist but was never committed
+  /// to Git.
   public List<VerificationFinding> findUncommittedFiles(WheelFileTree wheel) {
+    // An sdist may contain uncommitted files, but a wheel must not install them. Documents in
+    // `.dist-info`, such as licenses, are tolerated.
     return wheel.paths().stream()
         .flatMap(path ->
             Stream.ofNullable(findingsByContentHash.get(wheel.fingerprint(path).normalizedSha256()))

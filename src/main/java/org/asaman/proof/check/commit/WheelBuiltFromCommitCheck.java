@@ -38,12 +38,12 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
-/// Checks that building a release's Git commit gives the same wheel as the release itself. This
-/// detects an sdist that was modified to build differently.
+/// Checks that building a release's Git commit reproduces the release's wheel. This detects an
+/// sdist that was modified to build differently.
 ///
 /// @param fileName the name of the release's sdist, or of its wheel if there is no sdist
-/// @param commitSource supplies the commit's source code
-/// @param knownDifferences the differences that were already reported
+/// @param knownDifferences the differences already found by comparing the release's files with the
+///   commit
 public record WheelBuiltFromCommitCheck(
     Release release,
     String fileName,
@@ -52,14 +52,15 @@ public record WheelBuiltFromCommitCheck(
     FilesKnownToDifferFromCommit knownDifferences,
     List<PublishedWheelRebuilder> rebuilders,
     ProjectConfig config) {
-  /// Reads a Git commit's source code now, while the repository is still open. The returned
-  /// supplier provides that source code, or throws if reading failed.
+  /// Reads a Git commit's source code for a later build. A read error is deferred until that build
+  /// calls the returned supplier.
   public static Supplier<SourcePackage> readCommitSource(
       GitCommitTree tree,
       String projectDirectory,
       Release release,
       PublishedWheelRebuilder rebuilder,
       ProjectConfig config) {
+    // Read the commit now, while the repository is still open.
     try {
       SourcePackage source =
           rebuilder.readCommit(
@@ -74,11 +75,10 @@ public record WheelBuiltFromCommitCheck(
     }
   }
 
-  /// Builds a wheel from the Git commit and returns its differences from the release's wheel. A
-  /// commit that fails to build gives only an informational note.
+  /// Builds a wheel from the Git commit and returns its differences from the release's wheel.
   ///
-  /// @param rebuildSummary describes an earlier build of the release's sdist, if any, whose
-  ///   settings are reused
+  /// @param rebuildSummary supplies the build settings, if the wheel was already rebuilt from the
+  ///   sdist
   public List<VerificationFinding> compare(LocalRebuildSummary rebuildSummary)
       throws InterruptedException {
     try {
@@ -108,6 +108,7 @@ public record WheelBuiltFromCommitCheck(
                   .distinct()
                   .toList()));
     } catch (AsamanException e) {
+      // A commit that fails to build gives only an informational note.
       return createNotBuiltNote(ProblemFormatter.oneLine(rethrowIfTransient(e)));
     }
   }
@@ -171,15 +172,16 @@ public record WheelBuiltFromCommitCheck(
     return findings;
   }
 
-  /// Turns harmless findings into informational notes.
+  /// Replaces each harmless finding in `findings` with an informational note.
   ///
-  /// @param harmlessnessCheck rebuilds the commit, for example to detect timestamps, and returns a
-  ///   predicate that matches the harmless findings
+  /// @param harmlessnessCheck determines which findings are harmless, such as those caused by a
+  ///   timestamp
   private static void downgradeHarmlessFindings(
       List<VerificationFinding> findings,
       ValueOrProblem.Step<Predicate<VerificationFinding>> harmlessnessCheck)
       throws InterruptedException {
     try {
+      // Run the check only if needed, because it builds the commit again.
       if (!findings.stream().allMatch(VerificationFinding::isNote)) {
         Predicate<VerificationFinding> isExplained = harmlessnessCheck.run();
         findings.replaceAll(finding -> isExplained.test(finding) ? finding.asNote() : finding);
@@ -197,7 +199,8 @@ public record WheelBuiltFromCommitCheck(
                 FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(rethrowIfTransient(e)))));
   }
 
-  /// Returns a single informational note that tells the user why the Git commit was not built.
+  /// Returns a list with one informational note, which tells the user why the Git commit was not
+  /// built.
   public List<VerificationFinding> createNotBuiltNote(String reason) {
     return List.of(
         VerificationFinding.of(FindingType.NOT_CHECKED, fileName)
@@ -235,10 +238,10 @@ public record WheelBuiltFromCommitCheck(
             GeneratedSourceFileVerifier.createBuildConfig(config, release, ""));
   }
 
-  /// Rechecks the differences from `releaseWheel` by building as most publishers do: from the
-  /// commit to an sdist, and from that sdist to a wheel.
+  /// Builds the commit into an sdist and then into a wheel, as most publishers do, and compares the
+  /// result with `releaseWheel`.
   ///
-  /// @return a predicate that matches the differences that disappear with this build
+  /// @return a predicate that is true for a finding whose file now matches
   private Predicate<VerificationFinding> recheckByBuildingViaSdist(
       WheelWithBuildSettings releaseWheel,
       WheelAndSdistBuilder builder,

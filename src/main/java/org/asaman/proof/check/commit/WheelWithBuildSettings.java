@@ -14,11 +14,12 @@ import org.asaman.proof.result.recipe.LocalRebuildSummary;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 
-/// A wheel, together with a builder configured to match how that wheel was built. The builder is
-/// used to build a comparable wheel from the Git commit.
+/// A wheel and the settings it was built with.
+///
+/// @param builder builds other source code, such as a Git commit, with the same settings
 record WheelWithBuildSettings(WheelName name, Digest wheelDigest, WheelAndSdistBuilder builder) {
-  /// Pairs a published wheel with a copy of `defaultBuilder` that uses the same build backend
-  /// version as the wheel.
+  /// Returns a published wheel with its likely build settings: the defaults, plus the build backend
+  /// version recorded in the wheel.
   ///
   /// @param commit the source code, whose `pyproject.toml` names the backend
   static WheelWithBuildSettings ofPublishedWheel(
@@ -50,8 +51,7 @@ record WheelWithBuildSettings(WheelName name, Digest wheelDigest, WheelAndSdistB
                 .toList()));
   }
 
-  /// Returns the wheel and the build settings of an earlier build of the sdist. Repeats that build
-  /// if the cached wheel cannot be reused.
+  /// Returns the wheel and the build settings of the rebuild that `rebuildSummary` describes.
   static WheelWithBuildSettings ofRebuild(
       LocalRebuildSummary rebuildSummary,
       SourcePackage sdist,

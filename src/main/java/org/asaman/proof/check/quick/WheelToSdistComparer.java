@@ -165,8 +165,9 @@ public final class WheelToSdistComparer {
             : Kind.GENERATED;
   }
 
-  /// Records a finding for a wheel file that does not match the source. Returns the path of the
-  /// corresponding source file, if there is one.
+  /// Records a finding for a file in the wheel that does not match the project's source.
+  ///
+  /// @return the path of the source file to show as the file's origin, if any
   private Optional<String> reportMismatchedFile(String installedPath, String zipEntryName) {
     if (findingCollector.addMetadataMismatch(fileTrees, installedPath, zipEntryName)) {
       return Optional.empty();

@@ -14,8 +14,7 @@ record BuildBackendNameAndVersion(String name, String version) {
       Pattern.compile(
           "(?im)^Generator:\\s*([a-z0-9._-]{1,60})\\s*\\(?\\s*v?([0-9][^\\s()]{0,60})?");
 
-  /// The requirement for setuptools versions that need the separate `wheel` package to write
-  /// wheels. Since 70.1, setuptools writes wheels itself.
+  /// Selects the old setuptools versions that rely on the separate `wheel` package to write wheels.
   private static final String OLD_SETUPTOOLS_REQUIREMENT = "setuptools<70.1";
 
   /// Parses the `Generator` field of a `WHEEL` file, such as `Generator: hatchling 1.25.0`.

@@ -39,8 +39,8 @@ public final class CachedWheelComparer {
     }
   }
 
-  /// Returns requirements for the build backend version that a wheel's `WHEEL` file names, such as
-  /// `hatchling==1.25.0`.
+  /// Returns requirements, such as `hatchling==1.25.0`, that pin the build backend to the version
+  /// that built the wheel.
   public static List<String> readBackendRequirements(Path wheel, PyprojectBuildSystem buildSystem) {
     return WheelArchiveProperties.read(wheel)
         .generator()

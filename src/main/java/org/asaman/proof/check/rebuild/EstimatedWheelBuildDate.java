@@ -28,10 +28,10 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
     NONE
   }
 
-  /// Estimates when a wheel was built, from the sdist's upload time and the file timestamps in both
-  /// archives.
+  /// Returns the wheel's build date: `statedTime` if present, or else a guess from the timestamps
+  /// of the wheel and sdist.
   ///
-  /// @param statedTime a known date, such as the wheel's upload time, to use instead of an estimate
+  /// @param statedTime a known date, such as the wheel's upload time
   static EstimatedWheelBuildDate estimate(
       Optional<Instant> statedTime,
       WheelArchiveProperties wheel,
@@ -54,7 +54,7 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
             () -> new EstimatedWheelBuildDate(now.truncatedTo(ChronoUnit.DAYS), DateSource.NONE));
   }
 
-  /// Returns how many days to go back when retrying a rebuild with older build dependencies. For
+  /// Returns the offsets, in days, to try when a rebuild needs older build dependencies. For
   /// example, 30 selects the versions that were current 30 days before the build date.
   List<Integer> lookbackDays() {
     return dateSource == DateSource.NONE
@@ -78,15 +78,14 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
     };
   }
 
-  /// Returns the release date from the sdist's file timestamps, if the release appears to come from
-  /// `asaman build --release`.
+  /// Returns the date of a release made with `asaman build --release`, or empty if the release
+  /// appears to come from another tool.
   ///
-  /// @param wheelEpochSeconds the timestamp of the wheel's files. That command sets a fixed value,
-  ///   by which its wheels are recognized.
+  /// @param wheelEpochSeconds the modification time of the files in the wheel
   static Optional<Instant> findAsamanReleaseDate(
       long wheelEpochSeconds, SdistFileListing sdistListing) {
-    // That command gives all sdist files one timestamp, and gives the wheel the default timestamp.
-    // Divide by 2, because ZIP rounds down to even seconds.
+    // `asaman build --release` stamps all sdist files with the release date, and the wheel with a
+    // fixed default timestamp. Divide by 2, because ZIP rounds down to even seconds.
     return wheelEpochSeconds / 2 == BuildSettings.DEFAULT_EPOCH / 2
             && sdistListing.modificationTimes().distinct().count() == 1
         ? ReleaseDateFinder.newestPlausibleTime(sdistListing.modificationTimes())

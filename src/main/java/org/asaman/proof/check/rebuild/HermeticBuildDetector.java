@@ -19,8 +19,8 @@ import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 final class HermeticBuildDetector {
   private HermeticBuildDetector() {}
 
-  /// Returns the section of a multi-platform lock file that pins compilers for the wheel's Python
-  /// and platform, or the first section as a fallback.
+  /// Returns the section of a multi-platform lock file that best fits the wheel's Python version
+  /// and platform.
   static BuildLock selectTargetLock(MultiTargetBuildLock lock, WheelName wheel) {
     return Stream.of(false, true)
         .flatMap(allowAnyPlatformTag ->
@@ -35,8 +35,8 @@ final class HermeticBuildDetector {
   /// Returns the settings to try when rebuilding a wheel with the compilers pinned in `lock`, most
   /// likely first. Returns an empty list if those compilers are for another Python or platform.
   ///
-  /// @param zipEpochSeconds the timestamp of the wheel's files, if asaman appears to have packed
-  ///   the wheel
+  /// @param zipEpochSeconds the timestamp for the rebuilt wheel's files, or empty for asaman's
+  ///   default
   static List<HermeticRebuildSettings> findCandidateSettings(
       BuildLock lock, WheelName wheel, boolean hasMachineCode, Optional<Long> zipEpochSeconds) {
     PackagePins projectPins = lock.projectEntry().pins();

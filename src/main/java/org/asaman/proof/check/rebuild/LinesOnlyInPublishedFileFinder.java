@@ -11,11 +11,11 @@ import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Finds the lines that the published version of a file adds, compared with the rebuilt version.
+/// Finds the lines that a file has in the published wheel but lacks in the rebuilt wheel.
 record LinesOnlyInPublishedFileFinder(PublishedAndRebuiltWheels wheels, String path) {
 
-  /// Returns true if the rebuilt file contains every non-blank line of the published file, in the
-  /// same order.
+  /// Returns true if the published file neither adds nor reorders lines, compared with the rebuilt
+  /// file. Blank lines are ignored.
   boolean hasNoAddedLines() {
     return readLines(wheels.published).isPresent()
         && readLines(wheels.rebuilt).isPresent()

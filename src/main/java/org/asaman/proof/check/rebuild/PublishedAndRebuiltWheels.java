@@ -26,8 +26,7 @@ import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// A published wheel and its rebuild, opened for file-by-file comparison, along with the hashes of
-/// their sdist's files.
+/// A published wheel and its rebuild, opened for file-by-file comparison.
 final class PublishedAndRebuiltWheels {
 
   final WheelFileTree published;

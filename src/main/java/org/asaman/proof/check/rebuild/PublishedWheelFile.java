@@ -24,9 +24,8 @@ record PublishedWheelFile(
     WheelArchiveProperties properties,
     Optional<Problem> validationProblem) {
 
-  /// Copies a wheel out of the cache and reads its properties.
-  ///
-  /// @param directory the directory to create for the copy
+  /// Copies a wheel from the cache into the new directory `directory`, and reads details such as
+  /// its file hashes and timestamps.
   static PublishedWheelFile copyFromCache(
       Digest digest, WheelName name, Path directory, DiskCacheStore cache) {
     try {

@@ -53,8 +53,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
     }
   }
 
-  /// Returns the available toolchains that best match the publisher's, most likely first. Returns
-  /// an empty list if the wheel's binaries name no compiler.
+  /// Returns the installable compiler toolchains that are most like the one that built the wheel,
+  /// best match first.
   List<ToolchainSpec> guessToolchains(
       Function<ToolchainSpec.Component, List<Version>> availableVersions) {
     Optional<Version> gcc = findFirstValue(ElfCompilerInfo::gccVersion).map(Version::parse);
@@ -248,9 +248,9 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
   }
 
   /// Guesses the GCC options, such as `-O3`, that the publisher used for every binary in the wheel.
-  /// Omits options that [GccOptionAllowlist] rejects.
   ///
-  /// @param pythonVersion the Python version, such as `3.12`, which determines the default options
+  /// @param pythonVersion the wheel's Python version, such as `3.12`, which determines the default
+  ///   options
   List<String> guessCompilerOptions(String pythonVersion) {
     List<List<String>> recordedOptions =
         binaries.stream()

@@ -29,6 +29,8 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
   /// Guesses whether a rebuild should keep or clear the group and world write permissions of the
   /// sdist's files, to match the published wheel.
   SourceFileAttributes guessSourcePermissions() {
+    // Only these files matter, because unpacking an sdist may clear their group and world write
+    // bits.
     Map<String, Integer> writableModes = findGroupOrWorldWritableModes();
     int matchesMinusMismatches = 0;
     // Ignore `.py` files, because setuptools sets their permissions from the umask.
@@ -59,8 +61,8 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
         .toList();
   }
 
-  /// Returns the modes of the sdist's group- or world-writable files, keyed by SHA-256. Unpacking
-  /// an sdist may clear those write bits.
+  /// Returns the permission bits of each group- or world-writable file in the sdist, keyed by the
+  /// file's SHA-256.
   private Map<String, Integer> findGroupOrWorldWritableModes() {
     Map<String, Integer> modes = new HashMap<>();
     for (SdistFileListing.Member file : sdist.files().values()) {

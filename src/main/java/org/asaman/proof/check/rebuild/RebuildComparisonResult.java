@@ -16,8 +16,8 @@ import org.asaman.proof.result.WheelMatchLevel;
 
 /// The result of comparing one rebuilt wheel with the published wheel.
 ///
-/// @param differsRegardlessOfDependencies true if trying other build dependency versions cannot
-///   help, as when the published wheel has a file that the sdist lacks
+/// @param differsRegardlessOfDependencies true if the wheels would differ with any version of the
+///   build dependencies, for example because the publisher added a file
 record RebuildComparisonResult(
     RebuildSimilarityLevel similarity,
     ByteForByteMatchStatus byteMatchStatus,
@@ -71,9 +71,11 @@ record RebuildComparisonResult(
                 });
   }
 
-  /// Returns true if the only difference is that the published wheel has extra files that no build
-  /// would produce.
+  /// Returns true if the only difference is that the published wheel has extra source or data
+  /// files.
   boolean differsOnlyByExtraFiles() {
+    // Native libraries and version files do not count, because other build settings might produce
+    // them.
     return selectFindingsForRanking(findings).stream()
         .allMatch(finding ->
             switch (finding.category()) {
@@ -103,8 +105,8 @@ record RebuildComparisonResult(
             });
   }
 
-  /// Returns true if rebuilding with other settings cannot help, because the only mismatches are
-  /// files that are already known not to come from the sdist.
+  /// Returns true if every mismatch is in a file that does not come from the sdist, so that another
+  /// rebuild would have the same mismatches.
   boolean isRetryPointless(Set<String> pathsNotFromSdist) {
     return hasSameFileName
         && differsRegardlessOfDependencies
@@ -121,9 +123,10 @@ record RebuildComparisonResult(
         || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
   }
 
-  /// Returns a copy that reports differing machine code as a failure, instead of attributing it to
-  /// a different compiler. Use this when the project pins its compiler, for example.
+  /// Returns a copy of this result in which "built with another compiler" no longer excuses
+  /// differences in machine code.
   RebuildComparisonResult withStrictMachineCodeCheck() {
+    // The excuse is invalid if, for example, the project pins its compiler.
     return withFindings(
         findings.stream()
             .map(finding ->

@@ -33,8 +33,6 @@ record RebuildDifferenceClassifier(
     Set<InstallMismatch> mismatches) {
   /// Returns a finding for every difference between the published and rebuilt wheels, most severe
   /// first.
-  ///
-  /// @param archiveDifferences the diffs that describe the differences; may be truncated
   static List<VerificationFinding> createFindings(
       PublishedAndRebuiltWheels wheels,
       WheelArchiveProperties publishedProperties,
@@ -49,6 +47,7 @@ record RebuildDifferenceClassifier(
     Map<String, String> pathsByEscapedName = new HashMap<>();
     Set<String> allPaths = new TreeSet<>(publishedProperties.sha256ByPath().keySet());
     allPaths.addAll(rebuiltProperties.sha256ByPath().keySet());
+    // Compare the hashes of all files, because `archiveDifferences` may be truncated.
     for (String path : allPaths) {
       pathsByEscapedName.put(DisplayTextSanitizer.escape(path), path);
       if (!publishedProperties.sha256(path).equals(rebuiltProperties.sha256(path))) {
@@ -159,8 +158,8 @@ record RebuildDifferenceClassifier(
             explanation.isPresent() || wheels.isNeverLoaded(path) ? finding.asNote() : finding);
   }
 
-  /// Returns the finding type for a file that differs only in form, such as a `METADATA` file with
-  /// reordered fields.
+  /// Classifies a cosmetic difference between the published and rebuilt wheels, such as reordered
+  /// fields in `METADATA`.
   private FindingType classifyCosmeticDifference(String path) {
     return switch (wheels.pathInDistInfo(path)) {
       case "" -> FindingType.ARCHIVE;

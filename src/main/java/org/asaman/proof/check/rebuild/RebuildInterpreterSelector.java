@@ -21,8 +21,9 @@ public final class RebuildInterpreterSelector {
   private final SortedMap<Version, PublishedWheelRebuilder> rebuildersByVersion = new TreeMap<>();
   private final String preferredVersion;
 
-  /// Creates a selector that chooses among the Python interpreters that `rebuilders` use. Earlier
-  /// entries are preferred.
+  /// Creates a selector for the installed Python interpreters.
+  ///
+  /// @param rebuilders one wheel rebuilder per interpreter, with the preferred interpreter first
   public RebuildInterpreterSelector(List<PublishedWheelRebuilder> rebuilders) {
     // Keep only the first interpreter of each minor Python version.
     rebuilders.forEach(rebuilder ->
@@ -122,8 +123,8 @@ public final class RebuildInterpreterSelector {
     return candidates;
   }
 
-  /// Returns an older Python version to suggest after a failed rebuild: the one that was current at
-  /// `buildTime`. Returns empty if a Python at least that old is already installed.
+  /// Returns the Python version that was current when the wheel was built, if every installed
+  /// Python is newer.
   Optional<String> suggestOlderPython(Instant buildTime) {
     return Optional.of(PythonReleaseDates.newestVersionAt(buildTime))
         .filter(minorVersion ->

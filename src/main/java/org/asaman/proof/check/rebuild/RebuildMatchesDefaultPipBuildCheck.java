@@ -18,15 +18,13 @@ import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// Checks that a rebuild with custom settings installs the same files as a plain `pip wheel` build.
-///
-/// asaman infers the custom settings from the published wheel. An attacker could therefore pick
-/// settings under which the build script includes code that a normal build omits.
+/// Checks that a wheel rebuilt with the publisher's settings installs the same files as a plain
+/// `pip wheel` build. A malicious build script could add code only under unusual settings.
 final class RebuildMatchesDefaultPipBuildCheck {
   private RebuildMatchesDefaultPipBuildCheck() {}
 
-  /// Builds the project with default settings, and returns an informational finding for each
-  /// installed file that differs from `rebuild`.
+  /// Builds the wheel with pip's default settings, and returns a note for each installed file that
+  /// differs from `rebuild`.
   ///
   /// @param existingFindings the findings reported so far, used to avoid duplicates
   static List<VerificationFinding> findDifferences(
@@ -36,6 +34,8 @@ final class RebuildMatchesDefaultPipBuildCheck {
       PublishedWheelRebuilder rebuilder)
       throws InterruptedException {
     RebuildRecipe recipe = rebuild.recipe();
+    // These settings were inferred from the published wheel, so an attacker who uploads the wheel
+    // can choose them.
     PublisherBuildSettings publisherSettings = recipe.imitation();
     if (publisherSettings.equals(publisherSettings.withInstallerDefaults())) {
       return List.of();

@@ -18,12 +18,13 @@ import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// Validates a `.recipe.json` file, which holds the settings for rebuilding a wheel. The file is
-/// untrusted, so it may list only build dependencies and options that asaman itself could choose.
+/// Checks that an untrusted file of rebuild settings (`.recipe.json`) does not smuggle extra
+/// dependencies or options into a build.
 record RebuildSettingsFileValidator(
     SourcePackage source, SdistFileListing sdistListing, PublishedWheelFile wheel) {
   void validate(WheelToVerify.ByRecipe request, PublishedWheelRebuilder rebuilder)
       throws InterruptedException {
+    // The file may list only the build dependencies and options that asaman could choose by itself.
     RebuildRecipe recipe = request.recipe();
     PinnedBuildInputsFile recipeFile =
         new PinnedBuildInputsFile(request.file(), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);

@@ -5,16 +5,14 @@ package org.asaman.proof.check.rebuild;
 public enum RebuildSimilarityLevel {
   /// The rebuilt and published wheels are identical byte for byte.
   IDENTICAL,
-  /// The wheels are identical once the published wheel's clock times (ZIP timestamps) are copied to
-  /// the rebuilt wheel.
+  /// The rebuilt and published wheels are identical except for their ZIP timestamps.
   IDENTICAL_WITH_CLOCK,
   /// The archives differ, but every file has the same content in both wheels.
   SAME_CONTENT,
   /// Only `.dist-info` metadata differs between the wheels. Dependencies and entry points are the
   /// same.
   METADATA_ONLY,
-  /// The wheels differ only in the content of a few source or data files. All paths and native
-  /// libraries are the same.
+  /// The rebuilt and published wheels differ only in the content of a few source or data files.
   SOURCE_ONLY_DIFFERS_IN,
   /// The wheels differ in installed files, dependencies or entry points.
   DIFFERENT,

@@ -25,18 +25,18 @@ import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 import org.asaman.proof.result.recipe.RebuildCompilerSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
-/// Runs the final checks on the rebuild that best matches a published wheel, and creates the
-/// verification result.
+/// Creates a published wheel's verification result from the rebuild that matches the wheel best.
 record RebuildVerificationResultFactory(
     WheelRebuildInputs context,
     WheelRebuildResultBuilder resultCollector,
     RebuildInterpreterSelector interpreters,
     boolean checksMachineCode,
     ProgressListener listener) {
-  /// Returns the verification result for a wheel, based on the rebuild that matches it best.
+  /// Returns the verification result for `wheelToVerify`, based on the rebuild that matches it
+  /// best.
   ///
-  /// @param wheelFromIndex the index's copy of the wheel, if any, used to detect a modified local
-  ///   file
+  /// @param wheelFromIndex the package index's copy of the wheel, used to detect whether
+  ///   `wheelToVerify` was modified after download
   WheelVerificationResult verify(
       Optional<PublishedWheelFile> wheelFromIndex,
       PublishedWheelFile wheelToVerify,

@@ -16,22 +16,23 @@ import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 
-/// Limits a rebuild without a `Cargo.lock` to the Rust crate versions that existed when the wheel
-/// was uploaded. Reusing the publisher's versions would be unsafe, because the publisher could pick
-/// an old, malicious one.
+/// Limits a rebuild to the Rust crate versions that existed when the wheel was uploaded, if the
+/// sdist has no `Cargo.lock`.
 ///
-/// @param uploadTime the time after which crate releases are ignored; empty for no limit
+/// @param uploadTime when the wheel was uploaded, or empty to allow all versions
 record RustCrateVersionLimiter(CargoFilePaths cargoFiles, Optional<Instant> uploadTime) {
   private static final int MAX_REPORTED_CRATES = 5;
 
-  /// Returns the time one day before the wheel's upload. Resolving crates as of that time skips
-  /// versions released between the publisher's build and the upload.
+  /// Returns the time one day before the wheel's upload, as an estimate of when the publisher
+  /// resolved the Rust crates.
   Optional<Instant> dayBeforeUpload() {
+    // Resolving crates as of this time skips versions released between the publisher's build and
+    // the upload.
     return uploadTime.map(time -> time.minus(Duration.ofDays(1)));
   }
 
-  /// Returns the crates whose version in the published binaries differs from the version that Cargo
-  /// resolved for the rebuild.
+  /// Returns the Rust crates, such as `serde-1.0.200`, for which the published wheel and the
+  /// rebuild use different versions.
   static List<String> findMismatchedCrates(
       List<String> cratesInPublishedBinaries,
       List<String> cratesInRebuiltBinaries,
@@ -54,12 +55,15 @@ record RustCrateVersionLimiter(CargoFilePaths cargoFiles, Optional<Instant> uplo
     return crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1");
   }
 
-  /// Returns a copy of `comparison` that blames differing binaries on their Rust crate versions.
+  /// Returns a copy of `comparison` that reports mismatched Rust crate versions as the reason why
+  /// binaries differ.
   ///
   /// @param mismatchedCrates the crates for which the publisher and the rebuild used different
   ///   versions
   static RebuildComparisonResult reportMismatchedCrates(
       RebuildComparisonResult comparison, List<String> mismatchedCrates, PublishedWheelFile wheel) {
+    // Report the mismatch instead of rebuilding with the publisher's crate versions, because the
+    // publisher could have picked an old, malicious version.
     if (mismatchedCrates.isEmpty()) {
       return comparison;
     }

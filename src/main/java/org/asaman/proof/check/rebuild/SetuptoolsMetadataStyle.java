@@ -7,8 +7,7 @@ import java.util.Set;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 
 /// A formatting style of `METADATA` that reveals which version of setuptools or the `wheel` package
-/// wrote the file. A rebuild needs the versions of both tools, but the `WHEEL` file names only one
-/// tool.
+/// wrote the file.
 enum SetuptoolsMetadataStyle {
   /// The style of setuptools before 57: the wheel has a licence file, but `METADATA` has no
   /// `License-File` field.
@@ -34,6 +33,8 @@ enum SetuptoolsMetadataStyle {
   /// no particular version of setuptools or `wheel`.
   static Optional<SetuptoolsMetadataStyle> detect(
       BuildBackendNameAndVersion buildBackend, String metadata, Set<String> wheelPaths) {
+    // A rebuild needs the versions of both setuptools and `wheel`, but the `WHEEL` file names only
+    // one of them. The formatting hints at the other.
     PackageMetadataHeaders headers =
         PackageMetadataHeaders.parse(metadata.getBytes(StandardCharsets.UTF_8));
     if (buildBackend.usesInstalledWheelPackage()) {

@@ -187,8 +187,10 @@ record WheelBuildSettingsFinder(
         context.sdistListing());
   }
 
-  /// Returns the installed Python versions to try, most likely first. Throws if none can build the
-  /// wheel.
+  /// Returns the installed Python versions that can rebuild the wheel, starting with the one that
+  /// the publisher most likely used.
+  ///
+  /// @throws AsamanException if no installed version is suitable
   private List<String> selectPythonVersions(
       PublishedWheelFile wheel, DistributionFile sdist, EstimatedWheelBuildDate date) {
     Optional<String> requiresPython = sdist.requiresPython();
@@ -238,8 +240,8 @@ record WheelBuildSettingsFinder(
     }
   }
 
-  /// Builds the wheel with the project's pinned compilers, trying each candidate's settings until
-  /// one matches exactly. Returns the build closest to the published wheel.
+  /// Rebuilds the wheel with the compilers that the project pins, and returns the attempt closest
+  /// to the published wheel.
   ///
   /// @param dependencyCutoff build dependencies released after this time are ignored
   private WheelRebuildAttempt searchWithPinnedCompilers(

@@ -33,8 +33,8 @@ import org.asaman.proof.result.recipe.PublisherBuildSettings.FrontEnd;
 /// @param extensionEnvVars the environment variables that make the project build optional extension
 ///   modules
 /// @param mypycSources the `.py` files that the publisher compiled with mypyc
-/// @param asamanZipEpochSeconds the timestamp of the wheel's files, if asaman appears to have
-///   packed the wheel
+/// @param asamanZipEpochSeconds the wheel's ZIP timestamp, if the publisher appears to have built
+///   the wheel with asaman
 record WheelBuildSettingsGuesser(
     WheelName wheelName,
     WheelArchiveProperties wheel,

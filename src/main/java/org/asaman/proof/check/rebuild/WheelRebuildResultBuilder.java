@@ -21,8 +21,8 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 
-/// Collects details such as the build date and attempt count while a wheel is rebuilt, so that they
-/// can be reported even if the rebuild fails.
+/// Builds the verification result for one wheel, from details collected during the rebuild, such as
+/// the number of attempts.
 final class WheelRebuildResultBuilder {
   final WheelToVerify wheelToVerify;
   final PublishedDistributionFetcher fetcher;
@@ -56,6 +56,7 @@ final class WheelRebuildResultBuilder {
         && wheelToVerify instanceof WheelToVerify.ByRecipe) {
       throw new AsamanException(problem);
     }
+    // The details collected so far are reported even though the rebuild failed.
     VerificationErrorClassification failure = VerificationErrorClassification.classify(problem);
     VerificationResultCause cause = failure.cause();
     boolean differs = failure.isIntegrityFailure();

@@ -43,16 +43,15 @@ public record WheelRebuildVerifier(
     boolean checksMachineCode,
     ProgressListener listener) {
 
-  /// Returns a verifier for `--no-rebuild`, which looks each wheel up on the index and reports it
-  /// as not rebuilt.
+  /// Returns a copy of this verifier that skips all rebuilds, for `--no-rebuild`.
   public WheelRebuildVerifier withoutBuilds() {
     return new WheelRebuildVerifier(cache, fetcher, interpreters, 0, false, listener);
   }
 
   /// Rebuilds a wheel from its sdist, and compares the rebuild with the original wheel.
   ///
-  /// @param pathsNotInSdist the wheel's files that match no sdist file; used to give up early if a
-  ///   rebuild does not produce them either
+  /// @param pathsNotInSdist the original wheel's files that are already known to have no match in
+  ///   the sdist
   public WheelVerificationResult rebuildAndCompare(
       WheelToVerify wheelToVerify, PerReleaseRebuildCache releaseCache, Set<String> pathsNotInSdist)
       throws InterruptedException {
@@ -149,6 +148,8 @@ public record WheelRebuildVerifier(
                       .or(() -> resultBuilder.uploadTime)
                       .or(resultBuilder::lockedTime)),
               new PublishedToRebuiltWheelComparer(cache, referenceWheel, sdist, project));
+      // The search for build settings stops early if only the files in `pathsNotInSdist` still
+      // differ.
       WheelBuildSettingsFinder settingsFinder =
           new WheelBuildSettingsFinder(
               context,
@@ -208,13 +209,13 @@ public record WheelRebuildVerifier(
         source.sdist().fileName(), cache.verifiedPath(source.sdist().digest()), cache);
   }
 
-  /// Changes a mismatch to an inconclusive result if the installed Python was too new to run the
-  /// wheel's original build dependencies. The newer dependencies used instead may have caused the
-  /// mismatch.
+  /// Marks a mismatch as inconclusive if the installed Python was too new to run the wheel's
+  /// original build dependencies.
   private static WheelVerificationResult markInconclusiveIfPythonTooNew(
       WheelRebuildResultBuilder resultBuilder,
       WheelRebuildAttempt closestRebuild,
       WheelVerificationResult verificationResult) {
+    // The rebuild had to use newer build dependencies, which may have caused the mismatch.
     boolean mayDifferDueToDependencies =
         resultBuilder.matchesIndex
             && verificationResult.matchLevel() == WheelMatchLevel.DIFFERS

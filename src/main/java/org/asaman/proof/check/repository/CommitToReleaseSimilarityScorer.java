@@ -161,10 +161,10 @@ final class CommitToReleaseSimilarityScorer {
                             directory.substring(rootPrefix.length()) + "Cargo.toml")));
   }
 
-  /// Returns the directory in the commit from which to build the project.
+  /// Returns the directory in the commit that holds the project's build configuration, such as
+  /// `pyproject.toml`.
   ///
-  /// @param rootPath the directory in the commit that corresponds to the root of the release
-  ///   archive
+  /// @param rootPath where the release's files were found in the commit, such as `mypackage/src`
   String findProjectDirectory(GitCommit commit, String rootPath) {
     Optional<String> declaringDirectory =
         projectFinder.findProjectDirectories(gitClone.openTree(commit, Optional.empty())).stream()

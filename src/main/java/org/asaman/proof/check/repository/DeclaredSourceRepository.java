@@ -15,9 +15,9 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 
-/// A Git repository that a release is claimed to come from, and the source of that claim, such as
-/// the package metadata.
+/// The Git repository that is declared as the source of a release.
 ///
+/// @param declaredBy where the repository's URL was found, such as in the package metadata
 /// @param attestedCommit the commit that the release's attestation names, if any
 record DeclaredSourceRepository(
     GitRemote remote, RepositoryUrlSource declaredBy, Optional<String> attestedCommit) {
@@ -92,9 +92,9 @@ record DeclaredSourceRepository(
         .filter(firstUrl -> matchingUrls.stream().allMatch(firstUrl::equalsIgnoreCase));
   }
 
-  /// Returns the first `Project-URL` with a label such as `Source` or `Repository`. Does not check
-  /// the URL against the allowlist of Git hosts.
+  /// Returns the first `Project-URL` with a label such as `Source` or `Repository`.
   static Optional<String> findSourceUrl(PackageMetadataHeaders metadata) {
+    // Do not filter by the allowlist of Git hosts, because callers report the URLs on other hosts.
     return findUrlsWithLabel(metadata, URL_LABEL_PATTERNS.getFirst()).findFirst();
   }
 

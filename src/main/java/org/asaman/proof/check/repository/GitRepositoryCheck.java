@@ -82,7 +82,7 @@ public final class GitRepositoryCheck {
   private record ClaimCheckResult(
       GitRepositoryCheckResult result, boolean attestedRepositoryLacksProject) {}
 
-  /// Creates a check that keeps its Git clones in `cache`.
+  /// Prepares to compare releases with their Git repositories, which are cloned into `cache`.
   ///
   /// @throws MachineSetupException if git is not installed
   public GitRepositoryCheck(
@@ -327,15 +327,15 @@ public final class GitRepositoryCheck {
         request.uploadTime());
   }
 
-  /// Compares the release with the commit that its attestation names. Returns empty if that commit
-  /// is not found, or is the same as `taggedCommit`.
+  /// Compares the release with the commit named in its attestation, if that commit is found.
+  ///
+  /// @param taggedCommit a commit to skip, because the caller compares it separately
   private static Optional<ComparedCommit> compareWithAttestedCommit(
       DeclaredSourceRepository claim,
       CheckRequest request,
       ReleaseCommitFinder commitFinder,
       Optional<CandidateCommit> taggedCommit)
       throws InterruptedException {
-    // Skip the tagged commit, because the caller compares it separately.
     return compare(
         request,
         commitFinder,

@@ -40,7 +40,8 @@ record ReleaseCommitFinder(
 
   /// A commit that a release may have been built from.
   ///
-  /// @param branch a branch whose history includes this commit or an identical file tree
+  /// @param branch a branch that contains this commit, or another commit with exactly the same
+  ///   files
   /// @param releaseRoot the repository directory that corresponds to the root of the sdist or wheel
   record CandidateCommit(
       GitCommit commit,
@@ -136,8 +137,8 @@ record ReleaseCommitFinder(
                 .withBranch(Optional.of(commitAndBranch.getValue())));
   }
 
-  /// Returns true if neither the candidate commits nor the tips of the main branches contain the
-  /// project.
+  /// Returns true if the Python project's source is missing from the given commits and from the
+  /// latest commit of branches such as `main`.
   boolean lacksProject(List<CandidateCommit> candidates) {
     gitClone.fetchHistory(refs.mainBranches());
     return Stream.concat(
@@ -254,8 +255,8 @@ record ReleaseCommitFinder(
                     .or(() -> Optional.ofNullable(branchesByCommit.get(best.commit())))));
   }
 
-  /// Replaces `candidate` with the previous release's commit if `candidate` is the older of the
-  /// two.
+  /// Returns the newer of `candidate` and the previous release's commit, so that a release of
+  /// outdated code cannot pass verification.
   private CandidateCommit clampToPreviousRelease(CandidateCommit candidate) {
     // If older commits were allowed, a release that secretly reverts a fix could pass by matching a
     // commit from before that fix.

@@ -24,8 +24,8 @@ record ReleaseGitTagMatcher(Release release) {
       Pattern.compile(
           "(?<![a-z])(v|r|ver|version|rel|releases?|tags?|python|py)(?![a-z])|[^a-z0-9]");
 
-  /// How the text before the version in a Git tag relates to the project's name, from the strongest
-  /// match to the weakest.
+  /// How well a Git tag's prefix, such as `mypackage-` in `mypackage-1.2`, matches the project's
+  /// name. The best match comes first.
   enum TagPrefixKind {
     PROJECT,
     NONE,

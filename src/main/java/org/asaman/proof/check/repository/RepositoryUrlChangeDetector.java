@@ -44,10 +44,11 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
   private static final int MAX_SEARCHED_RELEASES = 10;
   private static final int MAX_METADATA_BYTES = 8 << 20;
 
-  /// Reports a problem if earlier releases name a different repository, or none at all. A renamed
-  /// or mirrored repository only produces a note.
+  /// Checks that earlier releases declare the same Git repository as `release`, and returns a
+  /// problem if they do not.
   ///
-  /// @param branch the branch of `declaredRemote` that contains the release's commit
+  /// @param branch the branch that contains the release's commit
+  /// @param notes receives notes for the report, such as "the repository was renamed or mirrored"
   Optional<RepositoryProblem> check(
       Release release,
       Optional<Instant> uploadTime,
@@ -163,7 +164,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
     return Optional.empty();
   }
 
-  /// Returns one distribution file for each earlier release of the project, newest first.
+  /// Returns one sdist or wheel from which to read the metadata of each earlier release, newest
+  /// first.
   private List<DistributionFile> listOneFilePerEarlierRelease(
       Release release, Optional<Instant> uploadTime) {
     // Prefer files from a release's first upload day, because later additions are less trustworthy.

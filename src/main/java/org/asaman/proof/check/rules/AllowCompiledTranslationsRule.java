@@ -37,8 +37,8 @@ final class AllowCompiledTranslationsRule implements HarmlessDifferenceRule {
       Pattern.compile(
           "(?di)(Project-Id-Version|Report-Msgid-Bugs-To|POT-Creation-Date|PO-Revision-Date|Last-Translator|Language|Language-Team|MIME-Version|Content-Transfer-Encoding|Generated-By):.{0,200}|Content-Type: text/plain; charset=utf-8|Plural-Forms: nplurals=\\d; plural=[n\\d ()<>=!&|?:%]+;?");
 
-  /// Returns true for a `.mo` file that matches its `.po` source, or for a missing `.po` file whose
-  /// matching `.mo` file was published.
+  /// Returns true if `path` is a `.mo` file compiled from the project's `.po` file, or a `.po` file
+  /// that was published only in compiled form.
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
     String moPath = trees.isMissing(path) ? path.replaceFirst("\\.po$", ".mo") : path;

@@ -12,8 +12,8 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Accepts an extra wheel file that a build script, such as `setup.py`, could have copied from the
-/// project's source.
+/// Accepts an unexpected file in a wheel if a build script, such as `setup.py`, could have copied
+/// the file from the project's source.
 final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
   private static final Pattern PACKAGING_FILE_PATTERN =
       Pattern.compile("(?i)-info/|^(\\.|(build|dist)/)|(^|/)(PKG-INFO|setup\\.(py|cfg))$");
@@ -69,8 +69,8 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
         && !PACKAGING_FILE_PATTERN.matcher(sourcePath).find();
   }
 
-  /// Returns true unless the source file is a test, an example, a packaging file, or a file that
-  /// the build configuration excludes from its package.
+  /// Returns true if a build could plausibly copy the source file into the wheel. Tests and
+  /// examples, for instance, do not qualify.
   private static boolean isInstallableSourceFile(
       PublishedAndExpectedFileTrees trees, String sourcePath) {
     // If the build configuration leaves out a file that is inside a package, assume that this is
@@ -96,10 +96,11 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
             && buildScripts.referencesPathSegment(path.split("/", 2)[0]));
   }
 
-  /// Returns false if the wheel contains only a partial or modified copy of the Python package that
-  /// `sourcePath` belongs to.
+  /// Checks that a Python module was copied into the wheel together with the rest of its package,
+  /// unmodified.
   ///
-  /// @param wheelPath where `sourcePath` was copied to in the wheel
+  /// @param sourcePath the module's path in the project's source
+  /// @param wheelPath the module's path in the wheel
   private static boolean isCompletePackageCopy(
       PublishedAndExpectedFileTrees trees, String sourcePath, String wheelPath) {
     // A partial copy is unsafe: if a module is missing, a failed import may make the package fall

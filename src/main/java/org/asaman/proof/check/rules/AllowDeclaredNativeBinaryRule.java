@@ -17,7 +17,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Accepts a native binary in a wheel if the project is configured to build it, for example through
-/// `ext_modules` in `setup.py`. The machine code itself is not checked.
+/// `ext_modules` in `setup.py`. Only a rebuild can verify the machine code inside the binary.
 public final class AllowDeclaredNativeBinaryRule implements HarmlessDifferenceRule {
   private static final Pattern BINARY_PATH_PATTERN =
       Pattern.compile(
@@ -104,10 +104,11 @@ public final class AllowDeclaredNativeBinaryRule implements HarmlessDifferenceRu
             .equals(release.name().value());
   }
 
-  /// Returns true if the file is a Linux, macOS, Windows or WebAssembly binary. Checks both the
-  /// file name and the header, because a Python module can also start with the Windows magic number
-  /// `MZ`.
+  /// Returns true if the file's name and header identify a Linux, macOS, Windows or WebAssembly
+  /// binary.
   public static boolean isMachineCode(FileTree tree, String path) {
+    // The header alone is not enough: a Python module that starts with `MZ = 1` has the magic
+    // number of a Windows binary.
     if (!BINARY_PATH_PATTERN.matcher(path).matches()
         || PYTHON_FILE_PATTERN.matcher(path).matches()) {
       return false;

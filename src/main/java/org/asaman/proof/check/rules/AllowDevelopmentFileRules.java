@@ -16,8 +16,8 @@ final class AllowDevelopmentFileRules {
 
   private AllowDevelopmentFileRules() {}
 
-  /// Returns true if the published archive adds an empty `py.typed`, `.gitkeep` or `.keep` file
-  /// without adding a new directory.
+  /// Returns true if `path` is an empty marker file, such as `py.typed` or `.gitkeep`, that the
+  /// publisher added to an existing directory.
   static boolean isAddedEmptyMarker(PublishedAndExpectedFileTrees trees, String path) {
     String directory = ArchiveMemberPaths.parentDirectory(path);
     return EMPTY_MARKER_FILE_NAMES.contains(ArchiveMemberPaths.fileName(path))

@@ -3,8 +3,8 @@ package org.asaman.proof.check.rules;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 
-/// Accepts files in an sdist that Git creates during a checkout: a submodule's `.git` file, and the
-/// text file that replaces a symlink on Windows.
+/// Accepts two by-products of `git checkout` that can end up in an sdist: a submodule's `.git`
+/// file, and the text file that replaces a symlink on Windows.
 final class AllowFileCreatedByGitRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {

@@ -102,8 +102,8 @@ final class AllowGeneratedSetupPyRule implements HarmlessDifferenceRule {
     return Optional.of(arguments);
   }
 
-  /// Returns true if a `setup()` argument is a literal that agrees with the metadata in the Git
-  /// commit. Running `setup.py` by hand must not install anything that the commit does not declare.
+  /// Returns true if a `setup()` argument is a literal that agrees with the project metadata in the
+  /// Git commit.
   private static boolean isAllowedSetupArgument(
       PublishedAndExpectedFileTrees trees, String keyword, PythonAstNode value) {
     if (!ALLOWED_KEYWORD_PATTERN.matcher(keyword).matches()
@@ -111,6 +111,8 @@ final class AllowGeneratedSetupPyRule implements HarmlessDifferenceRule {
             || (value.kind() == Kind.NAME && value.text().equals("None")))) {
       return false;
     }
+    // The build backend ignores this `setup.py`, but a user could run it by hand. So the script may
+    // install only what the commit declares.
     DeclaredProjectMetadata declaredMetadata = trees.project().metadata();
     Stream<String> stringLiterals =
         (value.kind() == Kind.DICT && !keyword.equals("install_requires")

@@ -94,6 +94,8 @@ final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRule {
         || hasCodeInNewComments(trees, path)) {
       return false;
     }
+    // A generated file that replaces a source file must keep all its version variables, or imports
+    // of those variables would fail.
     return trees.expected.hasFile(path)
         ? trees
             .expected
@@ -149,8 +151,8 @@ final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRule {
         .anyMatch(predictedContents::isVersionFile);
   }
 
-  /// Returns the variables that a module assigns a version string to, such as `__version__`. A
-  /// generated replacement must keep all of these variables, or imports would fail.
+  /// Returns the names of the variables, such as `__version__`, to which the Python code assigns a
+  /// version string.
   private static Set<String> findVersionVariableNames(String pythonCode) {
     return VERSION_ASSIGNMENT_PATTERN
         .matcher(pythonCode.replaceAll("#.*", ""))

@@ -74,10 +74,12 @@ final class AllowGitAttributesConversionRule implements HarmlessDifferenceRule {
             });
   }
 
-  /// Converts text from Git's internal UTF-8 to the given `working-tree-encoding`. Returns both
-  /// byte orders for plain UTF-16 and UTF-32, where the order depends on the publisher's machine.
+  /// Returns the contents that `git checkout` may write for a file with the given
+  /// `working-tree-encoding` attribute. The file contents are raw bytes, held in Latin-1 strings.
   private static Stream<String> encodeForWorkingTree(String committedText, String encoding) {
     String encodingName = encoding.toUpperCase(Locale.ROOT);
+    // Git stores the text as UTF-8. For plain UTF-16 and UTF-32, the byte order of a checkout
+    // depends on the publisher's machine, so return both orders.
     boolean isByteOrderUnspecified = encodingName.matches("UTF-?(16|32)");
     String text =
         (isByteOrderUnspecified || encodingName.endsWith("-BOM") ? "\uFEFF" : "")

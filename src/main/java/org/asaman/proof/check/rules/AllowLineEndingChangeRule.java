@@ -7,8 +7,8 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 /// Accepts a text file that differs only in line endings (CRLF or LF), unless the line endings
 /// could change the file's behavior.
 final class AllowLineEndingChangeRule implements HarmlessDifferenceRule {
-  /// Matches the file types whose parsers treat CRLF and LF alike, even after a line-continuation
-  /// backslash.
+  /// Matches the file types, such as `.py` and `.json`, whose meaning is the same with CRLF and LF
+  /// line endings.
   private static final Pattern CRLF_TOLERANT_FILE_PATTERN =
       Pattern.compile(
           "(?is).*\\.(py[iwx]?|px[di]|[ch](pp|xx)?|cc|rs|f|f90|java|go|[cm]?js|[jt]sx?|map|s?css|html?|xml|svg|md|rst|txt|json|toml|ya?ml|cfg|ini|pot?|csv|tex|ipynb|bat|ps1|j2|jinja2?)");
@@ -18,6 +18,8 @@ final class AllowLineEndingChangeRule implements HarmlessDifferenceRule {
   private static final Pattern CONTINUATION_OR_HEREDOC_PATTERN = Pattern.compile("\\\\\r?\n|<<");
 
   static boolean isLineEndingInsensitive(String path) {
+    // Unlike a shell, the parsers of these files treat CRLF and LF alike even after a
+    // line-continuation backslash.
     return CRLF_TOLERANT_FILE_PATTERN.matcher(path).matches();
   }
 

@@ -8,8 +8,7 @@ import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Accepts the absence of files that do not affect how the installed package behaves, such as
-/// tests.
+/// Allows a published wheel or sdist to omit source files that the installed package never uses.
 final class AllowOmittingUnusedFilesRules {
   private static final Pattern NAMESPACE_DECLARATION_PATTERN =
       Pattern.compile(

@@ -9,8 +9,8 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Accepts two ordinary differences between a published wheel and its rebuild: binaries built with
-/// another compiler, and binaries that a pure-Python wheel leaves out.
+/// Accepts ordinary differences between the native binaries of a published wheel and a rebuilt
+/// wheel, such as those caused by using different compilers.
 public final class AllowRebuiltBinaryDifferenceRules {
   public static final int MAX_BINARY_BYTES = 256 << 20;
 
@@ -36,14 +36,15 @@ public final class AllowRebuiltBinaryDifferenceRules {
                 AllowDeclaredNativeBinaryRule.isMachineCode(trees.published, otherPath));
   }
 
-  /// Returns true if the published binary has no suspicious symbols or strings beyond those in the
-  /// rebuilt binary. This suggests, but does not prove, that only the compiler differs.
+  /// Returns true if every suspicious symbol or string in the published binary also occurs in the
+  /// rebuilt binary.
   static boolean mayDifferOnlyByCompiler(PublishedAndExpectedFileTrees trees, String path) {
+    // This suggests, but does not prove, that only the compiler differs.
     return isCompiledElfInBothWheels(trees, path) && findSuspiciousAdditions(trees, path).isEmpty();
   }
 
-  /// Returns true if both wheels have an ELF file at `path`, and the rebuild compiled its file
-  /// rather than copying it from the sdist.
+  /// Returns true if the published wheel and the rebuilt wheel both have a compiled ELF binary at
+  /// `path`. A binary that the rebuild merely copied from the sdist does not count as compiled.
   public static boolean isCompiledElfInBothWheels(
       PublishedAndExpectedFileTrees trees, String path) {
     return isElf(trees.published, path) && isCompiledByRebuild(trees, path);

@@ -11,7 +11,7 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Accepts an uncommitted sdist file that affects neither the build nor the installed package, such
-/// as a leftover file in `docs/`. Changes to committed code are never accepted, even in tests.
+/// as a leftover file in `docs/`.
 final class AllowUnusedSdistFileRule implements HarmlessDifferenceRule {
   private static final Pattern DEV_TOOL_DIRECTORY_PATTERN =
       Pattern.compile("\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
@@ -53,6 +53,8 @@ final class AllowUnusedSdistFileRule implements HarmlessDifferenceRule {
         project.pyproject().tableAt("project").isString("readme")
             && ArchiveMemberPaths.normalize(project.pyproject().tableAt("project").string("readme"))
                 .equals(path);
+    // Among committed files, only documentation and lock files may change. Changed code is never
+    // accepted, even in tests.
     if (!trees.isAdded(path)
         && (isProjectReadme
             || !isPlainText

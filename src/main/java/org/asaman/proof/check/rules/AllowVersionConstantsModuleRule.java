@@ -94,8 +94,8 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
                 .allMatch(BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate()));
   }
 
-  /// Returns true if the published version module is a safe replacement for the source's version
-  /// module. Only values such as the version or commit hash may change.
+  /// Returns true if the published copy of a module such as `_version.py` can safely replace the
+  /// original. Only build information, such as the version or commit hash, may change.
   private static boolean isAllowedReplacement(
       PublishedAndExpectedFileTrees trees,
       String path,

@@ -21,8 +21,8 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
   private static final Pattern INITIAL_VERSION_PATTERN =
       Pattern.compile("0\\.(1|1\\.0|0\\.1)(\\.dev0)?");
 
-  /// Matches the files where a project usually declares its own version, such as `pkg/__init__.py`.
-  /// Deeper paths are excluded, because they may belong to vendored packages.
+  /// Matches the files where a project usually declares its own version, such as `pkg/__init__.py`
+  /// but not `pkg/_vendor/lib/__init__.py`.
   private static final Pattern PROJECT_VERSION_FILE_PATTERN =
       Pattern.compile(
           "(?i)(src/|lib/|python/)?([^/]+/)?(_*+(init|version|about|meta(data)?|constants?|setup|conf)_*+(\\.(py|txt))?|package\\.json)|(src/)?[^/]+");
@@ -142,6 +142,9 @@ public final class AllowVersionFromGitTagRule implements HarmlessDifferenceRule 
 
   /// Returns true if a release workflow may overwrite `oldVersion`, because it is the project's own
   /// version or a placeholder such as `0.0.0`.
+  ///
+  /// @param isDunderVersionOrVersionFile true if `oldVersion` was read from `__version__` or a
+  ///   `VERSION` file
   private static boolean isReplaceableVersion(
       PublishedAndExpectedFileTrees trees,
       String path,

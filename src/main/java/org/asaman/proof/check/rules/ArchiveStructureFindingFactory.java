@@ -13,9 +13,8 @@ import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 
-/// Creates findings about an archive's structure rather than file content: executable bits, empty
-/// directories and colliding paths. Most are informational, because ordinary build tools cause such
-/// differences.
+/// Creates findings about the structure of a wheel or sdist: executable bits, empty directories and
+/// colliding paths.
 public final class ArchiveStructureFindingFactory {
   private ArchiveStructureFindingFactory() {}
 
@@ -23,6 +22,7 @@ public final class ArchiveStructureFindingFactory {
   /// one.
   public static VerificationFinding createExecutableBitFinding(
       String path, boolean isPublishedExecutable) {
+    // The finding is informational, because ordinary build tools change executable bits.
     List<String> diffLines =
         isPublishedExecutable
             ? List.of("-executable", "+not executable")
@@ -38,12 +38,16 @@ public final class ArchiveStructureFindingFactory {
         .asNote();
   }
 
-  /// Creates a finding for an added or missing empty directory. The finding is only informational,
-  /// unless Python could import the directory as a new top-level package.
+  /// Creates a finding for an empty directory that a published archive adds or omits.
+  ///
+  /// @param isExpectedTopLevelDirectory tests whether a directory such as `pkg/` belongs in the
+  ///   archive
   public static VerificationFinding createEmptyDirectoryFinding(
       String directory, boolean isAdded, Predicate<String> isExpectedTopLevelDirectory) {
     VerificationFinding finding =
         new VerificationFinding(FindingType.EMPTY_FOLDER, directory, isAdded, !isAdded, List.of());
+    // Ordinary build tools add and drop empty directories. So the finding is informational, unless
+    // Python could import the directory as a new top-level package.
     String topLevelDirectory =
         ArchiveMemberPaths.topLevelDirectory(
             directory.replaceFirst(
@@ -56,8 +60,8 @@ public final class ArchiveStructureFindingFactory {
         : finding.asNote();
   }
 
-  /// Returns a finding for each pair of wheel members that install to the same path, most severe
-  /// first.
+  /// Returns a finding for each pair of files in the wheel that would be installed to the same
+  /// path.
   public static List<VerificationFinding> findInstallPathCollisions(WheelFileTree wheel) {
     return WheelInstallPathCollision.findAll(wheel).stream()
         .map(collision -> createCollisionFinding(wheel, collision))

@@ -6,7 +6,7 @@ import java.util.Set;
 public enum FileTreeComparisonKind {
   /// Compares an sdist with the source code in its Git commit.
   SOURCE,
-  /// Compares a published wheel's contents with the files that its source should produce, without
+  /// Compares the contents of a published wheel directly with the project's source files, without
   /// running a build.
   CONTENTS,
   /// Compares a published wheel with a wheel rebuilt from source.

@@ -23,8 +23,8 @@ import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 
-/// Collects the findings from comparing an sdist with its commit, or a wheel with its source. Keeps
-/// one finding per file; a later finding replaces an earlier one.
+/// Collects the findings, at most one per file, from comparing a published wheel or sdist with its
+/// source.
 public final class FindingCollector {
   private static final int MAX_DETAIL_CHARS = 200;
   private static final int MAX_FILES_WITH_DIFF = 50;
@@ -49,6 +49,7 @@ public final class FindingCollector {
                 new VerificationFindingDetail.ChangedDeclaration(sanitizeDetail(declaration))));
   }
 
+  /// Adds the finding, replacing any earlier finding about the same file.
   public void add(VerificationFinding finding) {
     findingsByPath.merge(
         finding.path(),
@@ -57,7 +58,7 @@ public final class FindingCollector {
             newFinding.withFingerprint(newFinding.fingerprint().or(existingFinding::fingerprint)));
   }
 
-  /// Adds the finding if the file has no finding yet, or only an informational one.
+  /// Adds a finding about a file, if that file has no finding yet or only an informational one.
   public void addIfAbsentOrInformational(VerificationFinding finding) {
     findingsByPath.merge(
         finding.path(),
@@ -77,8 +78,12 @@ public final class FindingCollector {
     return findingsByPath.containsKey(path);
   }
 
-  /// Makes a file's finding informational if nothing executes or loads the file, as with a type
+  /// Makes a file's finding informational if the file is never loaded at run time, as with a type
   /// stub.
+  ///
+  /// @param pathInTrees the file's path in `trees`, such as `.data/headers/a.h`
+  /// @param pathInArchive the file's path in the published archive, such as
+  ///   `demo-1.0.data/headers/a.h`
   public void downgradeIfNeverLoaded(
       PublishedAndExpectedFileTrees trees, String pathInTrees, String pathInArchive) {
     findingsByPath.computeIfPresent(
@@ -87,21 +92,22 @@ public final class FindingCollector {
             NonRuntimeFileDetector.isNeverLoaded(trees, pathInTrees) ? finding.asNote() : finding);
   }
 
-  /// Attaches content hashes to each finding that has none yet.
-  ///
-  /// @param attachFingerprint returns a copy of a finding with the hashes of the affected file
+  /// Applies `attachFingerprint` to each finding that still lacks a fingerprint (the hashes of the
+  /// affected file).
   public void attachMissingFingerprints(UnaryOperator<VerificationFinding> attachFingerprint) {
     findingsByPath.replaceAll((_, finding) ->
         finding.fingerprint().isPresent() ? finding : attachFingerprint.apply(finding));
   }
 
-  /// Returns a copy of the finding with the hashes of the published file and its source file.
-  /// `verify --accept` saves these hashes, so that a reviewed file is reported again if it changes.
+  /// Returns a copy of the finding with a fingerprint: the hashes of the published file and its
+  /// source file.
   public static VerificationFinding attachFingerprint(
       VerificationFinding finding,
       FileTree publishedFiles,
       String path,
       Optional<FileContentFingerprint> sourceFingerprint) {
+    // `verify --accept` saves the fingerprint, so that a reviewed file is reported again if it
+    // changes.
     String publishedHash =
         publishedFiles.hasFile(finding.path())
             ? publishedFiles.fingerprint(finding.path()).sha256()
@@ -128,8 +134,8 @@ public final class FindingCollector {
             sourceFingerprint.map(FileContentFingerprint::sha256).orElse("")));
   }
 
-  /// Returns a copy of the finding with the hashes of the affected file's published and source
-  /// versions.
+  /// Returns a copy of the finding with a fingerprint: the hashes of the affected file in
+  /// `publishedFiles` and in `sourceFiles`.
   public static VerificationFinding attachFingerprint(
       VerificationFinding finding, FileTree publishedFiles, FileTree sourceFiles) {
     return attachFingerprint(
@@ -144,11 +150,11 @@ public final class FindingCollector {
     return findingsByPath.values().stream().sorted(VerificationFinding.WORST_FIRST).toList();
   }
 
-  /// Adds a finding for a file whose published content differs from the expected content. Only the
-  /// first [#MAX_FILES_WITH_DIFF] files get a line diff.
+  /// Adds a finding for a file whose published content differs from the expected content.
   ///
-  /// @param pathInTrees the normalized path used for comparison, such as `.data/scripts/run`
-  /// @param pathInArchive the path to report, such as `demo-1.0.data/scripts/run`
+  /// @param pathInTrees the file's path in `trees`, such as `.data/scripts/run`
+  /// @param pathInArchive the file's path in the published archive, such as
+  ///   `demo-1.0.data/scripts/run`
   public void addChangedFile(
       FindingType findingType,
       PublishedAndExpectedFileTrees trees,
@@ -198,8 +204,12 @@ public final class FindingCollector {
         List.of());
   }
 
-  /// Adds a finding that lists the unexpected and missing requirements or entry points in a
-  /// metadata file. Returns true if a finding was added.
+  /// Adds a finding and returns true if a published metadata file lists the wrong requirements or
+  /// entry points.
+  ///
+  /// @param pathInTrees the file's path in `trees`, such as `.dist-info/METADATA`
+  /// @param pathInArchive the file's path in the published archive, such as
+  ///   `demo-1.0.dist-info/METADATA`
   public boolean addMetadataMismatch(
       PublishedAndExpectedFileTrees trees, String pathInTrees, String pathInArchive) {
     Optional<RequirementAndEntryPointComparer.MetadataMismatch> requirementMismatch =

@@ -53,8 +53,8 @@ public final class NonRuntimeFileDetector {
             || isEmptyInitInHeaderDirectory(trees, path));
   }
 
-  /// Returns true if the file is genuine macOS or Windows metadata (`.DS_Store`, `._*` or
-  /// `Thumbs.db`) that cannot affect Python imports.
+  /// Returns true if the file is harmless metadata left by macOS or Windows, such as `.DS_Store` or
+  /// `Thumbs.db`.
   private static boolean isHarmlessOsMetadataFile(
       PublishedAndExpectedFileTrees trees, String path) {
     String fileName = ArchiveMemberPaths.fileName(path);
@@ -112,8 +112,8 @@ public final class NonRuntimeFileDetector {
             && Stream.of(path.split("[/.]")).anyMatch(trees::isProjectName));
   }
 
-  /// Returns true if the file is an empty `__init__.py` in a directory of C headers that only the
-  /// published wheel has.
+  /// Returns true if the published wheel adds a directory of C headers, and `path` is an empty
+  /// `__init__.py` in that directory.
   private static boolean isEmptyInitInHeaderDirectory(
       PublishedAndExpectedFileTrees trees, String path) {
     String directory = ArchiveMemberPaths.parentDirectory(path);

@@ -41,8 +41,8 @@ public final class PublishedAndExpectedFileTrees {
   /// The files of the published wheel or sdist that is being verified.
   final FileTree published;
 
-  /// The trusted files to compare with: the Git commit, the predicted wheel contents or the rebuilt
-  /// wheel.
+  /// The files that the published archive should contain, according to its Git commit, its sdist or
+  /// a rebuild.
   final FileTree expected;
 
   final Optional<WheelName> wheelName;
@@ -61,8 +61,8 @@ public final class PublishedAndExpectedFileTrees {
   final Supplier<PythonImportScanner> expectedImports;
   final Supplier<PythonImportScanner> publishedImports;
 
-  /// Caches whether a Python package was copied into the wheel in full, to avoid repeating the
-  /// check for each of its files. The key is `[sourceDirectory, wheelDirectory]`.
+  /// Caches, for each pair `[sourceDirectory, wheelDirectory]`, whether the wheel directory is a
+  /// complete copy of the Python package in the source directory.
   final Map<List<String>, Boolean> completePackageCopyCache = new HashMap<>();
 
   private final Map<String, Map<String, List<String>>> sourcePathsByNameAndHash = new HashMap<>();
@@ -238,8 +238,8 @@ public final class PublishedAndExpectedFileTrees {
         .collect(Collectors.groupingBy(path -> sourceFiles.fingerprint(path).normalizedSha256()));
   }
 
-  /// Returns the path of the source file that corresponds to a published file's path, if that
-  /// source file exists.
+  /// Returns the path of a published file in the source tree, such as `src/pkg/a.py` for
+  /// `pkg/a.py`, or empty if the source tree lacks the file.
   public Optional<String> findSourcePath(String path) {
     return (comparisonKind == FileTreeComparisonKind.SOURCE
             ? Optional.of(path)
@@ -247,10 +247,12 @@ public final class PublishedAndExpectedFileTrees {
         .filter(project().files()::hasFile);
   }
 
-  /// Returns a copy of the finding with the hashes of the published and expected content at `path`.
-  /// `verify --accept` saves these hashes, so that a reviewed file is reported again if it changes.
+  /// Returns a copy of the finding with a fingerprint: the hashes of the published and expected
+  /// content at `path`.
   public VerificationFinding attachFingerprint(
       VerificationFinding finding, FileTree publishedArchive, String path) {
+    // `verify --accept` saves the fingerprint, so that a reviewed file is reported again if it
+    // changes.
     FileTree sourceFiles = project().files();
     // Hash the rebuilt file, or the module that the published file shadows. A user's acceptance of
     // the finding then expires when that build output changes.
@@ -274,8 +276,8 @@ public final class PublishedAndExpectedFileTrees {
                     .or(() -> findShadowedModule(path).map(expected::fingerprint))));
   }
 
-  /// Returns the path of an expected module that Python could no longer import because the file at
-  /// `path` shadows it.
+  /// Returns the path of the project module that the file at `path` would shadow on import, as
+  /// `foo.so` shadows `foo.py`.
   private Optional<String> findShadowedModule(String path) {
     return Stream.concat(
             findOtherFilesForModule(path)
@@ -314,9 +316,10 @@ public final class PublishedAndExpectedFileTrees {
         .filter(otherPath -> !otherPath.equals(path));
   }
 
-  /// Returns true if the module at `path` has the same name as an expected package directory. For
-  /// example, `foo.py` would shadow the namespace package `foo/`.
+  /// Returns true if the module at `path` has the same name as one of the project's package
+  /// directories, as with `foo.py` and `foo/`.
   boolean shadowsPackageDirectory(String path) {
+    // Python would import `foo.py` instead of the namespace package `foo/`.
     return ArchiveMemberPaths.toModulePath(path)
         .filter(module ->
             !path.startsWith(module + "/") && packageDirectories.get().contains(module + "/"))
@@ -347,8 +350,8 @@ public final class PublishedAndExpectedFileTrees {
     return moduleIndex;
   }
 
-  /// Returns the finding for an unexpected wheel file, with the file's path in the sdist added if
-  /// there is one. For example, adds `src/pkg/a.py` to a finding about `pkg/a.py`.
+  /// Adds the sdist path, such as `src/pkg/a.py`, to a finding about an unexpected wheel file, such
+  /// as `pkg/a.py`. Returns the finding unchanged if the sdist lacks the file.
   public VerificationFinding attachMatchingSdistPath(VerificationFinding finding, String path) {
     // Without the sdist path, the report would wrongly say that the sdist has no such file.
     if (finding.type() != FindingType.ADDED_FILE || !(project().files() instanceof SdistFileTree)) {

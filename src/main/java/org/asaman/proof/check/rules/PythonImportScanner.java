@@ -26,7 +26,10 @@ final class PythonImportScanner {
 
   private record Search(String term, boolean skipsTests) {}
 
-  /// The paths of the importing files, by dotted name and by each part of a dotted name.
+  /// An index from imported names to the paths of the files that import them.
+  ///
+  /// @param byName keyed by the full name, such as `os.path`
+  /// @param byNamePart keyed by each part of the name, such as `os` and `path`
   private record Importers(Map<String, Set<String>> byName, Map<String, Set<String>> byNamePart) {
     void add(String dottedName, String path) {
       byName.computeIfAbsent(dottedName, _ -> new HashSet<>()).add(path);
@@ -49,7 +52,7 @@ final class PythonImportScanner {
 
   /// Returns true if any Python file may import `moduleName` or one of its members.
   ///
-  /// @param searchTerm a part of `moduleName`; only files that contain this text are scanned
+  /// @param searchTerm a substring of `moduleName`, used to skip unrelated files quickly
   /// @param isIgnoredPath selects files whose imports do not count
   boolean mayImport(String moduleName, String searchTerm, Predicate<String> isIgnoredPath) {
     return mayImport(moduleName, new Search(searchTerm, /* skipsTests= */ false), isIgnoredPath);
@@ -68,11 +71,13 @@ final class PythonImportScanner {
     return mayImport(testModuleName, new Search("test", /* skipsTests= */ true), _ -> false);
   }
 
-  /// Returns the names that other modules import from the module at `path`. In the result, `*`
-  /// means any name, and an empty string means that the module itself is imported.
+  /// Returns the names that other files import from the module at `path`. For `m.py`, `from m
+  /// import x` yields `"x"`, and a plain `import m` yields `""`.
   Set<String> findNamesImportedFrom(String path) {
     String moduleName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
     Set<String> importedNames = new HashSet<>();
+    // A file that could not be scanned may import any name, so it yields `*`, as `from m import *`
+    // does.
     for (String dottedName : findImportsOfOtherFiles(moduleName, path)) {
       List<String> nameParts = List.of(dottedName.split("\\."));
       int moduleIndex = nameParts.indexOf(moduleName);
@@ -86,8 +91,7 @@ final class PythonImportScanner {
     return importedNames;
   }
 
-  /// Returns true if another Python file imports the module at `path`. Files that could not be
-  /// scanned are ignored.
+  /// Returns true if another Python file is known to import the module at `path`.
   boolean isImportedByAnotherFile(String path) {
     String moduleName = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
     return findImportsOfOtherFiles(moduleName, path).stream()
@@ -105,7 +109,8 @@ final class PythonImportScanner {
         .orElse(List.of(UNKNOWN_IMPORT));
   }
 
-  /// Returns empty if the search would exceed [#MAX_SEARCHES].
+  /// Finds the files whose imports contain the search term. To limit the running time, returns
+  /// empty for any new search after the first [#MAX_SEARCHES].
   private Optional<Importers> findImporters(Search search) {
     if (!importersBySearch.containsKey(search) && importersBySearch.size() >= MAX_SEARCHES) {
       return Optional.empty();
@@ -142,13 +147,14 @@ final class PythonImportScanner {
 
   /// Returns the names that Python code imports, such as `a.b` for `from a import b`.
   ///
-  /// @param searchTerm the module name being searched for; for `a`, an attribute access such as
-  ///   `a.c` also counts as an import
+  /// @param searchTerm the name of the module whose imports the caller is looking for
   private static List<String> extractImportedNames(List<PythonToken> tokens, String searchTerm) {
     List<String> importedNames = new ArrayList<>();
     StringBuilder dottedName = new StringBuilder();
     String fromPrefix = "";
     boolean isInImportList = false;
+    // An attribute access counts as an import too: for the search term `a`, the expression `a.c`
+    // yields `a.c`.
     for (int i = 0; i + 1 < tokens.size(); i++) {
       PythonToken token = tokens.get(i);
       boolean isEndOfStatement = token.kind() == PythonToken.Kind.NEWLINE || token.is(";");

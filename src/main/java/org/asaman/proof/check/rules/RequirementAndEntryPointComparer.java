@@ -29,8 +29,7 @@ import org.asaman.proof.compare.filetree.SdistFileTree;
 final class RequirementAndEntryPointComparer {
   private RequirementAndEntryPointComparer() {}
 
-  /// The requirements or entry points that a published metadata file adds or omits, compared with
-  /// the project's source or the rebuilt wheel.
+  /// The requirements or entry points that a published metadata file wrongly adds or omits.
   ///
   /// @param mayBeDynamic true if the project computes metadata at build time, so the unexpected
   ///   entries may be legitimate
@@ -49,15 +48,16 @@ final class RequirementAndEntryPointComparer {
     return compareEntryPoints(trees, path).filter(MetadataMismatch::isEmpty).isPresent();
   }
 
-  /// Hashes the requirements or entry points that a published metadata file wrongly adds or omits,
-  /// so that the same mismatch can be recognized in later releases. Returns empty if there is no
-  /// mismatch, or if the file cannot be parsed reliably.
+  /// Returns a hash of the requirements or entry points that a published metadata file wrongly adds
+  /// or omits, if any.
   static Optional<String> hashMismatch(PublishedAndExpectedFileTrees trees, String path) {
     // Return no hash for a file that installers may parse in different ways.
     Optional<byte[]> content =
         AllowGeneratedMetadataRules.toMetadataFileName(trees, path).isEmpty()
             ? Optional.empty()
             : trees.published.readMetadataFile(path);
+    // Hash only the mismatch, so that a user who has accepted it need not review it again in later
+    // releases.
     return content
         .flatMap(bytes ->
             path.endsWith("/entry_points.txt")
@@ -83,8 +83,7 @@ final class RequirementAndEntryPointComparer {
   }
 
   /// Compares the requirements in a published `METADATA`, `PKG-INFO` or `requires.txt` with the
-  /// expected ones. Returns empty if `path` is any other file, is malformed, or has the wrong
-  /// project name or version.
+  /// expected ones. Returns empty if the file is not valid metadata for the release being verified.
   static Optional<MetadataMismatch> compareRequirements(
       PublishedAndExpectedFileTrees trees, String path) {
     String fileName = AllowGeneratedMetadataRules.toMetadataFileName(trees, path);
@@ -253,8 +252,8 @@ final class RequirementAndEntryPointComparer {
     return requirements.stream().map(DeclaredRequirement::text).distinct().toList();
   }
 
-  /// Compares a published `entry_points.txt` with the entry points of the project's source or the
-  /// rebuilt wheel. Returns empty if `path` is any other file.
+  /// Compares a published `entry_points.txt` with the project's expected entry points. Returns
+  /// empty if `path` is any other file.
   static Optional<MetadataMismatch> compareEntryPoints(
       PublishedAndExpectedFileTrees trees, String path) {
     if (!AllowGeneratedMetadataRules.toMetadataFileName(trees, path).equals("entry_points.txt")) {

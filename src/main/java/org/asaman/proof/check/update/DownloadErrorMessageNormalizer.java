@@ -7,13 +7,12 @@ import java.util.Map;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Rewrites download error messages into a fixed wording that is hashed but never shown. When a
-/// user accepts such an error, `asaman-accepted.toml` stores that hash, so the fixed wording must
-/// never change.
+/// Rewrites download error messages into a canonical wording that must stay the same in every
+/// asaman version. The errors that a user has chosen to ignore are saved in `asaman-accepted.toml`
+/// as hashes of this wording.
 final class DownloadErrorMessageNormalizer {
-  /// Pairs of a regex for a current error message and the fixed wording that replaces it, applied
-  /// in order. When you reword an error, update only the regex: users have saved hashes of the
-  /// fixed wording.
+  /// The regex replacements, applied in order, that turn an error message into its canonical
+  /// wording. Never edit the replacement texts: users' lists of ignored errors depend on them.
   private static final List<Map.Entry<String, String>> REPLACEMENTS =
       List.of(
           // Missing releases
@@ -96,6 +95,8 @@ final class DownloadErrorMessageNormalizer {
   private DownloadErrorMessageNormalizer() {}
 
   static String normalize(Problem problem) {
+    // The result is only hashed, never shown. When you reword an error message, update only its
+    // regex in REPLACEMENTS.
     String text = ProblemFormatter.oneLine(problem);
     if (problem instanceof Problem.IndexFailed || problem instanceof Problem.NotFound) {
       for (Map.Entry<String, String> replacement : REPLACEMENTS) {

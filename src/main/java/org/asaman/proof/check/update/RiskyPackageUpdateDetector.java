@@ -24,12 +24,13 @@ import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 
-/// Detects risky behavior that an update adds to a package, such as a new dependency or code that
-/// runs at startup. The findings call for a review, but do not prove an attack.
+/// Detects risky capabilities that a package gains in an update, such as running code at Python
+/// startup. The findings call for a review, but do not prove an attack.
 public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
   private static final int MAX_PREVIOUS_WHEELS = 3;
 
-  /// Returns a finding for each risky behavior that `wheel` has and the previous release lacks.
+  /// Returns a finding for each risky capability, such as running code at startup, that `wheel` has
+  /// and the previous release lacks.
   ///
   /// @param previousRelease the release that the project used before the update
   /// @param previousWheels supplies the wheels of that release
@@ -87,15 +88,13 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
         .toList();
   }
 
-  /// Creates a finding for a risky capability that a package update adds.
-  ///
-  /// @param description the text shown to the user
-  /// @param capability hashed to recognize the same finding in later runs
   private static VerificationFinding createFinding(
       Release release,
       String pathInWheel,
       String description,
       RiskyWheelCapabilities.Ability capability) {
+    // The user sees the description. The hash of the capability identifies the same finding in
+    // later runs.
     return VerificationFinding.of(FindingType.NEW_IN_UPDATE, pathInWheel)
         .withMessageDetail(
             new VerificationFindingDetail.NewCapability(

@@ -30,13 +30,14 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
   private static final Pattern BUNDLED_LIBRARY_PATH =
       Pattern.compile("(?s)(.*/)?[^/]*\\.(dy)?libs/[^/]+");
 
-  /// One risky thing that a wheel can do, such as running code at startup.
+  /// A risky ability of a wheel, such as running code at startup.
   ///
-  /// Do not rename this record or its components: when a user accepts the risk,
-  /// `asaman-accepted.toml` stores a hash of `toString()`.
+  /// Do not rename this record or its components: the abilities that users have approved are saved
+  /// as hashes of `toString()`.
   ///
-  /// @param words the description shown to the user
-  /// @param key a value, such as a file hash, that distinguishes risks with the same description
+  /// @param words the words that describe the ability in reports
+  /// @param key a value, such as a file hash, that distinguishes abilities described by the same
+  ///   words
   record Ability(String words, String key) {}
 
   static RiskyWheelCapabilities of(WheelName name, WheelFileTree wheel) {
@@ -127,8 +128,8 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
     return new RiskyWheelCapabilities(pathByCapability);
   }
 
-  /// Returns the capabilities that none of `previousWheels` has, as pairs of file path and
-  /// capability.
+  /// Returns each [Ability] that this wheel has gained since `previousWheels`, paired with the path
+  /// of the file in which it was found.
   List<Map.Entry<String, Ability>> findAddedSince(List<RiskyWheelCapabilities> previousWheels) {
     Predicate<Ability> isNew =
         capability ->

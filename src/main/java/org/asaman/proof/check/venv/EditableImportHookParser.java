@@ -42,8 +42,7 @@ final class EditableImportHookParser {
           "from editables\\.redirector import RedirectingFinder as F\nF\\.install\\(\\)(?:\nF\\.map_module\\(@, @\\))*+\n?");
 
   /// Captures each path in an editable install's import hook as group 1, such as `'/src/pkg'` in
-  /// `{'pkg': '/src/pkg'}`. The first two alternatives skip module names; `@` stands for a string
-  /// literal.
+  /// `{'pkg': '/src/pkg'}`. In the pattern, `@` stands for a Python string literal.
   private static final Pattern TARGET_PATH_PATTERN = compileWithStringLiterals("\\(@|@:|(@)");
 
   private EditableImportHookParser() {}
@@ -77,6 +76,8 @@ final class EditableImportHookParser {
   }
 
   private static List<String> extractPaths(String code) {
+    // The pattern also matches module names, in order to skip them. Group 1 is null for those
+    // matches.
     return TARGET_PATH_PATTERN
         .matcher(code)
         .results()

@@ -105,8 +105,9 @@ record EntryPointScript(String name, String module, String function) {
   }
 
   /// Returns the possible paths of this script's `.exe` and `.cmd` launchers on Windows, and
-  /// nothing on other systems. asaman does not check their content.
+  /// nothing on other systems.
   Stream<String> listWindowsLauncherPaths() {
+    // asaman does not check the content of these launchers, and reports them as unchecked.
     return Stream.of(
             path() + ".exe", path() + ".cmd", path().replaceFirst("\\.py\\w?$", "") + ".exe")
         .filter(_ -> OperatingSystem.isWindows());

@@ -17,8 +17,12 @@ import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// A `.dist-info` directory in a virtual environment. Its content is untrusted. `sitePackagesPath`
-/// and `distInfoPath` are relative to the environment's root.
+/// A `.dist-info` directory in a virtual environment. Its content is untrusted, because any
+/// installed package could have written it.
+///
+/// @param files all files of the environment
+/// @param sitePackagesPath the path of `site-packages`, relative to the environment's root
+/// @param distInfoPath the path of this directory, relative to the environment's root
 record InstalledDistInfo(
     Release release, DiskFileTree files, String sitePackagesPath, String distInfoPath) {
   private static final int MAX_RECORD_BYTES = 64 << 20;
@@ -48,8 +52,8 @@ record InstalledDistInfo(
     return files.hasFile(distInfoPath + "direct_url.json");
   }
 
-  /// Returns the local directory that the package was installed from, according to its untrusted
-  /// `direct_url.json`.
+  /// Returns the local directory that the package's `direct_url.json` names as its source. A
+  /// malicious package can forge this value.
   Optional<UrlOrPathRequirement> readSourceDirectory() {
     return files
         .readBytes(distInfoPath + "direct_url.json")
@@ -63,8 +67,8 @@ record InstalledDistInfo(
         && INSTALLER_METADATA_PATTERN.matcher(path.substring(distInfoPath.length())).matches();
   }
 
-  /// Returns the `.dist-info` files that the installer wrote, such as `INSTALLER`. Skips any file
-  /// that does not hold the expected plain text or JSON.
+  /// Returns the paths of the well-formed `.dist-info` files that the installer wrote, such as
+  /// `INSTALLER`.
   Stream<String> listInstallerMetadata() {
     return files.pathsUnder(distInfoPath).stream()
         .filter(this::isInstallerMetadata)
@@ -87,8 +91,8 @@ record InstalledDistInfo(
         .toList();
   }
 
-  /// Returns the package's installed files if they all still match their hashes in `RECORD`, or
-  /// else empty. Entries without a hash are left out.
+  /// Returns the installed files that have a hash in the package's `RECORD`, or empty if any of
+  /// them was modified or deleted.
   Optional<List<String>> listFilesIfUnmodified() {
     List<WheelRecordFile.Entry> hashedEntries =
         readRecordEntries().stream().filter(entry -> !entry.hash().isEmpty()).toList();
@@ -112,12 +116,13 @@ record InstalledDistInfo(
     }
   }
 
-  /// Returns the path of a `RECORD` entry relative to the environment's root, or an empty string if
-  /// the path is invalid. Handles absolute paths, which Poetry writes for the root project.
+  /// Returns the path of a `RECORD` entry relative to the virtual environment's root, or an empty
+  /// string if the path is invalid.
   private String toEnvironmentPath(WheelRecordFile.Entry entry) {
     try {
       Path sitePackages =
           files.toDiskPath(distInfoPath + "RECORD").resolveSibling("..").normalize();
+      // The path may be absolute, as when Poetry installs the user's own project.
       Path file = Path.of(entry.path());
       return ArchiveMemberPaths.join(
           sitePackagesPath,

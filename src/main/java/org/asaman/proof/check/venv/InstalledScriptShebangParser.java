@@ -18,8 +18,8 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 /// Parses the shebang of an installed script, and checks that the shebang runs the virtual
 /// environment's own Python.
 record InstalledScriptShebangParser(VirtualEnvironment environment) {
-  /// The maximum length of the interpreter's directory in a shebang. Leaves room for the
-  /// executable's name within the kernel's limit of 255 bytes per shebang line.
+  /// The maximum length of the directory in a shebang such as `#!/app/.venv/bin/python`. The kernel
+  /// limits the whole line to 255 bytes.
   private static final int MAX_PYTHON_DIRECTORY_CHARS = 230;
 
   private static final Pattern DIRECT_SHEBANG_PATTERN = Pattern.compile("#!([^\r\n]+)\r?\n");
@@ -43,16 +43,15 @@ record InstalledScriptShebangParser(VirtualEnvironment environment) {
   private static final Pattern PLAIN_PATH_PATTERN =
       Pattern.compile("(?U)([A-Za-z]:\\\\[\\w\\\\.~ -]+|/[\\w/.+@-]+)");
 
-  /// Returns a script's content after the shebang. Returns empty unless the shebang runs the
-  /// environment's Python.
+  /// Returns the content that follows a script's shebang, or empty if the script does not use the
+  /// virtual environment's Python.
   Optional<byte[]> readBody(String path) {
     return readBody(path, "");
   }
 
-  /// Reads an installed script and undoes the installer's rewrite of its shebang. Returns empty if
-  /// the script does not use the virtual environment's Python.
-  ///
-  /// @param originalScript the script's content before installation
+  /// Returns an installed script with its shebang replaced by the shebang of `originalScript`, so
+  /// that the two can be compared. Returns empty if the installed script does not use the virtual
+  /// environment's Python.
   Optional<byte[]> readWithOriginalShebang(String path, byte[] originalScript) {
     String text = FileContentClassifier.decodeLatin1(originalScript);
     String originalShebang = text.substring(0, text.indexOf('\n') + 1);

@@ -105,10 +105,10 @@ public record InstalledUserProject(
     return distInfo.release();
   }
 
-  /// Returns true if a path points into the project's own source. Virtual environments, caches and
-  /// archives inside the project directory do not count.
+  /// Returns true if `path` is part of the project's source code, as opposed to a virtual
+  /// environment, cache or archive in the project directory.
   ///
-  /// @param excludedWheelhouse a directory of third-party wheels, which does not count either
+  /// @param excludedWheelhouse a directory of third-party wheels to treat as outside the project
   boolean contains(Path path, Optional<Path> excludedWheelhouse) {
     if (!path.isAbsolute()
         || !path.equals(path.normalize())

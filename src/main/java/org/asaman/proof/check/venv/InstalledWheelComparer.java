@@ -80,8 +80,7 @@ public final class InstalledWheelComparer {
     };
   }
 
-  /// Records a finding for an installed file that differs from the wheel. Ignores a script whose
-  /// only change is the shebang that the installer rewrote.
+  /// Records a finding for a wheel file whose installed copy is missing or modified.
   private void checkInstalledFile(WheelFileTree wheel, String pathInWheel, String installedPath) {
     DiskFileTree files = environment.files();
     if (!files.hasFile(installedPath)) {
@@ -95,6 +94,7 @@ public final class InstalledWheelComparer {
       byte[] installedContent = files.readFirstBytes(installedPath, FileTree.MAX_CONTENT_BYTES);
       if (installedPath.startsWith(VirtualEnvironment.scriptsDirectory())
           && FileContentClassifier.decodeLatin1(wheelContent).startsWith("#!python")) {
+        // Installers rewrite the shebang of a script, so that change alone is not a modification.
         installedContent =
             new InstalledScriptShebangParser(environment)
                 .readWithOriginalShebang(installedPath, wheelContent)

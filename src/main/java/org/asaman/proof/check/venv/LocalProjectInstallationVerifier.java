@@ -25,8 +25,8 @@ import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// Checks the installed files of the user's own project. Each file must come from the project's
-/// source, or point into the project directory as an editable install does.
+/// Checks that the installed files of a local project (`pip install .`) match the project's source.
+/// For an editable install, checks that imports lead into the project directory.
 final class LocalProjectInstallationVerifier {
   private static final Pattern HOOK_IMPORT_PATTERN =
       Pattern.compile("import (_\\w+)(; \\1\\.install\\(\\))?");
@@ -38,10 +38,6 @@ final class LocalProjectInstallationVerifier {
   private final Optional<Path> wheelhouse;
   private final PublishedAndExpectedFileTrees fileTrees;
 
-  /// Creates a verifier for the installed copy of the user's project.
-  ///
-  /// @param wheelhouse the directory of built dependency wheels; its files never count as the
-  ///   project's source, even if it is inside the project
   LocalProjectInstallationVerifier(
       VirtualEnvironment environment, InstalledUserProject project, Optional<Path> wheelhouse) {
     this.environment = environment;
@@ -119,18 +115,17 @@ final class LocalProjectInstallationVerifier {
             target -> PthFile.parsePath(target).filter(this::isImportTargetInProject).isPresent());
   }
 
-  /// Returns true if the file is a native binary that the project's build configuration declares.
-  /// Only a rebuild could verify the binary's content.
+  /// Returns true if the file is a native binary, such as an extension module, that the project's
+  /// build configuration declares.
   boolean isDeclaredNativeBinary(String path) {
     return AllowDeclaredNativeBinaryRule.isMachineCode(files, path)
         && classifyBuildOutput(path).equals(Optional.of(FindingType.BUILT_CODE));
   }
 
-  /// Checks each entry of an installed file, such as each line of a `.pth` file or
-  /// `entry_points.txt`. Returns a finding if an entry is not allowed or the file could not be
-  /// parsed.
+  /// Returns a finding if `isAllowed` rejects an entry of an installed file, such as a line of a
+  /// `.pth` file.
   ///
-  /// @param entries the file's entries, or empty if parsing failed
+  /// @param entries the file's entries; an empty `Optional` reports the file as a whole
   private Optional<VerificationFinding> findDisallowedEntry(
       String path, Optional<List<String>> entries, Predicate<String> isAllowed) {
     Optional<String> offendingLine =
@@ -169,9 +164,8 @@ final class LocalProjectInstallationVerifier {
                             .isPresent()));
   }
 
-  /// Recognizes an installed file that the project's build generates, such as `_version.py` or an
-  /// extension module. Returns the [FindingType] that describes such a file, or empty for any other
-  /// file.
+  /// Classifies a file that the project's build generates. For example, an extension module is
+  /// [FindingType#BUILT_CODE]. Returns empty if the file is not a known build output.
   private Optional<FindingType> classifyBuildOutput(String path) {
     // Exclude scripts. The rules accept `#!python`, which is a placeholder in a wheel but a
     // relative path once installed.
@@ -195,8 +189,6 @@ final class LocalProjectInstallationVerifier {
         : Optional.empty();
   }
 
-  /// Returns true if `importTarget`, the path from which an editable install loads a module, is
-  /// inside the project directory.
   private boolean isImportTargetInProject(Path importTarget) {
     // Check the parent directory too. `importTarget` could be a symlink into the project, while
     // setuptools loads `<importTarget>.py` from outside the project.
@@ -205,6 +197,8 @@ final class LocalProjectInstallationVerifier {
   }
 
   private boolean isInProject(Path path) {
+    // The wheelhouse holds the wheels of dependencies, so it never counts as the project's source,
+    // even if it is inside the project directory.
     return project.contains(path, wheelhouse);
   }
 }

@@ -29,8 +29,8 @@ import org.asaman.proof.result.DependencyToVerify;
 /// @param projectName the name of the project itself, which most lock files omit
 public record LockedProjectDependencies(
     List<Path> lockFiles, List<RequirementLine> requirements, Optional<ProjectName> projectName) {
-  /// Reads the locked packages of the project that contains the virtual environment. Falls back to
-  /// the project in the current directory.
+  /// Reads the locked packages of the project that contains the virtual environment. If that
+  /// project has no lock file, looks in the current directory.
   public static Optional<LockedProjectDependencies> findForEnvironment(
       VirtualEnvironment environment) {
     return findInDirectory(ProjectDependencyFiles.projectFolderOf(environment.root().normalize()))
@@ -115,8 +115,8 @@ public record LockedProjectDependencies(
         .toList();
   }
 
-  /// Returns true if the lock files have a local directory entry, such as `-e libs/tool`, that
-  /// could provide the named package.
+  /// Returns true if the lock files allow the package to come from a local directory, as with `-e
+  /// libs/tool`.
   boolean mayInstallFromDirectory(ProjectName name) {
     // An entry such as `-e libs/tool` has no package name, so assume that it can provide any
     // package that is not listed by name.
@@ -127,8 +127,7 @@ public record LockedProjectDependencies(
             localProject.name().map(name::equals).orElseGet(() -> !containsPackage(name)));
   }
 
-  /// Returns true if a lock file installs the package from `directory`, which may be outside the
-  /// project.
+  /// Returns true if a lock file names `directory` as the package's source.
   ///
   /// @param directory a path with all symlinks resolved
   boolean hasLocalProjectAt(ProjectName name, Path directory) {

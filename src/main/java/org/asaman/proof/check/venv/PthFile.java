@@ -15,8 +15,8 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 ///
 /// @param lines the file's lines, without blank lines and comments
 record PthFile(Path sitePackages, List<String> lines) {
-  /// Matches control and Unicode space characters that only some Python versions strip or treat as
-  /// line breaks in a `.pth` file.
+  /// Matches characters whose meaning in a `.pth` file depends on the Python version. For example,
+  /// only some versions treat a form feed as a line break.
   private static final Pattern AMBIGUOUS_CHARACTERS =
       Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\uFEFF\\uFFFD]|^\\p{Z}|\\p{Z}$");
 
@@ -49,8 +49,8 @@ record PthFile(Path sitePackages, List<String> lines) {
         .map(Path::normalize);
   }
 
-  /// Parses a path from an untrusted file. Returns empty if the path is invalid, or has characters
-  /// that Python versions interpret differently.
+  /// Parses a path from an untrusted file. Returns empty if the path is invalid or contains an
+  /// ambiguous character, such as a control character.
   static Optional<Path> parsePath(String text) {
     return AMBIGUOUS_CHARACTERS.matcher(text).find()
         ? Optional.empty()

@@ -27,8 +27,8 @@ record PycToSourceComparer(VirtualEnvironment environment) {
   private static final Pattern PYTEST_PYC_PATTERN =
       Pattern.compile(PYCACHE_PREFIX_REGEX + "-pytest-[0-9.]+\\.pyc");
 
-  /// Returns the `.py` file that belongs to a `.pyc` file in `__pycache__`. Returns empty for other
-  /// paths, or if the source is missing.
+  /// Returns the source of a `.pyc` file, if the source exists. For example,
+  /// `__pycache__/a.cpython-312.pyc` gives `a.py`.
   Optional<String> findSourceFile(String path) {
     return findSourceFile(CPYTHON_PYC_PATTERN, path);
   }
@@ -49,8 +49,8 @@ record PycToSourceComparer(VirtualEnvironment environment) {
     return findSourceFile(PYTEST_PYC_PATTERN, path).isPresent();
   }
 
-  /// Returns the `.pyc` files that differ from their freshly compiled source. Returns all of
-  /// `pycPaths` if the comparison crashes or times out.
+  /// Recompiles the source of each `.pyc` file, and returns the `.pyc` files that do not match the
+  /// result.
   List<String> findMismatches(List<String> pycPaths, PythonInterpreter python) {
     if (pycPaths.isEmpty()) {
       return List.of();
@@ -77,6 +77,7 @@ record PycToSourceComparer(VirtualEnvironment environment) {
       }
       return Stream.of(processResult.stdout().split("\0")).filter(path -> !path.isEmpty()).toList();
     } catch (TimeoutException _) {
+      // No file was verified, so report them all.
       return pycPaths;
     } catch (IOException e) {
       throw AsamanException.unreadable(environment.root(), e);

@@ -7,8 +7,8 @@ import org.asaman.proof.check.rules.NonRuntimeFileDetector;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.DiskFileTree;
 
-/// Recognises the standard files that venv, virtualenv, uv and file managers create in a virtual
-/// environment.
+/// Recognizes files that are normal in a virtual environment but belong to no package, such as
+/// `pyvenv.cfg`, `bin/activate` and `.DS_Store`.
 record StandardVenvFileDetector(VirtualEnvironment environment) {
   /// The SHA-256 hashes of the `_virtualenv.pth` and `_virtualenv.py` files that uv and virtualenv
   /// 20.0 or later install.

@@ -15,8 +15,7 @@ import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.DiskFileTree;
 
-/// Identifies the Python installation that a virtual environment was created from, by matching
-/// `pyvenv.cfg` against a list of trusted interpreters.
+/// The Python installation that a virtual environment was created from, according to `pyvenv.cfg`.
 public final class VenvBaseInterpreter {
   /// Matches the names of Python executables, including the alias starting with the Greek letter pi
   /// that Python 3.14 creates.
@@ -89,8 +88,8 @@ public final class VenvBaseInterpreter {
             || resolvesToOwnStdlib(home, homeAndAncestors, python));
   }
 
-  /// Returns true if the `home` setting in `pyvenv.cfg` leads `python` to the standard library that
-  /// it shipped with, rather than to a substitute.
+  /// Returns true if `python` would load its own standard library when `pyvenv.cfg` has the given
+  /// `home`. A forged `home` could point to a fake standard library.
   ///
   /// @param homeAndAncestors the directories that Python searches: `home`, then each parent
   ///   directory
@@ -138,8 +137,8 @@ public final class VenvBaseInterpreter {
         .isPresent();
   }
 
-  /// Returns true if a symlink such as `bin/python` has a safe target: either the base Python
-  /// installation, or another Python executable in the same `bin` directory.
+  /// Returns true if a symlink such as `bin/python` points into the base Python installation, or to
+  /// a sibling such as `bin/python3`.
   private boolean linksToBaseOrSiblingPython(String path, PythonInterpreter python) {
     // Python searches for its standard library near the link's target. A link through another
     // directory could make it load a fake standard library from there.

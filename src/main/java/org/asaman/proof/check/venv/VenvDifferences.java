@@ -17,16 +17,15 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
-/// The differences between a virtual environment and the wheels that should be installed in it. Any
-/// other installed package is not checked.
+/// The differences between a virtual environment and the wheels that are expected in it.
 ///
 /// @param strayFiles the files that belong to no package
-/// @param strayDataFiles the stray files that Python would not run, such as caches
+/// @param strayDataFiles the subset of `strayFiles` that is data rather than code, such as caches
 /// @param staleBytecode the `.pyc` files whose `.py` source has changed or was deleted
 /// @param configProblem an error message if `pyvenv.cfg` is invalid or unsafe
 /// @param hasKnownInterpreter true if `pyvenv.cfg` points to the expected Python installation
-/// @param uncheckedStartupFiles the files of unchecked packages that run at Python startup, such as
-///   `.pth` files
+/// @param uncheckedStartupFiles the startup files, such as `.pth` files, of packages that have no
+///   wheel to compare with
 public record VenvDifferences(
     Map<Release, List<VerificationFinding>> findingsByRelease,
     List<VerificationFinding> strayFiles,

@@ -20,9 +20,8 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.VerificationScope;
 
-/// Checks that every file in a virtual environment comes from a wheel, an installer, the user's own
-/// project or Python itself. Files that cannot be verified, such as activation scripts, are listed
-/// as unchecked.
+/// Finds the files in a virtual environment that were modified, removed or added after
+/// installation.
 public final class VenvFileVerifier {
   private final VirtualEnvironment environment;
   private final DiskFileTree files;
@@ -38,24 +37,24 @@ public final class VenvFileVerifier {
   private final Set<String> uncomparedPaths = new HashSet<>();
   private final Set<VerificationScope.SkippedItem> uncheckedFiles = new LinkedHashSet<>();
 
-  /// The scripts in `bin/` that passed verification for at least one package. One is enough,
-  /// because packages that ship the same script name overwrite each other's script.
+  /// The scripts in `bin/` that match a package's original script.
   private final Set<String> intactScripts = new HashSet<>();
 
-  /// The wheels that should be installed in a virtual environment.
+  /// The packages that should be installed in a virtual environment.
   ///
-  /// @param wheelComparers the comparison of each wheel with its installed files
+  /// @param wheelComparers compare each package's wheel with the installed files
   /// @param wheelhouse the directory that holds the wheels, if they were built locally
-  /// @param skipsOtherPackages true to skip installed packages that are not in `wheelComparers`;
-  ///   the caller must then report them as unchecked
+  /// @param skipsOtherPackages true to leave any other installed package unchecked; the caller must
+  ///   tell the user about such packages
   public record ExpectedPackages(
       Map<Release, InstalledWheelComparer> wheelComparers,
       Optional<Path> wheelhouse,
       boolean skipsOtherPackages) {}
 
-  /// Verifies all files in the environment.
+  /// Creates the verifier and checks the environment immediately. Use [#listFindings] to get the
+  /// results.
   ///
-  /// @param python the interpreter that compiles sources for comparison with their `.pyc` files
+  /// @param python the interpreter that recompiles `.py` files in order to check the `.pyc` files
   public VenvFileVerifier(
       VirtualEnvironment environment,
       ExpectedPackages expected,
@@ -89,13 +88,16 @@ public final class VenvFileVerifier {
                         .filter(path -> !overridesPythonPathConfig(path))
                         .forEach(uncomparedPaths::add)
                 : this::skipPackageWithoutWheel);
+    // Packages with the same script name overwrite each other's script, so a match with one package
+    // is enough.
     fileFindings.removeIf(fileFinding -> intactScripts.contains(fileFinding.path()));
     files.paths().forEach(this::checkForStrayFile);
     checkBytecode(python, expected.skipsOtherPackages() ? uncomparedPaths : Set.of());
   }
 
-  /// Returns the problems found in the files of `owner`. Pass an empty `Optional` to get the
-  /// problems in files that belong to no package.
+  /// Returns the problems found in one package's files.
+  ///
+  /// @param owner the package, or empty to select the files that belong to no package
   public List<VerificationFinding> listFindings(Optional<Release> owner) {
     return fileFindings.stream()
         .filter(fileFinding -> fileFinding.owner().equals(owner))
@@ -132,14 +134,15 @@ public final class VenvFileVerifier {
     for (String path : listClaimedFiles(distInfo)) {
       recordOwnedFile(distInfo.release(), path, projectCheck.check(path));
       if (projectCheck.isDeclaredNativeBinary(path)) {
+        // Only a rebuild could verify the binary's content.
         markUnchecked(VerificationScope.SkipReason.OWN_MACHINE_CODE, path);
       }
     }
   }
 
-  /// Skips the files of an installed package that has no wheel to compare them with. The package is
-  /// reported once elsewhere, rather than once per file.
+  /// Skips the files of an installed package when there is no wheel to compare them with.
   private void skipPackageWithoutWheel(InstalledDistInfo distInfo) {
+    // The caller reports such a package as a whole, so a finding per file would add nothing.
     for (String path : listClaimedFiles(distInfo)) {
       // Still report files that run at Python startup, unless the package was installed from a
       // direct URL.
@@ -184,8 +187,8 @@ public final class VenvFileVerifier {
         .toList();
   }
 
-  /// Returns the files that a package's `RECORD` lists, except those that cannot belong to the
-  /// package, such as the Python executable or another package's files.
+  /// Returns the files that a package claims in its `RECORD`. Ignores false claims, such as a claim
+  /// to `bin/python` or to another package's file.
   private List<String> listClaimedFiles(InstalledDistInfo distInfo) {
     return distInfo.listRecordedFiles().stream()
         .filter(path ->

@@ -10,17 +10,15 @@ import java.util.regex.Pattern;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
-/// The locations from which a virtual environment can load code. Every file in these locations must
-/// be verified.
+/// The locations from which Python can import code in a virtual environment, such as
+/// `site-packages` and the directories listed in `.pth` files.
 final class VenvImportLocations {
-  /// Matches the paths in a virtual environment from which Python may import code. Includes `bin`,
-  /// because a script's directory is on `sys.path`, and `local`, where Debian's Python looks for
-  /// `dist-packages`.
+  /// Matches the paths in a virtual environment from which Python may import code.
   private static final Pattern CODE_DIRECTORY_PATTERN =
       Pattern.compile("(?is)(bin|scripts|lib|lib64|local)(/.*)?");
 
-  /// Matches modules and startup files in the environment's root directory, from which Python
-  /// imports on Windows.
+  /// Matches Python code in the virtual environment's root directory. On Windows, that directory is
+  /// on `sys.path`.
   private static final Pattern WINDOWS_ROOT_CODE_PATTERN =
       Pattern.compile("(?i)[^/]+\\.(_?pth|start|py[cwd]?)|[^/]+/__init__\\.[^/]+");
 
@@ -29,9 +27,6 @@ final class VenvImportLocations {
   private final Set<String> modules = new HashSet<>();
   private final Set<String> packages = new HashSet<>();
 
-  /// Collects the modules and `.pth` entries of the installed wheels.
-  ///
-  /// @param pathsInstalledByWheels the paths of all files that the wheels install
   VenvImportLocations(VirtualEnvironment environment, Set<String> pathsInstalledByWheels) {
     this.environment = environment;
     this.pthEntries =
@@ -51,6 +46,8 @@ final class VenvImportLocations {
   }
 
   boolean includes(String path) {
+    // `bin` counts, because a script's directory is on `sys.path`. `local` counts, because Debian's
+    // Python looks for `dist-packages` there.
     return CODE_DIRECTORY_PATTERN.matcher(path).matches()
         || (OperatingSystem.isWindows() && WINDOWS_ROOT_CODE_PATTERN.matcher(path).matches())
         || pthEntries.stream()
@@ -60,9 +57,9 @@ final class VenvImportLocations {
                         || entry.startsWith(environment.files().toDiskPath(path))));
   }
 
-  /// Returns true if a `.pth` file adds `file` to `sys.path`, so that Python would import from it
-  /// as a zip archive.
+  /// Returns true if a `.pth` file adds `file` to `sys.path`.
   boolean isAddedByPthFile(Path file) {
+    // Python imports from any zip archive on `sys.path`, whatever its file extension.
     return pthEntries.stream().anyMatch(entry -> entry.startsWith(file));
   }
 

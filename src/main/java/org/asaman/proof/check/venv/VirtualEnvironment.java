@@ -123,8 +123,7 @@ public final class VirtualEnvironment {
     return realRoot.resolve(sitePackagesPaths.getFirst());
   }
 
-  /// Returns the `site-packages` directory that contains the path. Some systems have a second one
-  /// under `lib64` for native packages.
+  /// Returns the `site-packages` directory (under `lib` or `lib64`) that contains `path`, if any.
   Optional<String> findContainingSitePackages(String path) {
     return sitePackagesPaths.stream().filter(path::startsWith).findFirst();
   }
@@ -192,7 +191,8 @@ public final class VirtualEnvironment {
     return firstPartyProjects.get();
   }
 
-  /// Returns the releases that were installed from the user's own project directories.
+  /// Returns the installed first-party packages, such as a project installed with `pip install -e
+  /// .`.
   public List<Release> firstPartyReleases() {
     return firstPartyProjects().stream().map(InstalledUserProject::release).toList();
   }

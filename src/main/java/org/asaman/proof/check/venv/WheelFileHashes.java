@@ -8,9 +8,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// The SHA-256 hashes of all files in a wheel, computed from the archive because `RECORD` cannot be
-/// trusted.
+/// The SHA-256 hash of each file in a wheel.
 ///
+/// @param file the path of the wheel
 /// @param entryPointsText the content of `entry_points.txt`, or an empty string if the wheel has
 ///   none
 public record WheelFileHashes(
@@ -18,6 +18,7 @@ public record WheelFileHashes(
   public static WheelFileHashes read(Release release, Path file) {
     try (WheelFileTree wheel = open(file)) {
       SortedMap<String, String> sha256ByPath = new TreeMap<>();
+      // Hash the actual content, because the hashes in `RECORD` could be forged.
       wheel.paths().forEach(member -> sha256ByPath.put(member, wheel.fingerprint(member).sha256()));
       return new WheelFileHashes(
           file,

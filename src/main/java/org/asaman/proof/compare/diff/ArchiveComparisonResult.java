@@ -4,12 +4,7 @@ import java.util.List;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.result.ArchiveDifference;
 
-/// The result of comparing two archives.
-///
-/// @param left the path of the first archive
-/// @param right the path of the second archive
-/// @param grade how similar the archives are
-/// @param differences empty if the archives are identical
+/// The result of comparing the two archives at the paths `left` and `right`.
 public record ArchiveComparisonResult(
     String left,
     String right,

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Compares two open archives member by member.
 ///
-/// @param pathInOuterArchive the member path, such as `pkg/data.zip`, when comparing archives
-///   nested in other archives; otherwise empty
+/// @param pathInOuterArchive the path of a nested archive, such as `pkg/data.zip`; empty for a
+///   top-level archive
 record ArchiveContentsComparer(
     DiffableArchive left,
     DiffableArchive right,
@@ -37,9 +37,10 @@ record ArchiveContentsComparer(
     return classifySimilarity(differingPaths, areWheels);
   }
 
-  /// Returns true if two archive members have the same type, content and executable bit. Directory
-  /// entries are optional in archives, so a directory also matches an absent (null) member.
+  /// Returns true if two archive members extract to the same result. Null stands for a missing
+  /// member.
   private static boolean areEquivalent(
+      // Directory entries are optional in archives, so a directory also matches a missing member.
       @Nullable ArchiveMemberAttributes left, @Nullable ArchiveMemberAttributes right) {
     if (left != null && right != null) {
       return left.isEquivalentTo(right);

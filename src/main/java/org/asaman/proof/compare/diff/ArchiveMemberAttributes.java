@@ -2,12 +2,11 @@ package org.asaman.proof.compare.diff;
 
 import org.asaman.formats.digest.Digest;
 
-/// The content hash and header fields of one archive member. The header fields are formatted as
-/// text for comparison and display.
+/// The attributes of one file, directory or link in a zip or tar archive.
 ///
 /// @param digest the hash of the content, or of the target path for a link
-/// @param flags the zip flags or the tar header format, which do not affect the extracted file
-/// @param compression the compression method and compressed size; empty for a tar member
+/// @param flags a description of the header's encoding, such as `UTF-8 flag`
+/// @param compression a description such as `deflated, 120 bytes`; empty in a tar archive
 record ArchiveMemberAttributes(
     MemberType type,
     Digest digest,
@@ -30,6 +29,7 @@ record ArchiveMemberAttributes(
   }
 
   boolean isEquivalentTo(ArchiveMemberAttributes other) {
+    // The header flags and the compression do not affect the extracted file.
     return type == other.type && digest.equals(other.digest) && executable == other.executable;
   }
 

@@ -8,11 +8,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.proof.result.ArchiveDifference;
 
-/// Compares the metadata of two archives, such as member order, timestamps and permissions. Reports
-/// at most one difference per property.
+/// Compares the metadata of two archives, such as member order, timestamps and permissions.
 ///
-/// @param pathInOuterArchive the member path, such as `pkg/data.zip`, when comparing archives
-///   nested in other archives; otherwise empty
+/// @param pathInOuterArchive the path of a nested archive, such as `pkg/data.zip`; empty for a
+///   top-level archive
 record ArchiveMetadataComparer(
     DiffableArchive left,
     DiffableArchive right,
@@ -20,10 +19,8 @@ record ArchiveMetadataComparer(
     BoundedDifferenceCollector collector) {
   private static final int MAX_LISTED_MEMBERS = 20;
 
-  /// A value in the left archive and its counterpart in the right archive, such as the two
-  /// timestamps of one file.
-  ///
-  /// @param label the name shown before the values in the report, usually the file's path
+  /// Two values to compare, one from each archive. For example, `("a.py", "0644", "0755")` holds
+  /// the two modes of `a.py`.
   private record ValuePair(String label, String left, String right) {
     boolean isDifferent() {
       return !left.equals(right);
@@ -62,8 +59,6 @@ record ArchiveMetadataComparer(
         .mapToObj(i -> new ValuePair("place " + (i + 1), leftValues.get(i), rightValues.get(i)));
   }
 
-  /// Returns, for each directory entry such as `pkg/`, whether it is present in the left archive
-  /// and in the right archive.
   private Stream<ValuePair> pairDirectoryPresence() {
     return Stream.of(left, right)
         .flatMap(archive -> archive.members.entrySet().stream())
@@ -88,9 +83,9 @@ record ArchiveMetadataComparer(
                 path, property.apply(left.member(path)), property.apply(right.member(path))));
   }
 
-  /// Returns each member's Unix mode in both archives. Shortens `100644` to `0644` unless the file
-  /// type bits differ.
+  /// Pairs each member's Unix mode in the left archive with its mode in the right archive.
   private Stream<ValuePair> pairModes(List<String> commonPaths) {
+    // Show the file type bits only if they differ. Otherwise shorten `100644` to `0644`.
     return pairAttribute(commonPaths, ArchiveMemberAttributes::mode)
         .map(mode ->
             mode.left().regionMatches(0, mode.right(), 0, 2)
@@ -98,8 +93,8 @@ record ArchiveMetadataComparer(
                 : mode);
   }
 
-  /// Returns each file's compression method and compressed size in the left and right archives.
-  /// Skips files whose content differs.
+  /// Pairs each unchanged file's compression (method and size) in the left archive with its
+  /// compression in the right archive.
   private Stream<ValuePair> pairCompression(List<String> commonPaths) {
     List<String> equalContentPaths =
         commonPaths.stream()

@@ -2,8 +2,8 @@ package org.asaman.proof.compare.diff;
 
 import java.util.Locale;
 
-/// A reason why two builds produce different wheels: either a condition that should not matter,
-/// such as the time, or a changed build input.
+/// A reason why two builds of a package produce different wheels, such as the build time or the
+/// compiler version.
 public enum BuildDifferenceCause {
   TIME,
   PATH,
@@ -28,10 +28,10 @@ public enum BuildDifferenceCause {
   TOOLCHAIN,
   /// The builds differ in an installed system package, such as `libssl-dev`.
   SYSTEM_PACKAGE,
-  /// The builds differ in a build dependency: a Python package or a Rust crate.
+  /// The builds differ in a build requirement, such as the version of setuptools or of a Rust
+  /// crate.
   BUILD_REQUIREMENT,
-  /// The builds differ in their source (the sdist) or in its build configuration, such as
-  /// `--config-settings` or `SOURCE_DATE_EPOCH`.
+  /// The builds used different sdists, or different build options such as `--config-settings`.
   SOURCE;
 
   /// Returns the name used in reports, such as `hash-seed`.

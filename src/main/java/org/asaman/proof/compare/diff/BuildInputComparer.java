@@ -17,7 +17,7 @@ public final class BuildInputComparer {
 
   private record InputKey(BuildDifferenceCause category, String name) {}
 
-  /// The value of each build input as text. Multiple values for one key are joined with semicolons.
+  /// The value of each build input, such as `gcc 14.2` for the input `cc`.
   private final SortedMap<InputKey, String> inputs =
       new TreeMap<>(Comparator.comparing(InputKey::category).thenComparing(InputKey::name));
 
@@ -104,8 +104,8 @@ public final class BuildInputComparer {
     addInput(category, prefix + nameAndValue[0], nameAndValue[nameAndValue.length - 1]);
   }
 
-  /// Stores the inputs of `auditwheel repair`: the program versions, the options and the system
-  /// libraries bundled into the wheel.
+  /// Adds the details of an `auditwheel repair` run to [#inputs]: program versions, options and
+  /// bundled libraries.
   private void addRepairInputs(BuildRecord.Repair repair) {
     for (BuildRecord.Requirement tool : repair.tools()) {
       addInput(BuildDifferenceCause.TOOLCHAIN, tool.name(), tool.version() + " " + tool.sha256());

@@ -52,9 +52,9 @@ abstract sealed class DiffableArchive implements AutoCloseable
 
   abstract byte[] readMemberBytes(String path) throws IOException;
 
-  /// Returns the hash of a zip member's compressed bytes. For a tar member, which is not compressed
-  /// individually, returns the hash of its content.
+  /// Returns the hash of a member's bytes as they are stored, without decompressing the member.
   Digest hashStoredBytes(String path) {
+    // Tar members are not compressed individually, so the stored bytes are the content.
     return member(path).digest();
   }
 

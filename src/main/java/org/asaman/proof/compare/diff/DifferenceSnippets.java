@@ -55,8 +55,9 @@ record DifferenceSnippets(String left, String right) {
             + (end < bytes.length ? " …" : "");
   }
 
-  /// Creates an [ArchiveDifference] whose location and values are escaped and truncated for
-  /// display.
+  /// Creates an [ArchiveDifference] with text that is escaped and shortened for display.
+  ///
+  /// @param location the part of the file that differs, such as `line 3`
   static ArchiveDifference createDifference(
       String pathInArchive,
       ArchiveDifference.Kind kind,

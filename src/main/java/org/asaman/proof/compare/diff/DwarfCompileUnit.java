@@ -23,14 +23,15 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
   private static final int MAX_ATTRIBUTES = 64;
   private static final int MAX_STRING_BYTES = 4096;
 
-  /// Returns the debug information of the first C or C++ file that GCC compiled. Linkers place
-  /// libraries last, so the first file is normally the project's own code.
+  /// Returns the first compile unit in an ELF file's debug information that GCC compiled from C or
+  /// C++.
   ///
   /// @param sections returns the content of an ELF section, given its name
   static Optional<DwarfCompileUnit> findFirstGccUnit(Function<String, byte[]> sections) {
     ByteBuffer debugInfo =
         ByteBuffer.wrap(sections.apply(".debug_info")).order(ByteOrder.LITTLE_ENDIAN);
     try {
+      // Linkers place libraries last, so the first unit is normally the project's own code.
       for (int i = 0; i < MAX_UNITS && debugInfo.hasRemaining(); i++) {
         int nextUnitOffset = debugInfo.getInt() + debugInfo.position();
         DwarfCompileUnit unit = read(debugInfo, sections);
@@ -85,8 +86,11 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
     throw new IllegalArgumentException("too many attributes");
   }
 
-  /// Reads one attribute value. Returns the value if it is a string, and an empty string for any
-  /// other type.
+  /// Consumes the next DWARF attribute in `debugInfo`. Returns its text, or `""` if the attribute
+  /// is not a string.
+  ///
+  /// @param form the attribute's encoding, as a `DW_FORM_*` code
+  /// @param sections returns the content of an ELF section, given its name
   private static String readStringOrSkipAttribute(
       int form, ByteBuffer debugInfo, Function<String, byte[]> sections) {
     // DW_FORM_flag_present (0x19) and DW_FORM_implicit_const occupy no bytes.

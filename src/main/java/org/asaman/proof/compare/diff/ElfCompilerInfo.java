@@ -18,19 +18,15 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.formats.requirements.Version;
 
-/// The compiler versions, options and build paths found in an ELF file. A publisher can forge all
-/// of these values.
+/// The compiler versions, options and build paths found in an ELF file. These values are untrusted,
+/// because the file's publisher can forge them.
 ///
 /// @param unstableRustVersion a Rust pre-release, such as `1.93.0-nightly`
-/// @param gccOptions the GCC options; empty if the file has no debug information
-/// @param compilationDirectory the compiler's working directory
-/// @param cargoRegistryDirectory the directory into which Cargo unpacked crates
-/// @param cargoGitCheckouts the directories into which Cargo checked out Git dependencies
-/// @param crateVersions the crates named in the file's strings, such as `memchr-2.7.5`
-/// @param mypycModules the Python modules that mypyc compiled, spelled as C identifiers, in order
-///   of appearance in the file
+/// @param gccOptions empty if the file has no debug information
+/// @param crateVersions the Rust crates, such as `memchr-2.7.5`
+/// @param mypycModules the modules compiled by mypyc, in order of appearance; mypyc writes `a.b` as
+///   `a___b`
 /// @param sourceFileStems the source file names without extensions, in link order
-/// @param buildMarkers the byte patterns found in the file that reveal build options
 public record ElfCompilerInfo(
     Optional<String> gccVersion,
     Optional<String> rustVersion,
@@ -70,8 +66,7 @@ public record ElfCompilerInfo(
   private static final Pattern PYTHON_VERSION =
       Pattern.compile("[/-](3\\.\\d{1,2}\\.\\d{1,2})[/-]");
 
-  /// Matches the usual locations of `CARGO_HOME`, such as `/root/.cargo`. Rust binaries store
-  /// strings without separators, so the start of a path can only be found by a known prefix.
+  /// Matches the usual locations of `CARGO_HOME`, such as `/root/.cargo`.
   private static final String CARGO_HOME_REGEX =
       "(?:/root|/home/[\\w.-]{1,32}|/github/home|/usr/local|/opt)/\\.?cargo";
 
@@ -95,14 +90,14 @@ public record ElfCompilerInfo(
     /// builds.
     NOT_INLINED(".strtab", "\0Py_TYPE\0"),
 
-    /// The binary contains GCC's bit-counting helper function in its plain form, without SIMD
-    /// instructions. The bytes encode that function's load of the mask `0x5555555555555555`.
+    /// The binary contains the plain (non-SIMD) version of GCC's bit-counting function. The byte
+    /// pattern is the instruction that loads the function's mask, `0x5555555555555555`.
     PLAIN_BIT_COUNT(".text", "H\272UUUUUUUU"),
-    /// The startup code that GCC adds to every binary is aligned with padding, which indicates a
-    /// Linux distribution's GCC. The bytes encode `ret; nop; jmp`.
+    /// The binary's startup code contains alignment padding, which is typical of the GCC in Linux
+    /// distributions. The byte pattern is the machine code for `ret; nop; jmp`.
     ALIGNED_START_UP(".text", "\303\017\037\200\0\0\0\0\351\173\377\377\377"),
-    /// The startup code that GCC adds to every binary is longer than usual, because
-    /// `-fcf-protection` inserted `endbr64` instructions. The bytes encode `endbr64; jmp`.
+    /// The binary's startup code is lengthened by the `endbr64` instructions that GCC's
+    /// `-fcf-protection` adds. The byte pattern is the machine code for `endbr64; jmp`.
     LONG_START_UP(".text", "\363\017\036\372\351\167\377\377\377");
 
     private final String sectionName;
@@ -143,6 +138,8 @@ public record ElfCompilerInfo(
     Optional<DwarfCompileUnit> unit = DwarfCompileUnit.findFirstGccUnit(sectionBytes);
     String producer = unit.map(DwarfCompileUnit::producer).orElse("");
     String comment = sectionText.apply(".comment");
+    // Rust stores strings without separators, so only a known prefix such as `/root/.cargo` shows
+    // where a path starts.
     String readOnlyData = sectionText.apply(".rodata");
 
     return Optional.of(
@@ -188,7 +185,7 @@ public record ElfCompilerInfo(
         .toList();
   }
 
-  /// Returns the Python version that appears in the path of the Python include directory, if any.
+  /// Returns the Python version that the ELF file was compiled against, such as `3.11.9`, if known.
   public Optional<String> pythonVersion() {
     return pythonIncludeDirectory.flatMap(
         directory -> findMatches(PYTHON_VERSION, directory).findFirst());

@@ -126,8 +126,9 @@ record ElfSectionComparer(PerFileDifferenceCollector differences) {
     return HexFormat.of().formatHex(note, BUILD_ID_OFFSET, note.length);
   }
 
-  /// Reports the printable strings that occur in only one of the two sections. Returns false if
-  /// there are none.
+  /// Reports each printable string that occurs in only one of two ELF sections.
+  ///
+  /// @return true if any string was reported
   private boolean reportDifferingStrings(String location, byte[] left, byte[] right) {
     Set<String> leftStrings = extractStrings(left);
     Set<String> rightStrings = extractStrings(right);

@@ -22,8 +22,8 @@ final class ElfSectionReader {
   private final ByteBuffer file;
   private final boolean is64Bit;
 
-  /// The number of section bytes that may still be read. The limit keeps a malicious file with
-  /// overlapping sections from exhausting memory.
+  /// The remaining memory budget for section contents, in bytes. Without a budget, a malicious ELF
+  /// file could exhaust memory by declaring many overlapping sections.
   private long remainingContentBytes;
 
   private ElfSectionReader(byte[] content) {
@@ -112,8 +112,8 @@ final class ElfSectionReader {
     return new String(stringTable, start, end - start, StandardCharsets.UTF_8);
   }
 
-  /// Decompresses a zlib-compressed section. Returns the input unchanged if it is not valid zlib
-  /// data.
+  /// Decompresses a zlib-compressed ELF section. If that fails, returns the raw bytes so that the
+  /// section can still be compared.
   private byte[] decompressOrKeepRaw(byte[] compressedBytes) {
     int headerSize = is64Bit ? 24 : 12;
     try (InputStream in =

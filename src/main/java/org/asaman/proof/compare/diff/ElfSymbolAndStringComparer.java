@@ -36,13 +36,11 @@ public final class ElfSymbolAndStringComparer {
   private static final int SHF_ALLOC = 2;
   private static final int SHF_EXECINSTR = 4;
 
-  /// The minimum length of a word that is extracted from a binary for comparison. Shorter words are
-  /// unreliable: random bytes can spell them, and compilers embed them in instructions.
+  /// The minimum number of consecutive printable characters that count as a word in a binary.
   private static final int MIN_WORD_CHARS = 6;
 
   private static final int NGRAM_CHARS = 4;
 
-  /// The maximum length of a string that can be treated as a source file path.
   private static final int MAX_SOURCE_PATH_CHARS = 4096;
 
   /// Matches the names of sections that hold compiler and linker tables rather than the program's
@@ -51,17 +49,14 @@ public final class ElfSymbolAndStringComparer {
       Pattern.compile(
           "\\.(dynamic|dynstr|dynsym|hash|interp|gcc_except_table|(gnu|rela?|eh_frame|note|got|plt|init|fini|ctors|dtors)\\b.*)");
 
-  /// Compilers may join several string literals into one. The comparison tolerates one such join
-  /// per this many characters, so an 18-character string may consist of three literals.
   private static final int CHARS_PER_TOLERATED_JOIN = 9;
 
-  /// Matches the C and C++ runtime libraries, which comparisons ignore. Their names vary by system;
-  /// for example, newer glibc versions merge `libpthread` into `libc`.
+  /// Matches the file names of the C and C++ runtime libraries, such as `libc.so.6`.
   private static final Pattern C_RUNTIME_LIBRARY =
       Pattern.compile("lib(c|m|dl|rt|util|pthread|gcc_s|stdc\\+\\+)\\.so\\.\\d+|ld-linux.*");
 
-  /// Maps a library's name to text that reveals a statically linked copy of it in a binary. Regex
-  /// group 1 is the library's version, and may be empty.
+  /// The patterns that detect a statically linked library in a binary, by library name. Group 1
+  /// captures the library's version, if available.
   private static final Map<String, Pattern> LIBRARY_SIGNATURES =
       Map.of(
           "OpenSSL",
@@ -116,8 +111,7 @@ public final class ElfSymbolAndStringComparer {
   /// Matches the Cython version embedded in generated code, such as `_cython_3_0_11.`.
   private static final Pattern CYTHON_VERSION_MARKER = Pattern.compile("_cython_\\d+(_\\w+)?\\.");
 
-  /// Matches punctuation at either end of a word. Such characters are often adjacent binary data
-  /// that happens to be printable.
+  /// Matches the leading and trailing punctuation of a word, such as `@` and `!` in `@hello!`.
   private static final Pattern SURROUNDING_PUNCTUATION =
       Pattern.compile("^[^\\w/.$%~-]+|[^\\w/.)%~-]+$");
 
@@ -200,8 +194,8 @@ public final class ElfSymbolAndStringComparer {
     return section;
   }
 
-  /// Returns one message for each library, symbol, writable code section or string that `elfFile`
-  /// has and `referenceElfFile` lacks.
+  /// Describes the libraries, symbols, strings and writable code that `elfFile` has but
+  /// `referenceElfFile` lacks. An example message is `imports fopen`.
   public static List<String> findAdditions(byte[] elfFile, byte[] referenceElfFile) {
     try {
       return new ElfSymbolAndStringComparer(elfFile)
@@ -211,12 +205,11 @@ public final class ElfSymbolAndStringComparer {
     }
   }
 
-  /// The security-relevant properties of an ELF file, which rarely change between legitimate
-  /// releases.
+  /// The properties of an ELF file in which a change between releases may indicate malicious code.
   ///
   /// @param readable false if the file could not be parsed
-  /// @param riskyImports the imported functions that start processes, open sockets, or load or run
-  ///   other code
+  /// @param riskyImports the imported functions that run code or use the network, such as `system`
+  ///   and `connect`
   /// @param hosts the host names of the URLs in the file
   /// @param libraries the shared libraries that the file loads
   /// @param constructorCount the number of functions that run automatically when the file is loaded
@@ -259,8 +252,8 @@ public final class ElfSymbolAndStringComparer {
     }
   }
 
-  /// Returns the shared libraries that an ELF file loads, except the C and C++ runtime. A custom
-  /// library search path is listed as `path DIRECTORY`.
+  /// Returns the shared libraries that an ELF file needs beyond the C and C++ runtime, such as
+  /// `libz.so.1`. The result also includes any custom RPATH, such as `path /opt/lib`.
   public static Set<String> findNeededLibraries(byte[] file) {
     try {
       return new ElfSymbolAndStringComparer(file).readNeededLibraries();
@@ -285,6 +278,8 @@ public final class ElfSymbolAndStringComparer {
         describeWritableCodeSections(),
         reference.describeWritableCodeSections());
     BitSet knownNgrams = reference.collectNgrams();
+    // Each Rust version embeds different strings, so compare only URLs, host names and system paths
+    // in a Rust binary.
     boolean isRust = reference.isCompiledByRust();
     extractWords().stream()
         .filter(word ->
@@ -323,13 +318,12 @@ public final class ElfSymbolAndStringComparer {
         .forEach(name -> additions.add(messagePrefix + name));
   }
 
-  /// Returns true if `word`, taken from one binary, also seems to occur in the other binary, either
-  /// whole or in a few pieces.
-  ///
-  /// @param knownNgrams all 4-character substrings of the text in the other binary
+  /// Returns true if `knownNgrams` contains the 4-character substrings (n-grams) of `word`, apart
+  /// from a few short gaps.
   private static boolean hasMostlyKnownNgrams(String word, BitSet knownNgrams) {
-    // Some compilers concatenate strings in any order without separators. Sequences that span such
-    // a join are unknown, so tolerate a few short runs of misses.
+    // Some compilers join string literals in any order without separators. Sequences that span a
+    // join are unknown, so tolerate a few short runs of misses. For example, an 18-character word
+    // may contain two joins.
     int joinCount = 0;
     int consecutiveMisses = 0;
     for (int i = 0; i + NGRAM_CHARS <= word.length(); i++) {
@@ -351,8 +345,8 @@ public final class ElfSymbolAndStringComparer {
         | text.charAt(index + 3);
   }
 
-  /// Returns every sequence of 4 printable characters (n-gram) in the binary's data and code. Each
-  /// sequence is packed into an `int`, which is its index in the bit set.
+  /// Returns the set of all printable 4-character sequences (n-grams) in the binary. [#encodeNgram]
+  /// gives the bit index of a sequence.
   private BitSet collectNgrams() {
     BitSet ngrams = new BitSet(1 << 28);
     Matcher matcher = PRINTABLE_STRING.matcher(concatenateDataSections(".text"));
@@ -372,6 +366,8 @@ public final class ElfSymbolAndStringComparer {
 
   private Set<String> readNeededLibraries() {
     ByteBuffer entries = readSection(".dynamic");
+    // Leave out the C and C++ runtime libraries, because they vary by system. For example, newer
+    // glibc versions merge `libpthread` into `libc`.
     Set<String> libraries = new TreeSet<>();
     while (entries.remaining() >= (is64Bit ? 16 : 8)) {
       long tag = is64Bit ? entries.getLong() : entries.getInt();
@@ -426,16 +422,14 @@ public final class ElfSymbolAndStringComparer {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Returns true if rustc compiled the file. Such files need a looser string comparison, because
-  /// each Rust version embeds different strings.
   private boolean isCompiledByRust() {
     return new String(readSection(".comment").array(), StandardCharsets.ISO_8859_1)
         .contains("rustc ");
   }
 
-  /// Returns the contents of all data sections as one string, separated by NUL.
+  /// Returns the contents of the ELF data sections as one NUL-separated string.
   ///
-  /// @param extraSectionName another section to include, or an empty string
+  /// @param extraSectionName a non-data section to include too, such as `.text`; empty for none
   private String concatenateDataSections(String extraSectionName) {
     StringBuilder text = new StringBuilder();
     sections.forEach((name, section) -> {
@@ -454,8 +448,11 @@ public final class ElfSymbolAndStringComparer {
   /// Returns the readable words in the data sections, except build-dependent ones such as source
   /// file paths.
   private Set<String> extractWords() {
+    // Short words are unreliable: random bytes can spell them, and compilers may store them inside
+    // instructions instead of in a data section.
     return WORD.matcher(concatenateDataSections(""))
         .results()
+        // Punctuation around a word is often binary data that happens to be printable.
         .map(match -> SURROUNDING_PUNCTUATION.matcher(match.group()).replaceAll(""))
         .filter(word ->
             word.length() >= MIN_WORD_CHARS

@@ -21,16 +21,16 @@ import org.asaman.proof.result.ArchiveDifference;
 record FileContentComparer(BoundedDifferenceCollector collector, boolean comparesFunctions) {
   private static final int MAX_NESTING_DEPTH = 4;
 
-  /// Compares two files as one particular format. Throws `IOException` if either file is not in
-  /// that format.
+  /// One way to compare two files, such as parsing both as JSON. Throws `IOException` if either
+  /// file cannot be parsed.
   private interface ComparisonStrategy {
     List<ArchiveDifference> findDifferences() throws IOException;
   }
 
-  /// Reports the differences between two versions of a file that are known to be unequal.
+  /// Reports how two versions of a file differ. `left` and `right` must not be equal.
   ///
-  /// @param displayPath the path including any nested archives, such as `pkg/data.zip!/a.txt`
-  /// @param pathInArchive the path in the innermost archive, such as `a.txt`
+  /// @param displayPath the path to show in the report, such as `pkg/data.zip!/a.json`
+  /// @param pathInArchive the path used to detect the file's format, such as `a.json`
   void reportDifferences(
       String displayPath,
       String pathInArchive,
@@ -89,8 +89,10 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
         : sectionDifferences;
   }
 
-  /// Compares two files as nested archives. Returns false if they are not readable archives or if
-  /// no difference was found.
+  /// Reports the differences between two versions of a nested archive, such as a zip file inside a
+  /// wheel.
+  ///
+  /// @return true if any difference was reported
   private boolean reportNestedArchiveDifferences(
       String displayPath,
       String pathInArchive,
@@ -140,8 +142,9 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
     }
   }
 
-  /// Compares the headers and decompressed contents of two gzip files. Returns true if a difference
-  /// was reported.
+  /// Reports the differences in the headers and decompressed contents of two gzip files.
+  ///
+  /// @return true if any difference was reported
   private boolean reportGzipDifferences(
       String displayPath,
       String pathInArchive,

@@ -8,8 +8,8 @@ public final class JvmHeapTrimmer {
 
   private JvmHeapTrimmer() {}
 
-  /// Runs the garbage collector if heap use has grown substantially since the last trim. Call this
-  /// method between tasks.
+  /// Runs the garbage collector if heap use has grown substantially. Call this between
+  /// memory-intensive tasks, such as after verifying each wheel.
   public static synchronized void collectGarbageIfHeapGrew() {
     if (usedHeapBytes()
         > usedBytesAfterLastGc + Math.max(MIN_GROWTH_BYTES, usedBytesAfterLastGc / 2)) {

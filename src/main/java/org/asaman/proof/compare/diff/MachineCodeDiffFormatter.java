@@ -10,7 +10,7 @@ import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
 
-/// Converts the result of a machine code comparison into report entries.
+/// Formats the differences between two ELF files as a summary and a side-by-side disassembly.
 public final class MachineCodeDiffFormatter {
   private static final int MAX_LISTED_FUNCTIONS = 10;
   private static final int COLUMN_WIDTH = 56;

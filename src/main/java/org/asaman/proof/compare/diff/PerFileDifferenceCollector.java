@@ -36,10 +36,10 @@ final class PerFileDifferenceCollector {
     }
   }
 
-  /// Adds one difference that lists the values found only in the left file (`-`) and only in the
-  /// right file (`+`).
+  /// Records that a list, such as the dependencies in `METADATA`, has different items in the left
+  /// and right files.
   ///
-  /// @param location the part of the file that differs, such as `field Requires-Dist`
+  /// @param location the list's name in the report, such as `field Requires-Dist`
   void add(String location, List<String> onlyLeft, List<String> onlyRight) {
     List<String> lines = new ArrayList<>();
     onlyLeft.stream().limit(MAX_VALUES_PER_SIDE).forEach(text -> lines.add("-" + text));
@@ -53,10 +53,10 @@ final class PerFileDifferenceCollector {
     add(location, left, right, lines);
   }
 
-  /// Returns the collected differences, followed by a count of any that exceeded
-  /// [#MAX_DIFFERENCES].
+  /// Ends the collection and returns the differences. If there were more than [#MAX_DIFFERENCES], a
+  /// final entry says how many were omitted.
   ///
-  /// @param unitName the name of the counted items, such as `lines` or `fields`
+  /// @param unitName the plural noun for that final entry, such as `lines`
   List<ArchiveDifference> finish(String unitName) {
     if (omittedCount > 0) {
       differences.add(

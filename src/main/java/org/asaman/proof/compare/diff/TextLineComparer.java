@@ -22,8 +22,7 @@ public final class TextLineComparer {
 
   private TextLineComparer() {}
 
-  /// Returns one difference per changed line. If the line counts differ, returns one difference per
-  /// unified diff hunk instead.
+  /// Returns the line differences between two versions of a text file.
   static List<ArchiveDifference> compare(String pathInArchive, byte[] left, byte[] right)
       throws IOException {
     return compareLines(pathInArchive, decodeText(left), decodeText(right));
@@ -110,8 +109,7 @@ public final class TextLineComparer {
     return hunks;
   }
 
-  /// Computes the line diff. If the changed region exceeds [#MAX_LINES_TO_ALIGN], the whole region
-  /// becomes a single change.
+  /// Computes the diff between two lists of lines.
   private static Patch<String> computePatch(List<String> left, List<String> right) {
     int minLineCount = Math.min(left.size(), right.size());
     int commonPrefixLines = 0;
@@ -130,6 +128,7 @@ public final class TextLineComparer {
     if (removedLines.size() + addedLines.size() <= MAX_LINES_TO_ALIGN) {
       return DiffUtils.diff(left, right);
     }
+    // Aligning this many lines would be too slow, so report them as a single change.
     Patch<String> patch = new Patch<>();
     patch.addDelta(
         new ChangeDelta<>(

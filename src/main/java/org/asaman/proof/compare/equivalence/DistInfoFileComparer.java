@@ -21,17 +21,15 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 record DistInfoFileComparer(
     String distInfoDirectory, WheelFileTree published, WheelFileTree rebuilt) {
 
-  /// Matches a `METADATA` field that does not affect installation, such as `Summary`. Excludes
-  /// control characters and unusual whitespace, which a parser might treat as the start of another
-  /// field.
+  /// Matches a descriptive `METADATA` field, such as `Summary`, which does not affect installation.
   private static final Pattern DESCRIPTIVE_FIELD_PATTERN =
       Pattern.compile(
           "(?i:Metadata-Version|Summary|Description(-Content-Type)?|Keywords|Classifier|Platform|Dynamic|"
               + "Home-page|(Download|Project)-URL|(Author|Maintainer)(-email)?|License(-Expression|-File)?)"
               + ":[ [^\\p{Cc}\\p{Z}\\uFFFD]]*|(License|Description):[ \t\n[^\\p{Cc}\\p{Z}\\uFFFD]]*");
 
-  /// Returns true if `path` is a `.dist-info` file whose difference between the two wheels does not
-  /// affect installation.
+  /// Returns true if the published and rebuilt versions of a `.dist-info` file have the same effect
+  /// on installation.
   boolean isEquivalentInBothWheels(String path) {
     if (!path.startsWith(distInfoDirectory)) {
       return false;
@@ -57,12 +55,13 @@ record DistInfoFileComparer(
     };
   }
 
-  /// Returns true if the file at `path` parses to the same value in both wheels. A missing file
-  /// counts as an empty file, and an unreadable file never matches.
+  /// Returns true if `parser` gives equal results for the published and rebuilt versions of a file.
   ///
-  /// @param parser takes a wheel and the file's bytes, and returns empty if they are malformed
+  /// @param parser receives the containing wheel and the file's bytes; returns empty for a
+  ///   malformed file
   private boolean isEqualAfterParsing(
       String path, BiFunction<WheelFileTree, byte[], Optional<?>> parser) {
+    // A missing file counts as an empty file. An unreadable or malformed file never matches.
     Optional<?> publishedValue =
         published.readMetadataFile(path).flatMap(bytes -> parser.apply(published, bytes));
     return publishedValue.isPresent()
@@ -70,16 +69,19 @@ record DistInfoFileComparer(
             rebuilt.readMetadataFile(path).flatMap(bytes -> parser.apply(rebuilt, bytes)));
   }
 
-  /// Returns true if the file is absent from the published wheel or is well-formed. The content is
-  /// not compared with the rebuilt wheel, so use this only for files that installers ignore, such
-  /// as `top_level.txt`.
+  /// Returns true if the file is absent from the published wheel, or if its content passes
+  /// `isWellFormed`.
   private boolean isAbsentOrWellFormed(String path, Predicate<byte[]> isWellFormed) {
+    // This skips the comparison with the rebuilt wheel, so it is safe only for files that
+    // installers ignore, such as `top_level.txt`.
     return !published.hasFile(path)
         || published.readMetadataFile(path).filter(isWellFormed).isPresent();
   }
 
   /// Returns the METADATA headers in order, without purely descriptive fields such as `Summary`.
   static List<String> extractSignificantHeaders(byte[] content) {
+    // A field with control characters or unusual whitespace never counts as descriptive, because a
+    // parser might treat such a character as the start of another field.
     String headerText = new String(content, UTF_8).replace("\r\n", "\n").split("\n\n", 2)[0];
     return Stream.of(headerText.split("\n(?![ \t])"))
         .filter(DESCRIPTIVE_FIELD_PATTERN.asMatchPredicate().negate())
@@ -92,19 +94,22 @@ record DistInfoFileComparer(
         .toList();
   }
 
-  /// Returns the lines of a WHEEL file except `Generator`, `Tag` and `Build`. These fields do not
-  /// affect installation, because installers read the tags from the wheel's file name.
+  /// Returns the lines of a `WHEEL` file that can affect installation, such as `Root-Is-Purelib:
+  /// true`.
   private static List<String> extractSignificantWheelLines(byte[] content) {
+    // `Generator` is only informational. Installers take the values of `Tag` and `Build` from the
+    // wheel's file name.
     return Stream.of(FileContentClassifier.decodeLatin1(content).split("\r?\n"))
         .filter(line -> !line.matches("(Generator|Tag|Build): [ -~]*"))
         .toList();
   }
 
-  /// Returns the paths that are in RECORD or in the wheel, but not in both. Extra RECORD entries
-  /// are dangerous, because uninstalling deletes every listed path.
+  /// Returns the paths that appear only in `RECORD` or only in the wheel. Returns an empty
+  /// `Optional` if `RECORD` is malformed.
   private static Optional<Set<String>> findRecordDiscrepancies(
       WheelFileTree wheel, byte[] recordContent) {
 
+    // Extra RECORD entries are dangerous, because uninstalling deletes every listed path.
     return WheelMetadataReader.parseRecordPaths(recordContent)
         .map(recordedPaths -> {
           Set<String> mismatchedPaths = new HashSet<>(wheel.paths());

@@ -11,11 +11,10 @@ import org.asaman.formats.archive.ZipTimestampCopier;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Checks whether two wheels install the same files and directories, with the same content and
-/// executable bits. ZIP details and purely descriptive metadata may differ.
+/// Checks whether two wheels install the same files and directories.
 ///
-/// Member order is ignored, so callers must also check that no two members install to the same path
-/// (see [WheelInstallPathCollision]).
+/// This check assumes that each file in a wheel installs to a different path. Callers must confirm
+/// that with [WheelInstallPathCollision#findAll].
 public final class WheelEquivalenceCheck {
   private WheelEquivalenceCheck() {}
 
@@ -27,18 +26,16 @@ public final class WheelEquivalenceCheck {
     LINK,
     /// The file's executable permission differs between the two wheels.
     EXECUTABLE_BIT,
-    /// An empty directory exists in only one wheel. This matters because uv installs empty
-    /// directories, and Python can import them as namespace packages.
+    /// An empty directory exists in only one of the two wheels.
     EMPTY_FOLDER
   }
 
   /// A file or directory that two wheels install differently.
   public record InstallMismatch(String path, MismatchKind kind) {}
 
-  /// Returns true if the two wheels are byte-identical after the published wheel's ZIP timestamps
-  /// are applied to the rebuilt wheel.
+  /// Returns true if two wheels are byte-identical except for their ZIP timestamps.
   ///
-  /// @param scratchFile the output path for the rebuilt wheel with the new timestamps
+  /// @param scratchFile a path where this method may write a working copy of the rebuilt wheel
   public static boolean isIdenticalExceptForTimestamps(
       Path published, Path rebuilt, Path scratchFile) throws IOException {
     if (Files.size(rebuilt) != Files.size(published)) {
@@ -57,6 +54,7 @@ public final class WheelEquivalenceCheck {
     DistInfoFileComparer distInfoComparer =
         new DistInfoFileComparer(rebuilt.findDistInfoDirectory(release), published, rebuilt);
     Set<InstallMismatch> mismatches = new LinkedHashSet<>();
+    // Member order is ignored. It matters only if two members install to the same path.
     for (String path : union(published.paths(), rebuilt.paths())) {
       boolean isInBothWheels = published.hasFile(path) && rebuilt.hasFile(path);
       boolean hasSameContent =
@@ -70,6 +68,8 @@ public final class WheelEquivalenceCheck {
         mismatches.add(new InstallMismatch(path, MismatchKind.EXECUTABLE_BIT));
       }
     }
+    // Empty directories matter, because uv installs them and Python can import them as namespace
+    // packages.
     Set<String> publishedEmptyDirectories = published.emptyDirectories();
     Set<String> rebuiltEmptyDirectories = rebuilt.emptyDirectories();
     for (String directory : union(publishedEmptyDirectories, rebuiltEmptyDirectories)) {

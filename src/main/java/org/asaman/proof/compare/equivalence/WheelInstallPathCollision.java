@@ -26,8 +26,8 @@ public record WheelInstallPathCollision(String earlierMember, String laterMember
     return collisions;
   }
 
-  /// Returns a normalized form of the path where a wheel member is installed. For example,
-  /// `x.data/data/bin/tool` and `x.data/scripts/tool` both give `scripts/tool`.
+  /// Returns a key that is equal for wheel members that install to the same location, such as
+  /// `x.data/data/bin/tool` and `x.data/scripts/tool`.
   private static String toInstallLocationKey(String member) {
     // Like pip, accept any directory name that ends in `.data`. Treat `lib64` as `lib`, because
     // virtual environments link the two.

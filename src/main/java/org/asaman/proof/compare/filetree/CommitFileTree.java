@@ -24,9 +24,6 @@ import org.asaman.formats.problem.AsamanException;
 
 /// The files in a project's directory at one Git commit. Symlinks are followed within the
 /// repository.
-///
-/// Files that are identical in the published sdist or wheel are read from that archive, so Git
-/// fetches only the files that differ.
 public final class CommitFileTree implements FileTree {
   private static final int MAX_SYMLINK_HOPS = 16;
   private static final int MAX_FILES = 500_000;
@@ -40,7 +37,7 @@ public final class CommitFileTree implements FileTree {
   private final Set<String> pathsAddedFromWorkspace = new HashSet<>();
   private int visitedEntryCount;
 
-  /// The repository directory that corresponds to the root of the published archive.
+  /// The repository directory that this tree's paths are relative to.
   private String rootDirectory;
 
   private CommitFileTree(
@@ -52,6 +49,8 @@ public final class CommitFileTree implements FileTree {
   }
 
   /// Creates a tree that contains only the named files from `projectDirectory`.
+  ///
+  /// @param publishedArchive the sdist or wheel that the commit will be compared with
   public static CommitFileTree ofSelectedFiles(
       GitCommitTree gitTree,
       String projectDirectory,
@@ -66,15 +65,16 @@ public final class CommitFileTree implements FileTree {
     return partialTree;
   }
 
-  /// Creates a tree of all files in the project directory. Loads a submodule only if the published
-  /// archive contains files from it.
+  /// Creates a tree of all files in the project directory.
   ///
   /// @param projectDirectory the project's path in the repository, or an empty string for the
   ///   repository root
+  /// @param publishedArchive the sdist or wheel that the commit will be compared with
   public CommitFileTree(
       GitCommitTree gitTree, String projectDirectory, SdistOrWheelWithGitBlobIds publishedArchive) {
     this(gitTree, publishedArchive, projectDirectory);
     addDirectory(this.projectDirectory, "", true);
+    // Fetch only the submodules whose files appear in the published archive.
     loadSubmodules(path -> publishedArchive.files().hasDirectory(path + "/"));
     // Build backends may copy the nearest license, README or `.gitignore` from a parent directory
     // into the sdist.
@@ -108,13 +108,12 @@ public final class CommitFileTree implements FileTree {
         });
   }
 
-  /// Moves this tree's root up to the directory `newRoot`, so that `Cargo.toml` becomes, for
-  /// example, `bindings/Cargo.toml`. This matches the sdist that maturin builds for a project
-  /// inside a Cargo workspace.
+  /// Moves this tree's root up to a parent directory, such as the root of a Cargo workspace. For
+  /// example, the path `Cargo.toml` becomes `bindings/Cargo.toml`.
   ///
-  /// @param keepsOldPath selects the files that also stay at their old paths, such as
-  ///   `pyproject.toml`
+  /// @param keepsOldPath selects the files to list under both the old and the new path
   public void moveRootTo(String newRoot, Predicate<String> keepsOldPath) {
+    // Reproduce the sdist layout that maturin uses for a project inside a Cargo workspace.
     Map<String, Entry> projectEntries = new TreeMap<>(entriesByPath);
     entriesByPath.clear();
     unloadedSubmodules.clear();
@@ -132,8 +131,8 @@ public final class CommitFileTree implements FileTree {
     });
   }
 
-  /// Returns true if `path` was added when [#moveRootTo] moved this tree's root up from the project
-  /// directory, as happens to a sibling crate in a Cargo workspace.
+  /// Returns true if `path` was added when this tree was widened from the project directory to the
+  /// enclosing Cargo workspace.
   public boolean isAddedFromWorkspace(String path) {
     return pathsAddedFromWorkspace.contains(path);
   }
@@ -146,8 +145,8 @@ public final class CommitFileTree implements FileTree {
         : ArchiveMemberPaths.normalize(path);
   }
 
-  /// Converts a path relative to the project directory into a path relative to this tree's root.
-  /// For a project in the subdirectory `bindings`, `Cargo.toml` becomes `bindings/Cargo.toml`.
+  /// Prefixes a path with the project's directory in this tree. For a project in `bindings/`,
+  /// `Cargo.toml` becomes `bindings/Cargo.toml`.
   public String toRootRelativePath(String projectRelativePath) {
     return ArchiveMemberPaths.join(
         projectDirectory.substring(rootDirectory.length()), projectRelativePath);
@@ -232,9 +231,11 @@ public final class CommitFileTree implements FileTree {
     }
   }
 
-  /// Returns the Git entry at `path` after following symlinks. As in a file system, `link/..` is
-  /// the parent of the link's target.
+  /// Returns the Git entry at `path` after following symlinks, or empty if the path cannot be
+  /// resolved.
   private Optional<Entry> resolveSymlinks(String path) {
+    // Resolve one segment at a time, so that `link/..` is the parent of the link's target, as in a
+    // file system.
     Deque<String> remainingSegments = new ArrayDeque<>(List.of(path.split("/")));
     String currentPath = "";
     int symlinkHops = 0;
@@ -330,6 +331,8 @@ public final class CommitFileTree implements FileTree {
   }
 
   private Optional<byte[]> readEntry(Entry entry, int maxBytes) {
+    // If the published sdist or wheel has a file with this blob ID, read that file to avoid a Git
+    // fetch.
     return publishedArchive
         .findPathByBlobId(entry.id())
         .map(publishedPath -> publishedArchive.files().readBytes(publishedPath, maxBytes))

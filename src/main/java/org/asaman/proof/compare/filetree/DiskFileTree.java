@@ -32,13 +32,13 @@ public final class DiskFileTree implements FileTree {
   private final NavigableMap<String, FileEntry> entries = new TreeMap<>();
   private final Map<String, FileContentFingerprint> fingerprintCache = new ConcurrentHashMap<>();
 
-  /// Scans a directory without following symlinks. Symlinks, pipes and devices are listed, but read
-  /// as empty files.
+  /// Scans a directory that may have malicious content. For safety, symlinks, pipes and devices are
+  /// treated as empty files.
   public static DiskFileTree scanUntrusted(Path directory) {
     return new DiskFileTree(directory, false, _ -> false);
   }
 
-  /// Scans a directory, following symlinks to files and skipping unreadable subdirectories.
+  /// Scans a directory whose symlinks are safe to follow. Skips unreadable subdirectories.
   public static DiskFileTree scanTrusted(Path directory, Predicate<Path> shouldSkipDirectory) {
     return new DiskFileTree(directory, true, shouldSkipDirectory);
   }
@@ -61,6 +61,7 @@ public final class DiskFileTree implements FileTree {
                   "cannot verify a directory with more than " + MAX_FILES + " files",
                   Hint.of("move data files out of the directory"));
             }
+            // In a trusted directory, follow symlinks to files, but not to directories.
             boolean isRegularFile =
                 attributes.isRegularFile() || (isTrusted && Files.isRegularFile(file));
             entries.put(

@@ -83,9 +83,10 @@ public record FileContentFingerprint(
           hash, HexFormat.of().formatHex(normalizedDigest.digest()), size, true);
     }
 
-    /// Returns true if the first `bytesRead` bytes of the buffer contain a NUL or CR. Tests eight
-    /// bytes at a time, because a byte-by-byte scan is slower than decompressing the file.
+    /// Returns true if the first `bytesRead` bytes of the buffer contain a NUL or CR.
     private boolean containsNulOrCr(int bytesRead) {
+      // Test eight bytes at a time. A byte-by-byte scan would take longer than decompressing the
+      // file from its archive.
       int wordCount = Math.ceilDiv(bytesRead, Long.BYTES);
       Arrays.fill(buffer, bytesRead, wordCount * Long.BYTES, (byte) ' ');
       ByteBuffer.wrap(buffer)

@@ -24,14 +24,12 @@ public interface FileTree {
   /// Returns the hashes and size of the file at `path`, which must exist.
   FileContentFingerprint fingerprint(String path);
 
-  /// Reads a file, or returns empty if the file is missing or larger than `maxBytes`. For sdists
-  /// and Git commits, `maxBytes` is capped at [#MAX_CONTENT_BYTES].
+  /// Reads a file, or returns empty if the file is missing or larger than `maxBytes`. To bound
+  /// memory use, an implementation may lower the limit to [#MAX_CONTENT_BYTES].
   Optional<byte[]> readBytes(String path, int maxBytes);
 
-  /// Reads a metadata file, such as `METADATA` or `RECORD`.
-  ///
-  /// @return the file's bytes, a zero-length array if the file is missing, or `Optional.empty()` if
-  ///   the file exceeds [#MAX_METADATA_BYTES]
+  /// Reads a file such as `METADATA` or `RECORD`, treating a missing file as zero bytes long.
+  /// Returns `Optional.empty()` if the file is too large.
   default Optional<byte[]> readMetadataFile(String path) {
     return hasFile(path) ? readBytes(path, MAX_METADATA_BYTES) : Optional.of(new byte[0]);
   }
@@ -52,9 +50,10 @@ public interface FileTree {
   /// request.
   default void prefetch(Collection<String> paths) {}
 
-  /// Opens the file at `path`, which must exist. The default implementation returns an empty stream
-  /// for a file larger than [#MAX_CONTENT_BYTES].
+  /// Opens the file at `path`, which must exist.
   default InputStream open(String path) {
+    // This default buffers the file in memory, so a file larger than `MAX_CONTENT_BYTES` gives an
+    // empty stream.
     return new ByteArrayInputStream(readBytes(path).orElse(new byte[0]));
   }
 

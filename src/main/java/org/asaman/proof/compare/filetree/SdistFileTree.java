@@ -201,10 +201,9 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
     void accept(String path, InputStream content) throws IOException;
   }
 
-  /// Streams every regular file in the archive to `consumer`. Symlinks and hard links are returned
-  /// instead of streamed.
+  /// Passes each regular file in the sdist to `consumer`.
   ///
-  /// @return a map from each link's path to its target path
+  /// @return the symlinks and hard links that were skipped, each mapped to its target path
   public Map<String, String> forEachFile(FileContentConsumer consumer) {
     Map<String, String> targetsByLinkPath = new TreeMap<>();
     SourceArchiveReader.readCaseSensitive(

@@ -99,20 +99,23 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
 
   /// Returns the Git blob ID of each file, keyed by path.
   ///
-  /// @param sampleObjectId any object ID from the repository. Its length selects SHA-1 or SHA-256
+  /// @param sampleObjectId any Git object ID, used to detect whether the repository uses SHA-1 or
+  ///   SHA-256
   public SortedMap<String, String> blobIds(String sampleObjectId) {
     return Collections.unmodifiableSortedMap(getOrBuildIndex(sampleObjectId).idsByPath());
   }
 
-  /// Returns the Git blob ID that a text file has after CRLF is converted to LF, as Git does when
-  /// committing on Windows. Returns empty if the file is binary or has no CRLF.
+  /// Returns a file's Git blob ID after converting CRLF to LF, or empty if the file is binary or
+  /// has no CRLF.
   ///
-  /// @param sampleObjectId any object ID from the repository; its length selects SHA-1 or SHA-256
+  /// @param sampleObjectId any Git object ID, used to detect whether the repository uses SHA-1 or
+  ///   SHA-256
   public Optional<String> computeBlobIdWithLf(String path, String sampleObjectId) {
     FileContentFingerprint fingerprint = files.fingerprint(path);
     if (fingerprint.normalizedSha256().equals(fingerprint.sha256())) {
       return Optional.empty();
     }
+    // Git makes this conversion when it commits a text file on Windows.
     byte[] normalizedContent =
         FileContentClassifier.decodeLatin1WithLf(files.readBytes(path).orElse(new byte[0]))
             .getBytes(ISO_8859_1);

@@ -98,8 +98,8 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
     return member != null && member.isSymlink();
   }
 
-  /// Returns the path of the wheel's `.dist-info` directory, such as `demo-1.0.dist-info/`. If the
-  /// wheel has no such directory for `release`, returns the path that the directory should have.
+  /// Returns the wheel's `.dist-info` directory, such as `demo-1.0.dist-info/`. If the directory is
+  /// missing, derives the path from the release's name and version.
   public String findDistInfoDirectory(Release release) {
     return paths().stream()
         .filter(path -> path.contains(DIST_INFO_DIRECTORY))
@@ -126,11 +126,8 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
             .equals(Optional.of(release.version()));
   }
 
-  /// Returns the wheel's files under the paths that they have after installation, relative to
-  /// `site-packages`. Files whose location depends on the installer or the system are omitted.
-  ///
-  /// Two placeholder directories are used: `.dist-info/` for metadata, and `.data/` for files
-  /// outside `site-packages`, such as scripts.
+  /// Returns a view of the wheel's files at their install paths, relative to `site-packages`. For
+  /// example, `demo-1.0.data/purelib/a.py` becomes `a.py`.
   public FileTreeWithRenamedPaths toInstalledLayout(Release release) {
     String distInfoDirectory = findDistInfoDirectory(release);
     // uv recognizes a `.data` directory only if its `<name>-<version>` prefix exactly matches that
@@ -138,6 +135,9 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
     String dataDirectory =
         distInfoDirectory.substring(0, distInfoDirectory.length() - DIST_INFO_DIRECTORY.length())
             + DATA_DIRECTORY;
+    // Metadata goes under the placeholder `.dist-info/`, and files outside `site-packages`, such as
+    // scripts, go under `.data/`. A file is omitted if installers or systems disagree on where it
+    // belongs.
     NavigableMap<String, String> membersByInstallPath = new TreeMap<>();
     for (String path : paths()) {
       String topLevelDirectory =

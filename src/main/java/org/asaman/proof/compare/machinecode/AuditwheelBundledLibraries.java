@@ -6,18 +6,16 @@ import java.util.stream.Collectors;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
-/// The shared libraries that auditwheel copied into a wheel for an extension module to load. These
-/// libraries are not rebuilt, so the caller must report each one as unverified.
+/// The shared libraries that auditwheel copied into a wheel for an extension module to load.
 ///
 /// @param searchPathEntry the libraries' directory as written in the module's RPATH, such as
 ///   `$ORIGIN/../demo.libs`
-/// @param fileNames the names of the files in that directory
+/// @param fileNames the libraries' file names
 public record AuditwheelBundledLibraries(String searchPathEntry, Set<String> fileNames) {
   public static final AuditwheelBundledLibraries NONE =
       new AuditwheelBundledLibraries("", Set.of());
 
-  /// Returns the bundled libraries that the extension module at `modulePath` may load. Returns
-  /// [#NONE] if their directory also holds other files, which the module could load unnoticed.
+  /// Returns the bundled libraries that the extension module at `modulePath` may load.
   ///
   /// @param libraryPaths the paths of the libraries that auditwheel added to the wheel
   /// @param installedPaths the paths of all the wheel's files after installation
@@ -26,8 +24,9 @@ public record AuditwheelBundledLibraries(String searchPathEntry, Set<String> fil
     if (libraryPaths.isEmpty()) {
       return NONE;
     }
-    // auditwheel puts all libraries into one top-level directory. Any other file there could be
-    // loaded by the module without being reported.
+    // Bundled libraries are not rebuilt, so the caller must report each one as unverified.
+    // auditwheel puts them all into one top-level directory. Return `NONE` if that directory holds
+    // any other file, which the module could load without it being reported.
     String directory = ArchiveMemberPaths.topLevelDirectory(libraryPaths.getFirst());
     List<String> files =
         installedPaths.stream().filter(path -> path.startsWith(directory)).toList();

@@ -27,9 +27,8 @@ final class DwarfCallFrameRules {
   private static final Map<Long, Integer> CALLEE_SAVED_BY_DWARF_NUMBER =
       Map.of(3L, 3, 6L, 5, 12L, 12, 13L, 13, 14L, 14, 15L, 15);
 
-  /// Matches the standard x86-64 stack unwinding header (DWARF CIE): a format name such as `zR`,
-  /// the alignment factors and return address register (`017810`), and the initial unwind rules
-  /// (`0c07089001`). Group 1 captures any further rules.
+  /// Matches the standard x86-64 header of DWARF unwind data (the CIE), written as a format name
+  /// and hex bytes. Group 1 captures any additional unwind rules.
   private static final Pattern STANDARD_CIE_PATTERN =
       Pattern.compile("\\w+ 017810 0c07089001(\\w*)");
 
@@ -47,10 +46,12 @@ final class DwarfCallFrameRules {
 
   /// Parses the stack unwinding rules and the exception handlers of one function.
   ///
-  /// @throws X86FunctionNotProvenException if a rule is unsupported, such as a DWARF expression
+  /// @throws X86EquivalenceNotProvenException if a rule is unsupported, such as a DWARF expression
   DwarfCallFrameRules(ElfMemoryImage image, UnwindEntry unwindEntry, String functionName) {
     this.unwindEntry = unwindEntry;
     this.functionName = functionName;
+    // The standard CIE has a format name such as `zR`, the alignment factors and return address
+    // register (`017810`), and the initial unwind rules (`0c07089001`).
     Matcher cieMatcher = STANDARD_CIE_PATTERN.matcher(unwindEntry.commonInfo().rules());
     if (!cieMatcher.matches()) {
       throw createUnsupportedRulesError();

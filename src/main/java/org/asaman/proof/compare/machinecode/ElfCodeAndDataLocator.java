@@ -26,8 +26,8 @@ final class ElfCodeAndDataLocator {
   private final ElfMemoryImage rebuiltImage;
   private final Map<Block, Map<Long, Integer>> shiftCountsByBlock = new HashMap<>();
 
-  /// The size in bytes that the published ELF file declares for each of its functions, keyed by
-  /// start address. The sizes are untrusted.
+  /// Maps each function's start address to its size in bytes, as claimed by the untrusted published
+  /// ELF file.
   final NavigableMap<Long, Long> publishedFunctionSizes = new TreeMap<>();
 
   ElfCodeAndDataLocator(

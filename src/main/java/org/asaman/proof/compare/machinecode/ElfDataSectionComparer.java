@@ -9,8 +9,8 @@ import java.util.List;
 import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
 
-/// Compares a data section of the rebuilt ELF file with the published file. Pointers and jump table
-/// entries must lead to corresponding targets, and all other bytes must be equal.
+/// Checks that a data section is the same in the published and the rebuilt ELF file. Pointers may
+/// have different values, as long as they point to the same function or data.
 final class ElfDataSectionComparer {
   private final PublishedToRebuiltAddressMap addressMap;
   private final ElfMemoryImage publishedImage;
@@ -72,11 +72,11 @@ final class ElfDataSectionComparer {
     publishedImage.markAccounted(publishedStart, block.size());
   }
 
-  /// Checks that each 32-bit relative offset in a data section, such as a jump table entry, points
-  /// to the same code or data in the published and the rebuilt file.
+  /// Checks that each relative offset in a data section, such as a jump table entry, has the same
+  /// target in the published and the rebuilt file.
   ///
-  /// @param shift how many bytes the section moved from the rebuilt to the published file
-  /// @param checkedBytes receives one bit for each byte of the section that this method checks
+  /// @param shift the section's published address minus its rebuilt address
+  /// @param checkedBytes collects the positions of the checked bytes within the section
   private void checkRelativeOffsets(Block section, long shift, BitSet checkedBytes) {
     // Entries are relative to the table's start, which is inferred from the addresses that code
     // refers to. But an expression such as `nextArray - 1` can point into the middle of a table. So

@@ -132,13 +132,12 @@ final class ElfDynamicLinkingComparer {
         "needed libraries: " + String.join(", ", publishedSection.neededLibraries));
   }
 
-  /// Returns the glibc libraries that are loaded before a third-party library and could therefore
-  /// override its symbols.
-  ///
-  /// @return the names, keyed by distance from the last third-party library; the load order
-  ///   `libm.so.6, libfoo.so` gives `{1: libm.so.6}`
+  /// Returns the glibc libraries that load before a third-party library and could therefore shadow
+  /// its symbols. The map's keys are relative positions in the load order.
   private static Map<Integer, String> findShadowingGlibcLibraries(
       ElfDynamicSection dynamicSection) {
+    // Count positions backwards from the last third-party library: the load order `libm.so.6,
+    // libfoo.so` gives `{1: libm.so.6}`.
     List<String> precedingLibraries =
         dynamicSection.neededLibraries.reversed().stream()
             .dropWhile(name ->

@@ -28,8 +28,8 @@ final class ElfEquivalenceNotProvenException extends RuntimeException {
     }
   }
 
-  /// Runs `action` and returns its result. If the action throws an
-  /// [ElfEquivalenceNotProvenException], rethrows it with `file` recorded as the file at fault.
+  /// Runs `action`, and labels any [ElfEquivalenceNotProvenException] with the ELF file (published
+  /// or rebuilt) that caused it.
   static <T> T attributeFailureTo(ElfComparisonSide file, Supplier<T> action) {
     try {
       return action.get();

@@ -24,8 +24,7 @@ public final class ElfEquivalenceProver {
 
   private final PublishedToRebuiltAddressMap addressMap;
 
-  /// The libraries that auditwheel bundled into the wheel; empty if the published file links to
-  /// none of them.
+  /// The libraries that auditwheel bundled into the wheel for the published ELF file to load.
   private final AuditwheelBundledLibraries bundledLibraries;
 
   private final ElfMemoryImage publishedImage;
@@ -128,9 +127,8 @@ public final class ElfEquivalenceProver {
             findPublishedOnlyFunctions(publishedSymbols));
   }
 
-  /// Returns the address where the published ELF file's original code and data end, and where
-  /// segments added by patchelf may begin. Returns empty if the file is not expected to have been
-  /// patched.
+  /// Returns the address after which patchelf may have appended segments to the published ELF file.
+  /// Returns empty if the file uses no bundled libraries and so needed no patching.
   private OptionalLong findPatchelfRegionStart() {
     // auditwheel runs patchelf when it bundles libraries.
     return bundledLibraries.isEmpty()
@@ -141,11 +139,12 @@ public final class ElfEquivalenceProver {
   }
 
   /// Runs a check and records its failure instead of throwing, so that the remaining checks still
-  /// run. Only the highest-priority failure is kept.
+  /// run.
   private void runCheck(Runnable check) {
     try {
       check.run();
     } catch (ElfEquivalenceNotProvenException e) {
+      // Keep only the failure whose cause is declared first in `Cause`.
       if (failure == null || e.reason.compareTo(failure.reason) < 0) {
         failure = e;
       }

@@ -3,14 +3,14 @@ package org.asaman.proof.compare.machinecode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The result of comparing a published ELF file with its rebuild. Symbol names and disassembly come
-/// from the files and are untrusted.
+/// The result of comparing a published ELF file with its rebuild. Its strings may contain
+/// attacker-controlled text, such as symbol names.
 ///
-/// @param cause why the files were not proven equivalent, or null if they were
+/// @param cause why the comparison failed, or null if the files are equivalent
 /// @param location the function, section, symbol or field where the comparison failed; may be empty
-/// @param unreadableFile the file that could not be parsed, or null if both were parsed
-/// @param equivalentFunctionCount the number of functions proven equivalent
-/// @param rewrittenFunctionCount how many of the equivalent functions use different instructions
+/// @param unreadableFile the file that could not be parsed, if any
+/// @param rewrittenFunctionCount the number of functions that are equivalent despite different
+///   instructions
 /// @param totalFunctionCount the number of functions in the rebuilt file, excluding C runtime
 ///   startup code
 /// @param differingFunctions the first 50 functions that differ
@@ -26,8 +26,8 @@ public record ElfEquivalenceResult(
     List<FunctionDiff> differingFunctions,
     List<String> publishedOnlyFunctions) {
 
-  /// The reasons why two ELF files may fail to be proven equivalent, from highest to lowest
-  /// priority. Only the highest-priority reason is reported.
+  /// The reason why a comparison of two ELF files failed. If several reasons apply, the one
+  /// declared first is reported.
   public enum Cause {
     NOT_X86_64,
     MALFORMED,

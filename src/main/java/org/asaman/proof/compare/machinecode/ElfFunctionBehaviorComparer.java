@@ -26,14 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// Tries to prove that a function behaves the same in the published and the rebuilt ELF file, even
 /// though its instructions differ.
 final class ElfFunctionBehaviorComparer {
-  /// The comparison gives up after this many functions could not be proven equivalent. So many
-  /// failures suggest that the two ELF files come from different compilers.
+  /// The number of failed function equivalence proofs after which the remaining functions are
+  /// skipped.
   private static final int MAX_FAILED_PROOFS = 200;
 
   private static final int MAX_FUNCTION_BYTES = 1 << 20;
 
-  /// A published function is analyzed only if it is at most twice the size of its rebuild, plus
-  /// this many bytes. The limit keeps the analysis from taking too long.
   private static final int SIZE_SLACK_BYTES = 256;
 
   /// Matches mangled Rust symbol names, in both the `_R` and the older `_ZN` format.
@@ -82,8 +80,8 @@ final class ElfFunctionBehaviorComparer {
     }
   }
 
-  /// Tries to prove each of `changedFunctions` equivalent to its published version, and records the
-  /// successes in `addressMap`.
+  /// Tries to prove that each of `changedFunctions` behaves like its published version. Marks each
+  /// proven function as equivalent in `addressMap`.
   static void proveAll(
       PublishedToRebuiltAddressMap addressMap, List<RebuiltX86FunctionLayout> changedFunctions) {
     if (changedFunctions.isEmpty()
@@ -99,6 +97,8 @@ final class ElfFunctionBehaviorComparer {
             .distinct()
             .toList()) {
       try {
+        // Give up after many failures, which suggest that the two files come from different
+        // compilers.
         if (!parts.isEmpty() && failureCount < MAX_FAILED_PROOFS) {
           prover.proveFunction(parts);
         }
@@ -108,7 +108,7 @@ final class ElfFunctionBehaviorComparer {
     }
   }
 
-  /// Returns true if analysis can reliably tell which registers each function of the rebuilt ELF
+  /// Returns true if static analysis can determine which registers each function in the rebuilt ELF
   /// file uses.
   private static boolean canInferRegisterUsage(PublishedToRebuiltAddressMap addressMap) {
     // Three things prevent the analysis:
@@ -200,6 +200,8 @@ final class ElfFunctionBehaviorComparer {
 
   private boolean areUnwindEntriesComparable(
       Block part, UnwindEntry rebuiltEntry, UnwindEntry publishedEntry) {
+    // Skip a published function that is much larger than its rebuild, so that the analysis cannot
+    // take too long.
     return rebuiltEntry.size() == part.size()
         && rebuiltEntry.size() <= MAX_FUNCTION_BYTES
         && publishedEntry.size() <= 2 * rebuiltEntry.size() + SIZE_SLACK_BYTES
@@ -211,8 +213,11 @@ final class ElfFunctionBehaviorComparer {
             .isMapped(publishedEntry.start(), publishedEntry.size(), ElfMemoryImage.EXECUTE);
   }
 
-  /// Returns the function or data in the rebuilt file that corresponds to `publishedAddress`, or
-  /// null if there is none. Searches only the keys of `candidates`.
+  /// Returns the function or data in the rebuilt ELF file that corresponds to `publishedAddress`,
+  /// or null if there is none.
+  ///
+  /// @param candidates the possible results, each mapped to an instruction operand that refers to
+  ///   it
   private X86Function.@Nullable ExternalTarget findRebuiltTarget(
       Map<X86Function.ExternalTarget, Reference> candidates, long publishedAddress) {
     return candidates.entrySet().stream()
@@ -239,8 +244,8 @@ final class ElfFunctionBehaviorComparer {
     jumpTables.forEach((start, entries) -> requireJumpTableEndsAt(start + 4L * entries.size()));
   }
 
-  /// Throws if a `switch` jump table might continue past its assumed end, because the analysis
-  /// would then miss some jump targets.
+  /// Throws if a `switch` jump table might have more entries past `endAddress`, because those
+  /// entries would go unchecked.
   private void requireJumpTableEndsAt(long endAddress) {
     // A table is assumed to end at the next address that code refers to. If more entries follow
     // there, they must belong to another known `switch`.
@@ -264,10 +269,10 @@ final class ElfFunctionBehaviorComparer {
         reference.target(), block == null ? 0 : block.start(), isConstant);
   }
 
-  /// Validates and returns the code or data that an instruction refers to. Throws if `target` is
-  /// null or lies in the middle of a function.
+  /// Returns an instruction's `target` unchanged, or throws if the target is null or points into
+  /// the middle of a function.
   ///
-  /// @param referringFunction the function to name in the error message
+  /// @param referringFunction the function that contains the instruction
   private X86Function.ExternalTarget requireValidTarget(
       X86Function.@Nullable ExternalTarget target, Block referringFunction) {
     // The target function may have different instructions too. In that case, only its start address

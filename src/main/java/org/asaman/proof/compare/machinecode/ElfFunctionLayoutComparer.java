@@ -7,9 +7,8 @@ import java.util.Objects;
 import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 
-/// Checks that the functions have the same order, alignment and spacing in the published and the
-/// rebuilt ELF file. If execution can fall through the end of a function, the code that follows
-/// must match too.
+/// Checks that functions have the same order, alignment and spacing in the published and the
+/// rebuilt ELF file.
 final class ElfFunctionLayoutComparer {
   private static final int WIDE_ALIGNMENT_BYTES = 32;
 
@@ -93,6 +92,10 @@ final class ElfFunctionLayoutComparer {
         && ElfPaddingValidator.skipPadding(image, from, to) == to;
   }
 
+  /// Returns true if execution that runs past the end of `function` reaches the same code in the
+  /// published and the rebuilt file.
+  ///
+  /// @param shift the function's published address minus its rebuilt address
   private static boolean fallsThroughToSameCode(
       PublishedToRebuiltAddressMap addressMap, RebuiltX86FunctionLayout function, long shift) {
     ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();

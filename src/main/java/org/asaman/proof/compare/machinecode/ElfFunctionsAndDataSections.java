@@ -29,11 +29,12 @@ final class ElfFunctionsAndDataSections {
     }
   }
 
-  /// A reference to the symbol `target` that the linker resolved. The ELF file lists these
-  /// references if it was linked with `--emit-relocs`.
+  /// A relocation that the linker has already applied, and kept in the ELF file because of
+  /// `--emit-relocs`.
   ///
   /// @param isRelative true for a 32-bit relative offset, false for an absolute pointer
-  /// @param isDirect false if the reference may go through a dynamic linking table (PLT or GOT)
+  /// @param isDirect true if `target` is reached directly, rather than through a dynamic linking
+  ///   table (PLT or GOT)
   record LinkTimeRelocation(
       boolean isRelative, boolean isDirect, ElfSectionsAndSymbols.SymbolEntry target) {}
 
@@ -58,9 +59,6 @@ final class ElfFunctionsAndDataSections {
 
   /// The data sections whose end is marked by a symbol, such as the linker's `__stop_<section>`,
   /// keyed by end address.
-  ///
-  /// A pointer to such an address is ambiguous: it can mean the end of this section or the start of
-  /// the next one.
   final Map<Long, Block> dataBlocksByEndSymbolAddress = new HashMap<>();
 
   final ElfSectionsAndSymbols sections;
@@ -216,6 +214,8 @@ final class ElfFunctionsAndDataSections {
       if (sections.symbols().stream()
           .anyMatch(
               symbol -> symbol.sectionIndex() == sectionIndex && symbol.start() == block.end())) {
+        // A pointer to this address is ambiguous: it can mean the end of this section or the start
+        // of the next one.
         dataBlocksByEndSymbolAddress.put(block.end(), block);
       }
     }

@@ -246,8 +246,9 @@ final class ElfMemoryImage {
     accountedBytes.set((int) address, (int) (address + length));
   }
 
-  /// Throws an [ElfEquivalenceNotProvenException] if `condition` is false. The exception records
-  /// whether this is the published or the rebuilt file.
+  /// Throws an [ElfEquivalenceNotProvenException] for this ELF file if `condition` is false.
+  ///
+  /// @param location the part of the file being checked, such as `ELF header`
   void require(boolean condition, ElfEquivalenceResult.Cause reason, String location) {
     if (!condition) {
       throw new ElfEquivalenceNotProvenException(reason, location, side);

@@ -21,8 +21,8 @@ final class ElfPaddingValidator {
 
   private ElfPaddingValidator() {}
 
-  /// Returns the length in bytes of the standard NOP instruction at `address`, or 0 if there is
-  /// none.
+  /// Returns the length in bytes of the NOP instruction at `address`, or 0 if there is none. Reads
+  /// no further than `end`.
   static int nopLengthAt(ElfMemoryImage image, long address, long end) {
     long position = address;
     while (position < end && position < address + 6 && image.readUnsigned(position, 1) == 0x66) {
@@ -44,8 +44,8 @@ final class ElfPaddingValidator {
     return 0;
   }
 
-  /// Returns the length of the zero byte, `int3` or NOP instruction at `address`, or 0 if no such
-  /// padding is there.
+  /// Returns the length in bytes of the padding (one zero byte, `int3` or NOP) at `address`, or 0
+  /// if there is none. Reads no further than `end`.
   static int paddingLengthAt(ElfMemoryImage image, long address, long end) {
     long firstByte = image.readUnsigned(address, 1);
     return firstByte == 0 || firstByte == 0xcc ? 1 : nopLengthAt(image, address, end);
@@ -76,8 +76,8 @@ final class ElfPaddingValidator {
     return position;
   }
 
-  /// Returns true if the padding after a rebuilt and a published function is identical, or consists
-  /// of NOPs of the same total length.
+  /// Returns true if a function is followed by the same padding in the rebuilt and the published
+  /// ELF file. NOP sequences of equal length count as the same.
   static boolean hasEquivalentPadding(
       ElfMemoryImage rebuiltImage,
       long rebuiltFunctionEnd,
@@ -98,11 +98,11 @@ final class ElfPaddingValidator {
                     == publishedFunctionEnd + length));
   }
 
-  /// Throws if a gap between the known functions, tables and data sections contains anything but
-  /// padding.
+  /// Throws if a gap between an ELF file's functions, tables and data sections contains anything
+  /// but padding.
   ///
-  /// @param patchelfRegionStart if patchelf modified the file, the address where its additions may
-  ///   begin; writable segments after it are skipped, because patchelf leaves unused data there
+  /// @param patchelfRegionStart the address after which patchelf may have appended segments, or
+  ///   empty for an unpatched file
   static void checkUnaccountedBytes(ElfMemoryImage image, OptionalLong patchelfRegionStart) {
     for (Segment segment : image.loadSegments) {
       // Skip the writable segments that patchelf appended, because it leaves unused section headers
@@ -147,10 +147,12 @@ final class ElfPaddingValidator {
     }
   }
 
-  /// Checks that the file bytes between a segment and a page boundary are padding or belong to
-  /// another segment. The loader maps whole pages, so these bytes end up in memory too.
+  /// Checks that no content is hidden between the edge of an ELF segment and the boundary of its
+  /// memory page.
   private static void checkRestOfPage(
       ElfMemoryImage image, long startOffset, long endOffset, Segment adjacentSegment) {
+    // The loader maps whole pages, so these bytes end up in memory too. They must be padding or
+    // belong to another segment.
     for (long position = startOffset; position < endOffset; position++) {
       long offset = position;
       long value = image.readAtOffset(position, 1);

@@ -87,8 +87,8 @@ final class ElfProcedureLinkageTable {
     return match;
   }
 
-  /// Returns the name of the symbol that the PLT stub at `address` calls, and marks the stub's
-  /// bytes as checked. Returns null if there is no valid stub.
+  /// Returns the name of the symbol that the PLT stub at `address` calls, or null if there is no
+  /// valid stub.
   @Nullable String resolveStub(long address) {
     return symbolsByStubAddress.computeIfAbsent(
         address,

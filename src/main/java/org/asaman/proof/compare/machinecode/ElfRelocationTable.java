@@ -15,8 +15,6 @@ import java.util.TreeMap;
 import org.asaman.proof.compare.machinecode.ElfDynamicSymbolReader.DynamicSymbol;
 
 /// The dynamic relocations of an ELF file, which tell the loader which 8-byte words to fill in.
-/// Tracks which relocations have been checked, so that an extra one in a published file is
-/// detected.
 final class ElfRelocationTable {
   static final int R_X86_64_64 = 1;
   static final int R_X86_64_GLOB_DAT = 6;
@@ -116,9 +114,10 @@ final class ElfRelocationTable {
     checkedAddresses.set((int) address);
   }
 
-  /// Marks a slot of the global offset table (GOT) and its relocation as checked. Repeated calls
-  /// are allowed, because many instructions can share a slot.
+  /// Marks a global offset table (GOT) slot as checked, so that the slot and its relocation are not
+  /// reported as unexpected.
   void markGotSlotChecked(long address) {
+    // Many instructions can share a slot, so allow repeated calls.
     if (!checkedGotSlots.contains(address)) {
       image.markAccounted(address, 8);
       checkedGotSlots.add(address);
@@ -127,6 +126,7 @@ final class ElfRelocationTable {
   }
 
   void requireAllChecked() {
+    // A relocation that no check has visited is an extra one in the published file.
     for (long address : entriesByAddress.keySet()) {
       if (!checkedAddresses.get((int) address)) {
         throw new ElfEquivalenceNotProvenException(

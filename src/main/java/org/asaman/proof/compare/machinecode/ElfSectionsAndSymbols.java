@@ -3,8 +3,8 @@ package org.asaman.proof.compare.machinecode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The section headers and the full symbol table (`.symtab`) of an ELF file. The loader ignores
-/// both, so an attacker can falsify them in a published file without breaking it.
+/// The section headers and symbol table (`.symtab`) of an ELF file. An attacker can forge both,
+/// because the loader never reads them.
 record ElfSectionsAndSymbols(
     List<ElfSectionsAndSymbols.SectionHeader> headers,
     List<ElfSectionsAndSymbols.SymbolEntry> symbols) {
@@ -81,8 +81,8 @@ record ElfSectionsAndSymbols(
     return new ElfSectionsAndSymbols(headers, symbols);
   }
 
-  /// Returns the function symbols that lie in executable memory, or an empty list if the symbol
-  /// table is malformed. The symbols are not verified against the code.
+  /// Returns the functions that the ELF file's symbol table claims to have in executable memory, or
+  /// an empty list if the table is malformed.
   static List<SymbolEntry> readFunctionSymbols(ElfMemoryImage image) {
     try {
       return read(image).symbols.stream()

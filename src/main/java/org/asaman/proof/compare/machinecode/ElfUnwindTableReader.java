@@ -14,10 +14,10 @@ import org.asaman.proof.compare.machinecode.ElfMemoryImage.Segment;
 /// Parses the stack unwind tables (`.eh_frame`) of an ELF file. These tables hold instructions that
 /// run when an exception is thrown, so they must be verified like code.
 final class ElfUnwindTableReader {
-  /// A DWARF Common Information Entry (CIE), which holds the stack unwinding settings that several
+  /// A DWARF Common Information Entry (CIE), which holds the stack unwinding rules that several
   /// functions share.
   ///
-  /// @param rules the settings, encoded as a string for comparison
+  /// @param rules the rules, encoded as a string for comparison
   /// @param personalityAddress the address of the pointer to the language's exception handling
   ///   routine, or 0 if there is none
   record CommonInfoEntry(String rules, long personalityAddress, boolean hasExceptionTable) {}

@@ -74,8 +74,10 @@ final class FunctionPointerArithmeticDetector {
         || detector.tracePointersForArithmetic();
   }
 
-  /// Returns true if the function directly computes a code address or reads code as data. Also
-  /// queues the function pointers that it loads, so that their later uses can be checked.
+  /// Scans one function, and adds the function pointers that it loads to [#pointersToTrace].
+  ///
+  /// @return true if the function jumps to a computed address, reads code as data or manipulates a
+  ///   return address
   private boolean scanForPointerArithmetic(Block function) {
     List<Instruction> instructions =
         RebuiltX86FunctionLayout.decodeInstructions(
@@ -166,10 +168,10 @@ final class FunctionPointerArithmeticDetector {
         && isCode(relocation.symbol().value() + relocation.addend());
   }
 
-  /// Follows the function pointers found so far through the code, and returns true if one is used
-  /// in arithmetic or to read code bytes. To be safe, also returns true if the search exceeds
-  /// [#MAX_STEPS].
+  /// Traces each function pointer through the code, and returns true if any pointer may be used in
+  /// arithmetic or to read code as data.
   private boolean tracePointersForArithmetic() {
+    // To be safe, a search that exceeds MAX_STEPS counts as having found arithmetic.
     Set<TrackedPointer> visitedPointers = new HashSet<>();
     while (!pointersToTrace.isEmpty()) {
       TrackedPointer pointer = pointersToTrace.pop();

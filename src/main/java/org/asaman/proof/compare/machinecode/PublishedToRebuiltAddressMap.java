@@ -19,8 +19,8 @@ import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether an address in the published ELF file refers to the same code or data as an
-/// address in the rebuilt file.
+/// Records which addresses in a published ELF file and in its rebuild refer to the same code or
+/// data.
 final class PublishedToRebuiltAddressMap {
   final ElfSharedLibrary publishedLibrary;
   final ElfSharedLibrary rebuiltLibrary;
@@ -28,9 +28,8 @@ final class PublishedToRebuiltAddressMap {
   final List<RebuiltX86FunctionLayout> functions;
   private final BitSet addressesInsideNopRuns = new BitSet();
 
-  /// How many bytes each function and data section moved from the rebuilt to the published file
-  /// (`publishedAddress - rebuiltAddress`). The values are guesses until the contents have been
-  /// compared.
+  /// The presumed `publishedAddress - rebuiltAddress` of each function and data section. A later
+  /// step confirms each value by comparing the bytes at both addresses.
   final Map<Block, Long> addressShifts = new HashMap<>();
 
   /// Maps each rewritten function to its size in bytes in the published file. A function is
@@ -166,10 +165,10 @@ final class PublishedToRebuiltAddressMap {
     return rewrittenFunctionSizes.getOrDefault(function, function.size());
   }
 
-  /// Returns the address that the published counterpart of `rebuiltOperand` points to.
+  /// Finds the same instruction operand in the published file, and returns the address that it
+  /// points to there.
   ///
-  /// @param shift how many bytes the operand's function moved from the rebuilt to the published
-  ///   file
+  /// @param shift the published address of the operand's function minus its rebuilt address
   long readPublishedTarget(Reference rebuiltOperand, long shift) {
     return rebuiltOperand.target()
         + shift
@@ -201,9 +200,10 @@ final class PublishedToRebuiltAddressMap {
 
   /// Returns true if `rebuiltAddress` and `publishedAddress` refer to the same code or data.
   ///
-  /// @param pointerLocation where the rebuilt file stores the pointer to `rebuiltAddress`, used to
-  ///   look up the symbol that it refers to; 0 if there is no such pointer
+  /// @param pointerLocation the place in the rebuilt file from which `rebuiltAddress` was read, or
+  ///   0 if not applicable
   boolean addressesCorrespond(long pointerLocation, long rebuiltAddress, long publishedAddress) {
+    // The relocation at `pointerLocation` tells which symbol the pointer refers to.
     Block blockEndingAtAddress = rebuiltBlocks.dataBlocksByEndSymbolAddress.get(rebuiltAddress);
     if (blockEndingAtAddress != null
         && rebuiltBlocks.findTargetDataBlock(rebuiltBlocks.linkTimeRelocations.get(pointerLocation))
@@ -238,8 +238,8 @@ final class PublishedToRebuiltAddressMap {
         && role == publishedLibrary.startupCode().rolesByAddress.get(publishedAddress);
   }
 
-  /// Returns true unless the two addresses point to padding that differs between the rebuilt and
-  /// the published function.
+  /// Returns true if the padding at the two addresses is the same in the rebuilt and the published
+  /// file. Also returns true if the addresses point to ordinary instructions.
   private boolean paddingMatches(Block function, long rebuiltAddress, long publishedAddress) {
     // Bytes that look like padding may really be a constant if code refers to them, so they must
     // match.
@@ -249,8 +249,8 @@ final class PublishedToRebuiltAddressMap {
         : remainingNopsMatch(rebuiltAddress, publishedAddress);
   }
 
-  /// Returns true unless the two addresses point into the middle of a NOP sequence whose remaining
-  /// bytes differ between the rebuilt and the published file.
+  /// Returns true if the rest of a NOP sequence, from the given addresses to its end, has the same
+  /// bytes in the rebuilt and the published file. Addresses outside a NOP sequence always match.
   private boolean remainingNopsMatch(long rebuiltAddress, long publishedAddress) {
     // NOPs of different lengths may normally be reordered. But a jump into reordered NOPs could
     // land in the middle of an instruction.

@@ -17,10 +17,11 @@ import java.util.List;
 import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.jspecify.annotations.Nullable;
 
-/// A function of the rebuilt ELF file, with the positions of its address operands and NOP padding.
-/// These bytes can differ in the published file without changing the function's behaviour.
+/// A function of the rebuilt ELF file, with the positions of the bytes that may differ in the
+/// published file: address operands and NOP padding.
 ///
-/// @param references the operands that point outside the function or that the linker filled in
+/// @param references the address operands that point outside the function or that the linker filled
+///   in
 /// @param finalControlFlow tells whether execution can continue past the last instruction
 record RebuiltX86FunctionLayout(
     Block block,
@@ -176,8 +177,8 @@ record RebuiltX86FunctionLayout(
     return null;
   }
 
-  /// Returns true if the published file has this function's bytes at `address`, ignoring address
-  /// operands and the order of NOPs.
+  /// Returns true if the published file contains this function at `address`. Only address operands
+  /// and the arrangement of NOP padding may differ.
   boolean matchesBytesAt(ElfMemoryImage rebuiltImage, ElfMemoryImage publishedImage, long address) {
     if (!publishedImage.isMapped(address, block.size(), ElfMemoryImage.EXECUTE)) {
       return false;

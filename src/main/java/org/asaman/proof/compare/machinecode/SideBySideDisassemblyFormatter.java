@@ -24,9 +24,10 @@ final class SideBySideDisassemblyFormatter {
 
   /// One disassembled instruction.
   ///
-  /// @param comparisonKey the instruction's bytes in hex, without any relative operand (such as a
-  ///   jump distance), so that moved code still compares equal
-  /// @param relativeOperandAddress the location of that operand, or 0 if there is none
+  /// @param comparisonKey the instruction's bytes in hex. Omits a relative operand, such as a jump
+  ///   distance, which changes when code moves.
+  /// @param relativeOperandAddress the address of the relative operand, or 0 if the instruction has
+  ///   none
   private record InstructionLine(String text, String comparisonKey, int relativeOperandAddress) {}
 
   private SideBySideDisassemblyFormatter() {}

@@ -57,8 +57,8 @@ final class X86RegisterUsageAnalyzer {
   /// @param writeMask one bit for each overwritten register
   /// @param callsExternalCode true if the function may call another library, which can overwrite
   ///   every caller-saved register
-  /// @param hasUnknownJumpTarget true if the function may jump to an unknown address, possibly in
-  ///   another library
+  /// @param hasUnknownJumpTarget true if the analysis could not follow some jump, so `writeMask`
+  ///   may be incomplete
   private record Clobbers(long writeMask, boolean callsExternalCode, boolean hasUnknownJumpTarget) {
     long minClobberMask() {
       return callsExternalCode ? X86RegisterBitmasks.CALLER_SAVED : writeMask;
@@ -82,8 +82,8 @@ final class X86RegisterUsageAnalyzer {
 
   private final Map<String, Long> exportAddresses = new HashMap<>();
 
-  /// Maps each function to the calls and jumps that lead to it. The sign tells them apart: a call
-  /// is stored as `returnAddress`, and a jump as `-addressOfJump`.
+  /// Maps each function to the calls and jumps that lead to it. A positive value is the return
+  /// address of a call. A negative value is the negated address of a jump.
   private final Map<Block, List<Long>> incomingCallsAndJumps = new HashMap<>();
 
   X86RegisterUsageAnalyzer(PublishedToRebuiltAddressMap addressMap) {
@@ -230,10 +230,10 @@ final class X86RegisterUsageAnalyzer {
         : null;
   }
 
-  /// Returns a bit mask of the caller-saved registers that the exported function at
-  /// `functionAddress` may leave unchanged.
+  /// Returns a bit mask of the caller-saved registers that may keep their values across a call to
+  /// the function at `functionAddress`.
   ///
-  /// @param usage the result of analyzing that function's instructions
+  /// @param usage the registers that the function reads or leaves unchanged
   private long computePreservedMask(long functionAddress, RegisterUsage usage) {
     // With `-fPIE`, GCC keeps values in these registers across a call, even if the call goes
     // through the PLT.
@@ -285,11 +285,11 @@ final class X86RegisterUsageAnalyzer {
     return new Clobbers(writeMask & X86RegisterBitmasks.CALLER_SAVED, false, hasUnknownJumpTarget);
   }
 
-  /// Finds the registers that the code at `startAddresses` may read before writing, and those that
-  /// it may leave unchanged.
+  /// Follows the code from `startAddresses`, and finds which of the initial register values it may
+  /// read or leave unchanged.
   ///
-  /// @param startsAtEntry true if the addresses are function entry points; false if they are return
-  ///   addresses, where callers resume after a call
+  /// @param startsAtEntry true to analyze a function from its entry point; false to analyze what
+  ///   its callers do after it returns
   private RegisterUsage analyzeUsage(List<Long> startAddresses, boolean startsAtEntry) {
     long readMask = 0;
     long unchangedMask = 0;

@@ -150,9 +150,11 @@ public record WheelVerificationResultJson(
     return JSON_MAPPER.writeValueAsString(of(wheelResult));
   }
 
-  /// Like [#serialize], but also keeps the causes and hints of a failure, so that a cached failure
-  /// prints like a new one.
+  /// Serializes the result to JSON, including the full error message, so that a cached failure can
+  /// be printed with its causes and hints.
   public static String serializeForCache(WheelVerificationResult wheelResult) {
+    // JSON reports and attestations keep only the one-line summary, so the full message needs an
+    // extra field.
     ObjectNode json = JSON_MAPPER.valueToTree(of(wheelResult));
     wheelResult
         .wheelComparison()

@@ -23,10 +23,11 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// Determines how `--accept` updates `asaman-accepted.toml`, the file of findings that the user has
 /// reviewed: which entries to add and which to remove.
 public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, VerificationRunResult run) {
-  /// Returns the run's results, plus any `verify --quick` failures that were hidden by a cached
-  /// rebuild. The user needs to accept those too, or a machine with an empty cache would fail.
+  /// Returns the run's results, plus the failures that `verify --quick` would report on a machine
+  /// with an empty cache.
   public VerificationRunResult evaluateAsIfUncached() {
     // A cached rebuild can replace a failed file comparison, so add the replaced comparisons back.
+    // The user needs to accept their findings too, or a machine with an empty cache would fail.
     return policy.evaluate(
         run.results().stream()
             .flatMap(wheel ->
@@ -58,8 +59,8 @@ public record AcceptedFindingsUpdatePlanner(VerificationPolicy policy, Verificat
   /// Returns the entries of `asaman-accepted.toml` that can be removed because the accepted
   /// difference no longer occurs.
   ///
-  /// @param mayBeRequiredElsewhere tests whether a package may be listed in a lock or requirements
-  ///   file that this run did not read; its entries are then kept
+  /// @param mayBeRequiredElsewhere selects the packages whose entries must be kept, because another
+  ///   lock or requirements file may need them
   public Set<AcceptedFinding> findObsoleteAcceptedFindings(
       Predicate<ProjectName> mayBeRequiredElsewhere) {
     Map<String, List<WheelVerificationResult>> wheelsByPackage =

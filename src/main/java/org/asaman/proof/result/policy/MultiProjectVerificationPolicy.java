@@ -10,11 +10,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.WheelVerificationResult;
 
-/// Applies one policy to several projects, each with its own accepted findings. A wheel must pass
-/// in every project that installs the wheel.
-///
-/// @param projects the projects of the run; wheels that no project lists are assigned to the first
-///   project
+/// Applies one verification policy to several projects, each with its own accepted findings. A
+/// wheel must pass in every project that installs the wheel.
 public record MultiProjectVerificationPolicy(
     VerificationPolicy policy,
     List<MultiProjectVerificationPolicy.ProjectAcceptedFindings> projects) {
@@ -22,8 +19,8 @@ public record MultiProjectVerificationPolicy(
   ///
   /// @param file the file that stores the accepted findings
   /// @param listsDistribution tests whether the project depends on a wheel or release
-  /// @param mayBeRequiredElsewhere tests whether a lock or requirements file outside this run may
-  ///   install a package
+  /// @param mayBeRequiredElsewhere tests whether a package may also appear in a lock or
+  ///   requirements file that is not being verified
   public record ProjectAcceptedFindings(
       Path file,
       List<AcceptedFinding> acceptedFindings,
@@ -69,6 +66,8 @@ public record MultiProjectVerificationPolicy(
   }
 
   private List<ProjectAcceptedFindings> findProjectsUsing(WheelVerificationResult wheel) {
+    // Every wheel needs a decision, so a wheel that no project lists is assigned to the first
+    // project.
     List<ProjectAcceptedFindings> matchingProjects =
         projects.stream()
             .filter(project -> project.listsDistribution().test(wheel.artifact()))

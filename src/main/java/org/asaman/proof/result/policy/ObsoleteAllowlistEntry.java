@@ -25,9 +25,9 @@ public record ObsoleteAllowlistEntry(
     REMOVED
   }
 
-  /// Returns the entries in the `allow` setting that tolerate failures that no longer occur.
+  /// Returns the entries of the `allow` setting that are no longer needed for verification to pass.
   ///
-  /// @param inputFiles the lock and requirements files of the run
+  /// @param inputFiles the lock and requirements files that were verified
   public static List<ObsoleteAllowlistEntry> findAll(
       VerificationConfig config, VerificationRunResult run, List<Path> inputFiles) {
     // An unused entry is not necessarily obsolete, because a run may skip the wheel or use a

@@ -25,13 +25,13 @@ import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.BuildInputOrigin;
 
-/// Decides whether verification results pass, given the settings and the accepted findings. Exit
-/// codes and the server rely only on these decisions. This class performs no I/O.
+/// Decides whether verification results pass, given the user's settings and accepted findings. The
+/// command line and `asaman serve` both leave this decision to this class.
 ///
 /// @param requiredLevel the worst match level that passes
 public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConfig config) {
-  /// The failure causes that `--accept` cannot waive, because they point to an error in the run, a
-  /// deleted file or a tampered wheel.
+  /// The failure causes that the user must fix instead of waiving with `--accept`, such as an
+  /// unreachable index, a deleted file or a tampered wheel.
   private static final Set<VerificationResultCause> UNACCEPTABLE_CAUSES =
       Set.of(
           VerificationResultCause.NO_ANSWER,

@@ -32,8 +32,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// A reason why a wheel fails verification. The user can waive a violation with `--accept`.
 ///
 /// @param check the check that failed, such as `REBUILD`
-/// @param subject the key that `--accept` saves to recognize the violation later, such as a file's
-///   path and hashes
+/// @param subject what the violation is about, such as a file's path and hashes
 /// @param distributionFilename the wheel or sdist in which the violation was found
 /// @param finding the differing file; empty for a general problem, such as a missing sdist
 public record VerificationPolicyViolation(
@@ -52,7 +51,7 @@ public record VerificationPolicyViolation(
           ProblemReason.GENERATED);
 
   /// Returns the reasons why the wheel does not match its source as closely as `requiredLevel`
-  /// demands. The caller must check whether `--accept` may waive them.
+  /// demands.
   static List<VerificationPolicyViolation> findWheelViolations(
       WheelVerificationResult wheel,
       WheelMatchLevel requiredLevel,
@@ -61,6 +60,8 @@ public record VerificationPolicyViolation(
     String sha256 = wheel.artifact().sha256();
     WheelToSdistComparisonResult comparison = wheel.wheelComparison();
     Check check = comparison instanceof RebuildCheckResult ? Check.REBUILD : Check.QUICK;
+    // The list may include violations that `--accept` must not waive. The caller has to check for
+    // those.
     List<VerificationPolicyViolation> violations = new ArrayList<>();
     wheel.effectiveWheelComparison().findings().stream()
         .filter(VerificationFinding::isMismatch)
@@ -97,8 +98,8 @@ public record VerificationPolicyViolation(
     return violations;
   }
 
-  /// Returns how closely the wheel would match its source if the files that fail verification were
-  /// ignored.
+  /// Returns the match level that the wheel would reach if the user accepted every mismatching
+  /// file.
   private static WheelMatchLevel computeLevelIgnoringMismatches(
       WheelToSdistComparisonResult comparison) {
     if (comparison instanceof QuickVerificationResult quickCheck) {
@@ -113,8 +114,8 @@ public record VerificationPolicyViolation(
             .reduce(WheelMatchLevel.REPACKED, BinaryOperator.maxBy(Comparator.naturalOrder()));
   }
 
-  /// Returns a violation for each risky addition since the package's previously locked version,
-  /// such as a new entry point.
+  /// Returns a violation for each risky feature that a package update introduces, such as a new
+  /// entry point.
   static List<VerificationPolicyViolation> findUpdateViolations(WheelVerificationResult wheel) {
     return wheel.publication().newCapabilities().stream()
         .map(finding ->

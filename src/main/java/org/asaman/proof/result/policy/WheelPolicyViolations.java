@@ -75,8 +75,8 @@ public record WheelPolicyViolations(
         : subject;
   }
 
-  /// Returns true if `acceptedFinding` was originally reported by a rebuild of the same package
-  /// version as `wheel`.
+  /// Returns true if the user accepted the finding after a rebuild of this wheel's release (same
+  /// package and version).
   private static boolean comesFromRebuildOfSameRelease(
       WheelVerificationResult wheel, AcceptedFinding acceptedFinding) {
     return acceptedFinding.check() == AcceptedFinding.Check.REBUILD
@@ -85,10 +85,12 @@ public record WheelPolicyViolations(
             .equals(wheel.artifact().release());
   }
 
-  /// Returns true if the user's waiver for a missing sdist has expired. For example, a waiver for
-  /// 1.0 expires once 1.1 ships an sdist, so a missing sdist in 1.2 is reported again.
+  /// Returns true if `acceptedFinding` waives a missing sdist, but the package has published an
+  /// sdist since then.
   private static boolean isExpiredNoSdistWaiver(
       WheelVerificationResult wheel, AcceptedFinding acceptedFinding) {
+    // For example, a waiver for 1.0 expires once 1.1 ships an sdist, so a missing sdist in 1.2 is
+    // reported again.
     Optional<Version> acceptedVersion =
         WheelName.tryParse(acceptedFinding.seenIn()).map(WheelName::version);
     return acceptedFinding.subject() instanceof AcceptedFinding.Cause cause

@@ -9,13 +9,14 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Requirement;
 
-/// Makes a rebuild use the same build dependency versions as the original build. The versions are
-/// passed as constraints, so they cannot override the source's build requirements.
+/// Constrains the build dependencies of a rebuild to the versions that the original build used.
 public final class BuildDependencyConstraints {
   private BuildDependencyConstraints() {}
 
   public static SourcePackage addBuildConstraints(
       SourcePackage source, PublishedWheelRebuilder.ToolSelection buildDependencies) {
+    // Pass the versions as constraints, so that they cannot override the source's build
+    // requirements.
     return buildDependencies
             instanceof PublishedWheelRebuilder.ToolSelection.Resolved resolvedDependencies
         ? source.with(
@@ -31,8 +32,8 @@ public final class BuildDependencyConstraints {
   /// `build-system.requires`.
   ///
   /// @param originalDependencies the build dependencies of the original build
-  /// @param allowedExtraNames which of those may be installed even if the source does not require
-  ///   them, such as `wheel`
+  /// @param allowedExtraNames the names of the packages that may be taken from
+  ///   `originalDependencies`, such as `wheel`
   static PublishedWheelRebuilder.ToolSelection selectExtraDependencies(
       SourcePackage source,
       PublishedWheelRebuilder.ToolSelection originalDependencies,

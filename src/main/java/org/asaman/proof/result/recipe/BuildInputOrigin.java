@@ -11,8 +11,8 @@ import org.asaman.formats.buildrecord.BuildRecord;
 /// @param file the lock or requirements file that specifies the build; empty for a download
 /// @param options the build options, such as `--strip`, that were used but are not pinned in the
 ///   project's files
-/// @param rebuildRecord the details of the rebuild that reproduced the wheel. Attestations use
-///   these, never the untrusted `.build.json` file next to the wheel
+/// @param rebuildRecord how verification reproduced the wheel; used for attestations, because the
+///   wheel's own `.build.json` is untrusted
 /// @param sdist the sdist that a downloaded wheel was compared with
 public record BuildInputOrigin(
     LockStatus lockStatus,
@@ -20,7 +20,7 @@ public record BuildInputOrigin(
     List<String> options,
     Optional<BuildRecord> rebuildRecord,
     Optional<RebuildRecipe.PublishedFile> sdist) {
-  /// Creates an instance for a published wheel, which the user downloaded instead of building.
+  /// Creates the provenance of a wheel that was downloaded from a package index.
   public static BuildInputOrigin forPublishedWheel(
       LockStatus lockStatus, Optional<RebuildRecipe.PublishedFile> sdist) {
     return new BuildInputOrigin(lockStatus, "", List.of(), Optional.empty(), sdist);
@@ -32,12 +32,11 @@ public record BuildInputOrigin(
 
   /// How completely the project's lock files specify a wheel and its build inputs.
   public enum LockStatus {
-    /// The wheel's source and build dependencies are both pinned, in the `.build.toml` lock file
-    /// that asaman writes.
+    /// asaman's `.build.toml` lock file pins both the source code and the build dependencies of the
+    /// wheel.
     LOCK,
-    /// The user's lock file pins the wheel's source but not its build dependencies. The rebuild
-    /// takes those from the wheel's `.build.json` file, provided that they satisfy the source's
-    /// build requirements.
+    /// The user's lock file pins only the wheel's source code. The build dependencies are read from
+    /// the wheel's `.build.json` file and checked against the source's build requirements.
     SOURCE_ONLY,
     /// The wheel is a published wheel that the user's lock file lists.
     PUBLISHED,

@@ -7,8 +7,8 @@ import java.util.Optional;
 ///
 /// @param wheelGenerator the tool that built the published wheel, according to the wheel's metadata
 /// @param recipe the build settings that gave the closest match
-/// @param manylinuxImage a container image with the publisher's compiler, such as `manylinux2014`,
-///   to suggest if the machine code was not proven equivalent
+/// @param manylinuxImage a container image, such as `manylinux2014`, in which the user can retry
+///   with the publisher's compiler
 /// @param provenance where the wheel comes from, if it is in the user's wheelhouse
 public record LocalRebuildSummary(
     String wheelGenerator,

@@ -248,9 +248,10 @@ public record PublisherBuildSettings(
     return variant;
   }
 
-  /// Maps each source path to its `[permission bits, timestamp]` for the build. The map is empty if
-  /// the build ignores the sdist's file attributes.
+  /// Returns the `[permission bits, timestamp]` to set on the source files before the build, keyed
+  /// by path.
   private SortedMap<String, List<Long>> collectModesAndTimestamps(SdistFileListing sdistListing) {
+    // `PLAIN` ignores the sdist's file attributes, so the map then stays empty.
     SortedMap<String, List<Long>> attributesByPath = new TreeMap<>();
     if (sourceFiles != SourceFileAttributes.PLAIN) {
       sdistListing
@@ -344,8 +345,8 @@ public record PublisherBuildSettings(
     });
   }
 
-  /// Returns true if these settings request different extension modules than a default pip or uv
-  /// build.
+  /// Returns true if these settings change how extension modules are built, for example by skipping
+  /// them or by enabling mypyc.
   public boolean customizesExtensionModules() {
     return !extensions
         || !switches.isEmpty()

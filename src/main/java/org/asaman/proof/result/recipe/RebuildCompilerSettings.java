@@ -60,8 +60,8 @@ public record RebuildCompilerSettings(
     /// Lets the compiler also use the headers and libraries installed on this machine.
     SYSTEM_LIBRARIES,
 
-    /// Replaces libgcc's popcount function with the implementation that Linux distributions ship,
-    /// to match binaries built with a distribution's GCC.
+    /// Uses the Linux distributions' version of libgcc's popcount helper function, to match
+    /// binaries built with a distribution's GCC.
     PLAIN_HELPERS,
     /// Inserts 5 bytes after the C runtime's startup code, so that the next functions are aligned
     /// as in binaries built with a Linux distribution's GCC.
@@ -76,16 +76,15 @@ public record RebuildCompilerSettings(
     }
   }
 
-  /// Matches an absolute directory path from the publisher's build. The path is only embedded in
-  /// `__FILE__` and debug information; asaman never opens the directory.
+  /// Matches an absolute directory path on the publisher's machine, such as `/project/src`.
   public static final String DIRECTORY_REGEX = "/[\\w./+-]{1,200}";
 
-  /// The toolchain name that means: use the compilers installed in the build's container image,
-  /// with the compiler flags of that image's Python.
+  /// The toolchain name that selects the compilers preinstalled in the build's container image.
   public static final String IMAGE_TOOLCHAIN = "image";
 
   public RebuildCompilerSettings {
-    // Validate the values, because they come from an untrusted binary or `.recipe.json` file.
+    // Validate the values, because they come from an untrusted binary or `.recipe.json` file. The
+    // directories are only embedded in `__FILE__` and debug information; asaman never opens them.
     if (!toolchain.equals(IMAGE_TOOLCHAIN)
         && PinnedToolchain.parse(toolchain, packages).spec().isHermetic()) {
       throw new IllegalArgumentException("only the sdist's own build lock may select a Python");
@@ -123,8 +122,8 @@ public record RebuildCompilerSettings(
     return copyWith(crateVersions, linkOrder, adjustments);
   }
 
-  /// Returns a copy that locks the crate versions used for the given wheel, so that later builds
-  /// use the same versions. Has no effect if the source has a `Cargo.lock`.
+  /// Returns a copy of these settings that pins the Rust crate versions used to build
+  /// `rebuiltWheel`, unless a `Cargo.lock` already pins them.
   public RebuildCompilerSettings withCrateVersionsOf(
       PublishedWheelRebuilder.RebuiltWheel rebuiltWheel, CargoFilePaths cargoFiles) {
     return cargoFiles.lacksLock()
@@ -189,6 +188,7 @@ public record RebuildCompilerSettings(
       compilerProperties.put("padding", "9");
     }
     if (toolchain.equals(IMAGE_TOOLCHAIN)) {
+      // The build then also uses the compiler flags of the image's Python.
       compilerProperties.put("image", "yes");
     }
     if (!checkouts.isEmpty()) {

@@ -39,10 +39,9 @@ import tools.jackson.databind.node.ObjectNode;
 ///   `--exclude-newer`
 /// @param tools the exact wheels that were installed as build requirements
 /// @param root the digest of the build's root file system, or empty if the build used the host's
-/// @param imitation the settings that emulate the publisher's build environment
+/// @param imitation the settings that imitate the publisher's build environment, such as the umask
 /// @param compilation the publisher's compiler settings, if the rebuild ran with `--machine-code`
-/// @param hermetic the toolchain settings that the source pins, if any. These settings override
-///   `imitation`
+/// @param hermetic the Python and compilers that the sdist pins, if any
 public record RebuildRecipe(
     String name,
     String version,
@@ -206,6 +205,7 @@ public record RebuildRecipe(
       SdistFileListing listing,
       PublishedWheelRebuilder.ToolSelection buildDependencies)
       throws InterruptedException {
+    // A toolchain that the sdist pins overrides the settings inferred from the published wheel.
     return hermetic.isPresent()
         ? hermetic
             .get()
@@ -225,12 +225,12 @@ public record RebuildRecipe(
         tools.stream().map(BuildDependencyWheel::toPinnedRequirement).toList(), recipeFile);
   }
 
-  /// Returns the original build's dependencies as `name==version` pins without hashes, so that the
-  /// resolver can still add packages.
+  /// Returns the original build's dependencies as `name==version` pins without hashes.
   ///
   /// @param defaultCutoff the `--exclude-newer` time to use if the original build had none
   public PublishedWheelRebuilder.ToolSelection.Resolved pinBuildDependenciesByVersion(
       Instant defaultCutoff) {
+    // Without hashes, the resolver can still add packages that the original build did not need.
     return new PublishedWheelRebuilder.ToolSelection.Resolved(
         tools.stream().map(BuildDependencyWheel::toRequirementString).toList(),
         asOf.orElse(defaultCutoff));

@@ -27,8 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Caches the list of installable wheels that the package index offers for each dependency.
 public final class InstallableWheelListCache {
-  /// How long to cache the wheel list of a dependency that is not pinned by hash or has no sdist.
-  /// Matches the HTTP cache lifetime of PyPI's project pages.
+  /// How long to cache a dependency's wheel list if a new upload could change the list. Matches the
+  /// HTTP cache lifetime of PyPI's project pages.
   private static final Duration UNPINNED_ENTRY_TTL = Duration.ofMinutes(10);
 
   private final DiskCacheStore store;

@@ -17,8 +17,8 @@ import org.asaman.proof.result.json.WheelVerificationResultJson;
 /// Caches the results of verifying published wheels by rebuilding them.
 ///
 /// @param buildSettingsKey identifies all settings that affect a rebuild
-/// @param latestResultSettingsKey a looser key that omits settings such as the Python version, so
-///   that `verify --quick` can find a wheel's latest result
+/// @param latestResultSettingsKey identifies only the settings that must match when looking up a
+///   wheel's latest result, such as the asaman version
 /// @param toolchainFingerprint identifies the compilers, so that a failed rebuild is retried when
 ///   they change
 public record WheelRebuildResultCache(
@@ -68,6 +68,8 @@ public record WheelRebuildResultCache(
   }
 
   private Optional<Digest> createLatestResultKey(WheelToVerify wheel) {
+    // This key omits settings such as the Python version, so that `verify --quick` can find the
+    // result.
     return createWheelKey(wheel)
         .map(wheelKey ->
             Digest.ofLines(

@@ -50,8 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Pins the fingerprints that hash a text. Users store them in `asaman-accepted.toml`, so never
-/// update an expected value: keep the hashed text, or adapt [DownloadErrorMessageNormalizer].
+/// Tests that the fingerprint (identifying hash) of each finding stays the same across asaman
+/// versions. Users store fingerprints in `asaman-accepted.toml`, so never update an expected value.
 class FindingFingerprintStabilityTest {
   private static final ProjectName FOO = ProjectName.of("foo");
   private static final Release PREVIOUS = new Release(FOO, Version.parse("1"));
@@ -254,7 +254,6 @@ class FindingFingerprintStabilityTest {
         .anyMatch(text -> text.contains(expected));
   }
 
-  /// Checks one short hash that covers the fingerprints of all `findings`.
   private static void assertFingerprintsHashTo(
       List<VerificationFinding> findings, String expectedHashPrefix) {
     List<String> fingerprints =
@@ -267,8 +266,9 @@ class FindingFingerprintStabilityTest {
         .startsWith(expectedHashPrefix);
   }
 
-  /// Pins a text instead of its hash, because the text contains the server's random port.
+  /// Asserts that the fingerprint of a download error is computed from `text`.
   private void assertErrorFingerprintUsesText(Runnable failingFetch, String text) {
+    // A fixed hash cannot be expected here, because the text contains the server's random port.
     Problem problem = catchProblem(failingFetch);
     WheelToVerify.Published wheel =
         new WheelToVerify.Published("foo-2-py3-none-any.whl", "0".repeat(64), Optional.empty());
@@ -280,6 +280,8 @@ class FindingFingerprintStabilityTest {
                 () -> {
                   throw new AsamanException(problem);
                 });
+    // If an error message is reworded, adapt DownloadErrorMessageNormalizer so that the hashed text
+    // stays the same.
     String hashedText =
         wheel.release() + "\nAbility[words=could not be compared with 1: " + text + ", key=]";
     assertThat(findings.getFirst().fingerprint().orElseThrow().sha256())

@@ -9,8 +9,8 @@ import java.util.Map;
 /// Assigns an integer ID to each symbolic expression ("term"), such as `rax + 8`. Expressions are
 /// simplified first, so that `x + y` and `y + x` get the same ID.
 final class SymbolicExpressionPool {
-  /// Limits the flattening of `a + (b + c)` to `a + b + c`, to keep simplification fast. An inner
-  /// sum with this many summands or more stays nested.
+  /// To keep simplification fast, `a + (b + c)` is flattened to `a + b + c` only if the inner sum
+  /// has fewer summands than this.
   private static final int FLATTENING_LIMIT_SUMMANDS = 8;
 
   private static final int MAX_TERMS = 1_000_000;
@@ -45,7 +45,10 @@ final class SymbolicExpressionPool {
   record JoinedHalves(int low, int high) implements Term {}
 
   /// The value of a 32-bit register after a write to only its lowest `widthBytes` bytes, such as
-  /// `eax` after a write to `al`. Both IDs refer to symbolic expressions.
+  /// `eax` after a write to `al`.
+  ///
+  /// @param oldValueId the symbolic expression for the register before the write
+  /// @param writtenValueId the symbolic expression for the written bytes
   record PartialWrite(int oldValueId, int writtenValueId, int widthBytes) implements Term {}
 
   private final Map<Term, Integer> idsByTerm = new HashMap<>();

@@ -196,6 +196,7 @@ final class X86BasicBlockInterpreter {
   }
 
   private void recordFunctionExit(String exitKind, int target, long registerMask) {
+    // Callee-saved registers are always compared, so `registerMask` need not include them.
     var _ =
         instructionInterpreter.recordSideEffect(
             exitKind, collectOperandIds(target, registerMask | X86RegisterBitmasks.CALLEE_SAVED));
@@ -212,6 +213,7 @@ final class X86BasicBlockInterpreter {
             ? terms.intern(
                 new SymbolicExpressionPool.Symbol(function.resolveTarget(instruction.getIP())))
             : instructionInterpreter.readOperand(instruction, 0, Long.BYTES);
+    // For a call, the unwinder looks up the return address minus 1.
     X86Function.UnwindInfo unwindInfo = function.unwindInfoAt(instruction.getNextIP() - 1, true);
     instructionInterpreter.sideEffects.addAll(
         List.of(readVectorArgumentCount(callee), terms.internOperation(unwindInfo.rules())));
@@ -252,6 +254,7 @@ final class X86BasicBlockInterpreter {
   }
 
   private int readVectorArgumentCount(X86CallingConventions.CalleeEffects callee) {
+    // A variadic function reads the number of its vector arguments from the register `al`.
     return callee.mayBeVariadic() ? state.read(Register.AL) : terms.zero;
   }
 

@@ -7,10 +7,10 @@ public interface X86CallingConventions {
   ///
   /// @param readMask the registers that the function may read
   /// @param writeMask the registers that the function may change
-  /// @param maybePreservedMask the registers in `writeMask` that may still hold their old value
-  ///   after the call
+  /// @param maybePreservedMask the registers that at least one path through the function may leave
+  ///   unchanged
   /// @param mayBeVariadic true if the function may take a variable number of arguments, like
-  ///   `printf`. Such a function also reads the register `al`.
+  ///   `printf`
   record CalleeEffects(
       long readMask,
       long writeMask,
@@ -29,6 +29,6 @@ public interface X86CallingConventions {
   CalleeEffects calleeEffectsAt(long address);
 
   /// Returns a bit mask of the registers through which the analyzed function may pass values back
-  /// to its callers. Callee-saved registers need not be included.
+  /// to its callers.
   long returnRegisterMask();
 }

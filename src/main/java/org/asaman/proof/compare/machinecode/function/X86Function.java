@@ -11,8 +11,8 @@ public interface X86Function {
   /// Code or data that an instruction refers to outside its own function.
   ///
   /// @param address the target's address in the rebuilt binary
-  /// @param regionStart the start of the function or section that contains the target. It
-  ///   distinguishes a pointer to the end of one section from a pointer to the start of the next.
+  /// @param regionStart the start of the target's function or section. `address` alone is ambiguous
+  ///   where one section ends and the next begins.
   /// @param isConstant true if the target's bytes never change and are always readable
   record ExternalTarget(long address, long regionStart, boolean isConstant) {}
 
@@ -39,10 +39,9 @@ public interface X86Function {
   /// Returns a map from the address of each jump table to the destination addresses of its entries.
   Map<Long, List<Long>> jumpTables();
 
-  /// Returns the stack unwinding information that applies at `address`.
+  /// Returns the stack unwinding information for the instruction that contains `address`.
   ///
-  /// @param address for a call, the return address minus 1, which is the address that the unwinder
-  ///   looks up
-  /// @param isCall true to also look up the call's exception handler
+  /// @param isCall true if the instruction is a call, in which case the result includes its
+  ///   exception handler
   UnwindInfo unwindInfoAt(long address, boolean isCall);
 }

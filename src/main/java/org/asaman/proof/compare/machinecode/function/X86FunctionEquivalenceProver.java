@@ -29,9 +29,9 @@ public final class X86FunctionEquivalenceProver {
   private final SymbolicExpressionPool terms = new SymbolicExpressionPool();
   private final InstructionInfoFactory infoFactory = new InstructionInfoFactory();
 
-  /// The register values on entry to each pair of corresponding basic blocks. Each array holds
-  /// value IDs for the rebuilt function's registers, followed by the published function's.
-  /// Registers with the same ID are known to be equal.
+  /// Records which registers are known to be equal at the start of each pair of basic blocks. Each
+  /// array lists the rebuilt function's registers and then the published function's, with the same
+  /// number for equal registers.
   private final Map<BlockPair, int[]> entryValuesByBlockPair = new HashMap<>();
 
   private final NavigableSet<BlockPair> worklist =
@@ -94,11 +94,10 @@ public final class X86FunctionEquivalenceProver {
                 || reachedAddresses.contains(instruction.getIP()));
   }
 
-  /// Checks that a rebuilt and a published basic block have the same side effects, and adds the
-  /// blocks that follow them to the worklist.
+  /// Checks that a rebuilt and a published basic block have the same side effects, and schedules
+  /// their successor blocks to be compared.
   ///
-  /// @return the number of instructions and successors processed, so that the caller can limit the
-  ///   total work
+  /// @return the number of steps taken, which counts towards the proof's step limit
   private int compareBlocks(BlockPair pair) {
 
     X86BasicBlockInterpreter rebuiltBlock =
@@ -143,11 +142,10 @@ public final class X86FunctionEquivalenceProver {
         + rebuiltBlock.successors.size();
   }
 
-  /// Returns the register state on entry to one of the two basic blocks in `pair`.
+  /// Returns the register state at the start of one of the two basic blocks in `pair`.
   ///
-  /// @param firstSlot where the block's registers start in the array that holds the registers of
-  ///   both blocks: 0 for the rebuilt block, [X86SymbolicRegisterState#SLOT_COUNT] for the
-  ///   published block
+  /// @param firstSlot selects the block: 0 for the rebuilt block, or
+  ///   [X86SymbolicRegisterState#SLOT_COUNT] for the published block
   private X86SymbolicRegisterState createEntryState(BlockPair pair, int firstSlot) {
     int[] registerValueIds = Objects.requireNonNull(entryValuesByBlockPair.get(pair));
     // An unknown value that fits into one half of a register has at most 32 bits, so truncate it
@@ -174,9 +172,8 @@ public final class X86FunctionEquivalenceProver {
     return new X86SymbolicRegisterState(terms, slots, pair.undefinedFlags);
   }
 
-  /// Records that execution can reach the two basic blocks in `pair` with the given register
-  /// values. If that changes what is known about the registers, schedules the blocks to be compared
-  /// again.
+  /// Merges the register values from one more execution path into the entry state of the basic
+  /// blocks in `pair`. If the entry state changes, schedules the blocks to be compared again.
   private void mergeIncomingState(BlockPair pair, int[] registerValueIds) {
     int[] previousClasses = entryValuesByBlockPair.getOrDefault(pair, registerValueIds);
     Map<List<Integer>, Integer> classIds = new HashMap<>();

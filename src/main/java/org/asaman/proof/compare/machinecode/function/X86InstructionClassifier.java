@@ -34,9 +34,9 @@ final class X86InstructionClassifier {
           PCLMULQDQ AESENC AESENCLAST AESDEC AESDECLAST AESIMC AESKEYGENASSIST\
           """);
 
-  /// Instructions that can raise a CPU exception, set floating-point status flags or access memory
-  /// in a special way. The rebuilt and the published function must execute these instructions in
-  /// the same order.
+  /// Instructions with side effects, such as raising a CPU exception, setting floating-point status
+  /// flags or acting as a memory barrier. The rebuilt and the published function must execute these
+  /// instructions in the same order.
   private static final Set<Integer> SIDE_EFFECT_MNEMONICS =
       parseMnemonics(
           """

@@ -40,9 +40,8 @@ final class X86InstructionInterpreter {
   private final SymbolicExpressionPool terms;
   private final InstructionInfoFactory infoFactory;
 
-  /// The reads from the stack since the last write to memory, as IDs of symbolic expressions. Their
-  /// order is ignored when functions are compared, because a compiler may safely reorder such
-  /// reads.
+  /// The IDs of the symbolic expressions that were read from the stack since the last write to
+  /// memory.
   private final List<Integer> stackReads = new ArrayList<>();
 
   /// The ID of the symbolic expression that represents the current contents of all memory.
@@ -62,9 +61,11 @@ final class X86InstructionInterpreter {
     this.memoryTerm = terms.internOperation("memory");
   }
 
-  /// Records a side effect that may change memory, such as a store or a call. Returns the ID of a
-  /// symbolic expression that represents its outcome.
+  /// Records a side effect, such as a store or a call. Returns the ID of the symbolic expression
+  /// for the state of memory afterwards.
   int recordSideEffect(Object operationName, List<Integer> operandIds) {
+    // Sort the stack reads so that comparisons ignore their order, because a compiler may safely
+    // reorder them.
     sideEffects.add(
         terms.intern(
             new SymbolicExpressionPool.Operation("frame", stackReads.stream().sorted().toList())));
@@ -258,8 +259,8 @@ final class X86InstructionInterpreter {
         && instruction.getOpKind(operand) == OpKind.REGISTER;
   }
 
-  /// Returns the registers that an instruction uses implicitly, such as `rax` and `rdx` for `div`.
-  /// A positive register code means a read, and a negated code means a write.
+  /// Returns the registers that an instruction uses implicitly, with written registers negated. For
+  /// example, `cdq` reads `eax` and writes `edx`, which gives `Register.EAX` and `-Register.EDX`.
   private static List<Integer> listImplicitRegisters(Instruction instruction) {
     int widthBytes = instruction.getOpCount() == 1 ? operandSizeBytes(instruction, 0) : 0;
     int lowRegister = widthBytes == Long.BYTES ? Register.RAX : Register.EAX;

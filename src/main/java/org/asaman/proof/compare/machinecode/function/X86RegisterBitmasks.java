@@ -21,8 +21,8 @@ public final class X86RegisterBitmasks {
   /// to xmm7.
   public static final long ARGUMENT_REGISTERS = 0xff_03c6;
 
-  /// The registers that may pass arguments in a call through a function pointer: the usual argument
-  /// registers plus r10. GCC uses r10 for a hidden argument to nested functions.
+  /// The registers that may pass arguments in a call through a function pointer. Includes r10, in
+  /// which GCC passes the enclosing function's stack frame to a nested function.
   public static final long INDIRECT_CALL_ARGUMENTS = ARGUMENT_REGISTERS | 1 << 10;
 
   /// The registers that hold return values under the System V ABI: rax, rdx, xmm0 and xmm1.

@@ -9,12 +9,12 @@ import java.util.Arrays;
 /// The contents of the x86-64 registers and flags during symbolic execution. Each value is the ID
 /// of an expression in a [SymbolicExpressionPool].
 final class X86SymbolicRegisterState {
-  /// The index in [#slots] of the first vector register, xmm0. The general-purpose registers come
-  /// before it, with one slot for each 32-bit half.
+  /// The index of the first vector register, xmm0, in the [#slots] array. The general-purpose
+  /// registers come first and take two slots each.
   private static final int FIRST_VECTOR_SLOT = 2 * X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
-  /// The index of the element of [#slots] that records which kind of instruction, such as `cmp`,
-  /// last set the CPU flags.
+  /// The index in the [#slots] array that identifies the last instruction to set the CPU flags,
+  /// such as `cmp`.
   private static final int FLAG_SETTER_SLOT =
       FIRST_VECTOR_SLOT + X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
