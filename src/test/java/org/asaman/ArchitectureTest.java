@@ -347,7 +347,7 @@ class ArchitectureTest {
   void keepsPassOrFailLogicOutOfReportFormatters() {
     noClasses()
         .that()
-        .haveNameMatching(".*\\.report\\.Verification(Text|Markdown|Sarif).*")
+        .haveNameMatching(".*\\.report\\.Verification(ReportText|Markdown|Sarif).*")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("..proof.result.policy")
