@@ -5,7 +5,7 @@ inputs:
     description: What to run, one of "sync", "verify" or "build". "install" only installs asaman into $RUNNER_TEMP/asaman/bin
     default: build
   targets:
-    description: The lock files, requirements files or wheel directories to verify, one per line. Defaults to the project's lock file
+    description: The lock files, requirements files or wheel directories to verify, one per line. Defaults to the project's lock
     default: ""
   quick:
     description: Verify without building. Set to "false" to rebuild the wheels, which requires a sandbox
@@ -17,7 +17,7 @@ inputs:
     description: Only verify files added since this commit, branch or tag. If empty, verify everything
     default: ${{ github.event.pull_request.base.sha }}
   requirements:
-    description: The lock or requirements file to sync or build. Defaults to the project's, and build mode prefers requirements.txt
+    description: The lock or requirements file to sync or build. Defaults to the project's. Build mode prefers requirements.txt
     default: ""
   output:
     description: The output directory for the wheels
@@ -29,7 +29,7 @@ inputs:
     description: The former name of the "stress" input
     default: "false"
   check:
-    description: Set to "true" to fail unless verified-*.txt lists the hashes of the built wheels. In sync mode, this passes --locked
+    description: Set to "true" to fail unless verified-*.txt lists the hashes of the built wheels. Sync mode passes --locked
     default: "false"
   arguments:
     description: Additional arguments for asaman, one per line

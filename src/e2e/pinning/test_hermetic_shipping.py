@@ -132,7 +132,7 @@ def test_meson_gets_the_archives_that_can_be_had(built):
 def test_the_advice_gives_wheels_that_work_and_a_lock_that_takes_no_other_archive(built, project, asaman):
     project.env = built.env
     project.run(f"cp -r {built}/. .")
-    advice = dict(re.findall(r"add to asaman.toml.*\n +\[packages.(\w+)\]\n +(.*)", built.read("log")))
+    advice = dict(re.findall(r"into the wheel, add to asaman.toml.*\n +\[packages.(\w+)\]\n +(.*)", built.read("log")))
     settings = built.read("asaman.toml").replace("['borrows']", "[]")
     project.write({"asaman.toml": f"{settings}{advice['opens']}\n[packages.embeds]\nsystem-libraries = ['libpython3*']\n"})
     project.run("asaman lock; asaman build", "embeds Python (libpython3.11", code=1)
