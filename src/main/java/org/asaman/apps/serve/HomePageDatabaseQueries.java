@@ -16,8 +16,8 @@ record HomePageDatabaseQueries(WheelVerificationDatabase database, boolean selec
         REQUESTED_FILTER_SQL + "result <> ''", Map.of("requested", selectsRequestedWheels));
   }
 
-  /// Returns the wheels whose verification found a difference or was inconclusive, most severe
-  /// first.
+  /// Returns the wheels whose verification or Git repository check found a difference or was
+  /// inconclusive, most severe first.
   List<WheelVerificationRow> findNonMatching() {
     return select(
         "result <> '' and (result <> 'match' or repository <> '' and repository not like '%\"result\":\"verified\"%')"

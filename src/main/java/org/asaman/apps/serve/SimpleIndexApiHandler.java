@@ -23,7 +23,8 @@ record SimpleIndexApiHandler(
   /// exhausting the server's memory.
   private static final int MAX_CACHED_PAGES_PER_PROJECT = 8;
 
-  /// Sends the `/simple/` page, which lists the projects in the server's database.
+  /// Sends the `/simple/` page, which lists the projects in the server's database. The upstream
+  /// index may have more.
   void sendProjectList(ServerRequest request, ServerResponse response) {
     String contentType = negotiateContentType(request);
     send(

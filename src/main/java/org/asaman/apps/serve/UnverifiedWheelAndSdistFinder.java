@@ -98,7 +98,8 @@ record UnverifiedWheelAndSdistFinder(
   }
 
   /// Returns the reason why a version's sdist has not passed the Git repository check. Returns an
-  /// empty string if the sdist passed or the check is disabled.
+  /// empty string if the sdist passed or the check is disabled. A wheel that this server built is
+  /// only as trustworthy as the sdists of its version.
   private String describeSdistFailure(
       Optional<Version> version, Collection<WheelVerificationRow> projectRows) {
     if (!policy.requiresRepository()) {

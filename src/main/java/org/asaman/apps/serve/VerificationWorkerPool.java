@@ -166,7 +166,8 @@ final class VerificationWorkerPool implements AutoCloseable {
   /// given reason.
   private static WheelVerificationResult createUnknownResult(
       WheelVerificationRow wheel, String failureReason) {
-    // Omit the file name and hash if the name is not a valid wheel name.
+    // Omit the file name and hash if the name is not a valid wheel name. An index may list such
+    // files.
     return WheelVerificationResult.unknown(
         wheel.fileId().wheelName().isPresent()
             ? wheel.fileId()

@@ -7,7 +7,7 @@ import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Tracks the files in which a release differs from its Git commit, so that no file is reported
-/// twice.
+/// twice. A build mostly copies files, so the same differences appear again between the wheels.
 ///
 /// @param reportedFiles the files that are already in the report
 /// @param acceptedFiles the files whose differences are tolerated, such as a generated

@@ -57,13 +57,13 @@ final class PkgInfoRequirementsCheck {
     if (!differs) {
       findings.addChangedFile(FindingType.REQUIREMENTS, fileTrees, METADATA, PKG_INFO);
     }
-    // The finding is only informational if just the formatting differs, or if `Requires-Dist` is
-    // declared dynamic.
     VerificationFinding finding =
         fileTrees.attachFingerprint(
             findings.sortedFindings().getFirst().withType(FindingType.NOT_BUILT_FROM_COMMIT),
             sdist,
             METADATA);
+    // The finding is only informational if just the formatting differs, or if `Requires-Dist` is
+    // declared dynamic.
     return Optional.of(
         differs && headers.values("Dynamic").stream().noneMatch("Requires-Dist"::equalsIgnoreCase)
             ? finding

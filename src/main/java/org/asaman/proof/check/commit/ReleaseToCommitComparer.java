@@ -103,8 +103,8 @@ public final class ReleaseToCommitComparer {
     if (publishedFiles instanceof SdistFileTree sdist) {
       CommitToSdistPathMapper.remapCommitPaths(commit, sdist);
     }
-    // Git submodules inside a Python package are loaded too, even if the release omits them.
     StaticallyAnalyzedProject project = StaticallyAnalyzedProject.analyze(commit, release);
+    // Git submodules inside a Python package are loaded too, even if the release omits them.
     return commit.loadSubmodules(project.predictedContents()::isSourcePathInPackage)
         ? StaticallyAnalyzedProject.analyze(commit, release)
         : project;

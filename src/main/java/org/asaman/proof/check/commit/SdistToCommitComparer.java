@@ -191,7 +191,8 @@ record SdistToCommitComparer(
   }
 
   /// Returns true if setuptools treats the `.py` file as package data, because the file is inside a
-  /// directory without an `__init__.py`.
+  /// directory without an `__init__.py`. setuptools packs such a file only if the build settings
+  /// list it.
   private boolean isSetuptoolsDataFile(PredictedWheelContents.PredictedFile pythonFile) {
     return commitProject.usesAnyBackend("setuptools")
         && pythonFile.presence() == PredictedWheelContents.ExpectedPresence.OPTIONAL

@@ -28,8 +28,8 @@ record WheelAndSdistBuilder(
   private static final SdistFileListing EMPTY_LISTING =
       new SdistFileListing(new TreeMap<>(), Set.of());
 
-  /// Creates a builder with default options and the build dependency versions that were current at
-  /// the time of the commit.
+  /// Creates a builder with default options and the build dependency versions that were current one
+  /// day after the commit. Takes nothing from the untrusted release.
   static WheelAndSdistBuilder createDefault(
       SourcePackage commit, PublishedWheelRebuilder rebuilder) {
     // If this Python version was released after the commit, use its release date instead. Older

@@ -172,6 +172,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
         findFirstValue(ElfCompilerInfo::rustVersion).isPresent()
             ? List.of(List.of(RebuildCompilerSettings.CompilerAdjustment.CARGO_TARGET), List.of())
             : List.of(List.of());
+    // Only debug information records the source directory. Without it, try the common ones.
     return findBuildDirectory(ElfCompilerInfo::compilationDirectory)
         .map(List::of)
         .orElse(PublisherBuildSettings.COMMON_SOURCE_DIRECTORIES)
@@ -248,6 +249,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
   }
 
   /// Guesses the GCC options, such as `-O3`, that the publisher used for every binary in the wheel.
+  /// Keeps a recorded option only if [GccOptionAllowlist] allows it.
   ///
   /// @param pythonVersion the wheel's Python version, such as `3.12`, which determines the default
   ///   options

@@ -126,7 +126,8 @@ record RebuildComparisonResult(
   /// Returns a copy of this result in which "built with another compiler" no longer excuses
   /// differences in machine code.
   RebuildComparisonResult withStrictMachineCodeCheck() {
-    // The excuse is invalid if, for example, the project pins its compiler.
+    // The excuse is invalid if, for example, the project pins its compiler, or its source declares
+    // no machine code.
     return withFindings(
         findings.stream()
             .map(finding ->

@@ -26,7 +26,8 @@ final class RebuildMatchesDefaultPipBuildCheck {
   /// Builds the wheel with pip's default settings, and returns a note for each installed file that
   /// differs from `rebuild`.
   ///
-  /// @param existingFindings the findings reported so far, used to avoid duplicates
+  /// @param existingFindings the published wheel's differences from `rebuild`; machine code that
+  ///   only resembles `rebuild` need not equal the default build
   static List<VerificationFinding> findDifferences(
       WheelRebuildInputs context,
       WheelRebuildAttempt rebuild,

@@ -19,7 +19,8 @@ import org.asaman.proof.result.VerificationFindingDetail;
 /// Limits a rebuild to the Rust crate versions that existed when the wheel was uploaded, if the
 /// sdist has no `Cargo.lock`.
 ///
-/// @param uploadTime when the wheel was uploaded, or empty to allow all versions
+/// @param uploadTime the user's cutoff, or else the upload time from the index or the lock file;
+///   empty to allow all versions
 record RustCrateVersionLimiter(CargoFilePaths cargoFiles, Optional<Instant> uploadTime) {
   private static final int MAX_REPORTED_CRATES = 5;
 

@@ -287,7 +287,7 @@ record WheelBuildSettingsFinder(
 
   /// Repeats `closestRebuild` with the publisher's Cython version, because each version generates
   /// different C code. Returns the original rebuild if no Cython version needs changing or the new
-  /// build fails.
+  /// build fails, as when the source's build requirements exclude that version.
   private WheelRebuildAttempt rebuildWithPublisherCython(WheelRebuildAttempt closestRebuild)
       throws InterruptedException {
     RebuildRecipe recipe = closestRebuild.recipe();

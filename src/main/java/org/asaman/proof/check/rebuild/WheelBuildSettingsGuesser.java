@@ -175,7 +175,7 @@ record WheelBuildSettingsGuesser(
   }
 
   /// Returns true if the wheel is the pure-Python variant of a setuptools project that also
-  /// publishes native wheels.
+  /// publishes native wheels. Compiling extension modules for such a wheel would be wasted work.
   private boolean isBuiltWithoutExtensions() {
     return releaseHasNativeWheels
         && usesSetuptools()

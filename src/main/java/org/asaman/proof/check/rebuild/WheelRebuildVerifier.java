@@ -210,7 +210,7 @@ public record WheelRebuildVerifier(
   }
 
   /// Marks a mismatch as inconclusive if the installed Python was too new to run the wheel's
-  /// original build dependencies.
+  /// original build dependencies, unless the wheel would differ with any build dependencies.
   private static WheelVerificationResult markInconclusiveIfPythonTooNew(
       WheelRebuildResultBuilder resultBuilder,
       WheelRebuildAttempt closestRebuild,

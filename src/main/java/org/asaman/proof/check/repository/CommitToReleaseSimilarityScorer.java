@@ -133,10 +133,10 @@ final class CommitToReleaseSimilarityScorer {
   boolean mayContainProject(GitCommit commit) {
     GitCommitTree tree = gitClone.openTree(commit, Optional.empty());
     String directory = ArchiveMemberPaths.toDirectoryPath(findReleaseRoot(commit));
-    // Any `setup.py` counts, because it could compute the project's name. Generic files such as a
-    // README do not count.
     List<String> paths = new ArrayList<>();
     tree.walk("", entry -> paths.add(entry.path()));
+    // Any `setup.py` counts, because it could compute the project's name. Generic files such as a
+    // README do not count.
     return !projectFinder.findProjectDirectories(tree).isEmpty()
         || paths.stream().map(ArchiveMemberPaths::fileName).anyMatch("setup.py"::equals)
         || blobIdsByPath.keySet().stream()

@@ -110,7 +110,8 @@ record ReleaseCommitFinder(
 
   /// Returns a branch that contains the tagged commit, if there is one.
   ///
-  /// @throws AsamanException if the user's clone is too shallow to tell
+  /// @throws AsamanException if the user's clone is too shallow to tell, which must not count
+  ///   against the release
   private Optional<Ref> findBranchOfTag(CandidateCommit taggedCommit) {
     Optional<Ref> branch = findBranchContaining(taggedCommit.commit());
     if (branch.isEmpty() && gitClone.remote().fromUser() && gitClone.isShallow(refs.branches())) {
@@ -209,9 +210,9 @@ record ReleaseCommitFinder(
 
   /// Returns another commit to try when the tagged commit does not match the release.
   Optional<CandidateCommit> findAlternativeToTag(CandidateCommit taggedCommit) {
+    int minPoints = taggedCommit.score().points() + (taggedCommit.branch().isPresent() ? 1 : 0);
     // Exclude ancestors of the project's tag. A release built from an ancestor could lack a fix
     // that reviewers see at the tag.
-    int minPoints = taggedCommit.score().points() + (taggedCommit.branch().isPresent() ? 1 : 0);
     return findClosestOnMainBranches()
         .filter(candidate -> candidate.score().points() >= minPoints)
         .filter(candidate ->
@@ -255,8 +256,8 @@ record ReleaseCommitFinder(
                     .or(() -> Optional.ofNullable(branchesByCommit.get(best.commit())))));
   }
 
-  /// Returns the newer of `candidate` and the previous release's commit, so that a release of
-  /// outdated code cannot pass verification.
+  /// Replaces `candidate` with the previous release's commit if it may be an ancestor of that
+  /// commit, so that a release of outdated code cannot pass verification.
   private CandidateCommit clampToPreviousRelease(CandidateCommit candidate) {
     // If older commits were allowed, a release that secretly reverts a fix could pass by matching a
     // commit from before that fix.

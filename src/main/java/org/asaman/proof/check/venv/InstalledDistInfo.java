@@ -31,7 +31,8 @@ record InstalledDistInfo(
       Pattern.compile("INSTALLER|REQUESTED|RECORD|direct_url\\.json|uv_(cache|build)\\.json");
 
   /// Reads the package name and version from a `.dist-info` directory name. Returns empty for an
-  /// invalid name, such as pip's leftover `~ip-24.0.dist-info`.
+  /// invalid name, such as pip's leftover `~ip-24.0.dist-info`. The files of such a directory
+  /// belong to no package.
   static Optional<InstalledDistInfo> fromDirectory(
       DiskFileTree files, String sitePackagesPath, String directoryName) {
     try {

@@ -39,7 +39,8 @@ record InstalledScriptShebangParser(VirtualEnvironment environment) {
   private static final Pattern PYTHON_COMMAND_PATTERN =
       Pattern.compile("(.*?)(pythonw?[0-9.]*t?(?:\\.exe)?)(['\"]?)");
 
-  /// Matches an absolute Unix or Windows path without special characters such as quotes or `$`.
+  /// Matches an absolute Unix or Windows path without special characters such as quotes or `$`. The
+  /// kernel, the shell and Python all read such a Unix path as one word.
   private static final Pattern PLAIN_PATH_PATTERN =
       Pattern.compile("(?U)([A-Za-z]:\\\\[\\w\\\\.~ -]+|/[\\w/.+@-]+)");
 

@@ -118,8 +118,8 @@ public record LockedProjectDependencies(
   /// Returns true if the lock files allow the package to come from a local directory, as with `-e
   /// libs/tool`.
   boolean mayInstallFromDirectory(ProjectName name) {
-    // An entry such as `-e libs/tool` has no package name, so assume that it can provide any
-    // package that is not listed by name.
+    // An entry such as `-e libs/tool` has no package name if only `setup.py` states one. Assume
+    // that it can provide any package that is not listed by name.
     return requirements.stream()
         .map(RequirementLine::target)
         .filter(RequirementTarget.WorkspaceProject.class::isInstance)

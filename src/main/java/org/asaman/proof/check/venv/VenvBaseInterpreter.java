@@ -16,6 +16,7 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.DiskFileTree;
 
 /// The Python installation that a virtual environment was created from, according to `pyvenv.cfg`.
+/// The installation is trusted only if asaman found it independently, or the user named it.
 public final class VenvBaseInterpreter {
   /// Matches the names of Python executables, including the alias starting with the Greek letter pi
   /// that Python 3.14 creates.

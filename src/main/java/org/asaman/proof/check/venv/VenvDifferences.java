@@ -21,7 +21,7 @@ import org.asaman.proof.result.VerificationFinding;
 ///
 /// @param strayFiles the files that belong to no package
 /// @param strayDataFiles the subset of `strayFiles` that is data rather than code, such as caches
-/// @param staleBytecode the `.pyc` files whose `.py` source has changed or was deleted
+/// @param staleBytecode the `.pyc` files that have no `.py` source, or do not match it
 /// @param configProblem an error message if `pyvenv.cfg` is invalid or unsafe
 /// @param hasKnownInterpreter true if `pyvenv.cfg` points to the expected Python installation
 /// @param uncheckedStartupFiles the startup files, such as `.pth` files, of packages that have no

@@ -124,6 +124,7 @@ public final class VirtualEnvironment {
   }
 
   /// Returns the `site-packages` directory (under `lib` or `lib64`) that contains `path`, if any.
+  /// Some systems install native code under `lib64`.
   Optional<String> findContainingSitePackages(String path) {
     return sitePackagesPaths.stream().filter(path::startsWith).findFirst();
   }

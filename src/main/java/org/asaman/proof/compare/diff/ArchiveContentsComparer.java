@@ -40,11 +40,11 @@ record ArchiveContentsComparer(
   /// Returns true if two archive members extract to the same result. Null stands for a missing
   /// member.
   private static boolean areEquivalent(
-      // Directory entries are optional in archives, so a directory also matches a missing member.
       @Nullable ArchiveMemberAttributes left, @Nullable ArchiveMemberAttributes right) {
     if (left != null && right != null) {
       return left.isEquivalentTo(right);
     }
+    // Directory entries are optional in archives, so a directory also matches a missing member.
     return (left == null || left.isDirectory()) && (right == null || right.isDirectory());
   }
 

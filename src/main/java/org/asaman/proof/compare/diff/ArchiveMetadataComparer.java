@@ -94,7 +94,7 @@ record ArchiveMetadataComparer(
   }
 
   /// Pairs each unchanged file's compression (method and size) in the left archive with its
-  /// compression in the right archive.
+  /// compression in the right archive. Different compressed bytes count even if the size is equal.
   private Stream<ValuePair> pairCompression(List<String> commonPaths) {
     List<String> equalContentPaths =
         commonPaths.stream()

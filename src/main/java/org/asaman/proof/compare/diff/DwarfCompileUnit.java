@@ -93,7 +93,6 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
   /// @param sections returns the content of an ELF section, given its name
   private static String readStringOrSkipAttribute(
       int form, ByteBuffer debugInfo, Function<String, byte[]> sections) {
-    // DW_FORM_flag_present (0x19) and DW_FORM_implicit_const occupy no bytes.
     String text = "";
     switch (form) {
       case 0x08 -> { // DW_FORM_string
@@ -117,6 +116,7 @@ record DwarfCompileUnit(String producer, String compilationDirectory) {
       case 0x0d, 0x0f -> { // DW_FORM_sdata, DW_FORM_udata
         long _ = readUleb128(debugInfo);
       }
+      // DW_FORM_flag_present (0x19) and DW_FORM_implicit_const occupy no bytes.
       case 0x19, DW_FORM_IMPLICIT_CONST -> {}
       default -> throw new IllegalArgumentException("unknown form " + form);
     }

@@ -26,7 +26,8 @@ import org.asaman.formats.requirements.Version;
 /// @param crateVersions the Rust crates, such as `memchr-2.7.5`
 /// @param mypycModules the modules compiled by mypyc, in order of appearance; mypyc writes `a.b` as
 ///   `a___b`
-/// @param sourceFileStems the source file names without extensions, in link order
+/// @param sourceFileStems the source file names without extensions, in symbol table order, which is
+///   usually the link order
 public record ElfCompilerInfo(
     Optional<String> gccVersion,
     Optional<String> rustVersion,
