@@ -299,7 +299,7 @@ record VerificationSummaryFormatter(
                   + (bestResultCount == 1 ? " matches" : " match")
                   + timestampNote
                   + ", ";
-      return "%s%s %s the comparison with a rebuild: %s%s"
+      return "%s%s %s verification: %s%s"
           .formatted(
               counts.wheels(),
               ofTotalText,

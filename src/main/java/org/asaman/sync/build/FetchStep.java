@@ -118,7 +118,7 @@ public final class FetchStep {
         reasons.stream().flatMap(reason -> reason.hints().stream()).toArray(Hint[]::new));
     reasons.forEach(reason ->
         listener.note(
-            Message.of("cannot fetch some wheels, so building them instead").withCause(reason)));
+            Message.of("cannot fetch some wheels, so asaman will build them").withCause(reason)));
     return fetched;
   }
 

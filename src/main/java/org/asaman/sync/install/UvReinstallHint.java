@@ -49,7 +49,7 @@ record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToIns
     return manifest.markHintShown(names)
         ? Optional.of(
             new ProgressEvent.Note(
-                "`uv sync` and `uv run` may replace your built wheels with the published "
+                "`uv sync` and `uv run` may install published wheels over yours: "
                     + ProblemFormatter.abbreviateList(names, 3),
                 Hint.of("set UV_NO_SYNC=1, and run `asaman sync` instead of `uv sync`")))
         : Optional.empty();

@@ -40,9 +40,9 @@ final class VerificationSummaryTest {
   @Test
   void reportsSuccessOnlyWhenEveryWheelPasses() {
     assertThat(formatSummaryLine("compiled", WheelMatchLevel.EQUIVALENT))
-        .isEqualTo("1 of 1 wheel passes the comparison with a rebuild: 1 equivalent");
+        .isEqualTo("1 of 1 wheel passes verification: 1 equivalent");
     assertThat(formatSummaryLine("compiled", WheelMatchLevel.MATCH, WheelMatchLevel.REPACKED))
-        .isEqualTo("2 of 2 wheels pass the comparison with a rebuild: 1 matches, 1 repacked");
+        .isEqualTo("2 of 2 wheels pass verification: 1 matches, 1 repacked");
     assertThat(formatSummaryLine("match", WheelMatchLevel.EQUIVALENT))
         .isEqualTo("0 of 1 wheel matches its source distribution; 1 equivalent");
     assertThat(formatSummaryLine("compiled", WheelMatchLevel.REPACKED, WheelMatchLevel.DIFFERS))

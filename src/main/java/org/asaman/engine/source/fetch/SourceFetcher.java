@@ -229,12 +229,11 @@ public record SourceFetcher(
     if (line.listsOnlyWheels()) {
       List<Hint> hints = new ArrayList<>();
       line.project().ifPresent(name -> hints.add(SdistFinder.onlyBinaryHint(name.value())));
-      hints.add(
-          Hint.of(
-              "if the package has an sdist, add it to the lock file"
-                  + (line.origin().file().endsWith(".toml")
-                      ? " (`pip lock` needs `--no-binary :all:`)"
-                      : "")));
+      // `pip lock` leaves out the sdist of a package that has a wheel.
+      if (line.origin().file().endsWith(".toml")) {
+        hints.add(
+            Hint.of("if the package has an sdist, lock it (`pip lock` needs `--no-binary :all:`)"));
+      }
       throw new AsamanException(
           Problem.NotFound.unlistedSdist(line.target().toString(), hints.toArray(Hint[]::new)));
     }
