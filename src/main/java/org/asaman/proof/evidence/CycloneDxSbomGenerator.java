@@ -333,10 +333,10 @@ public final class CycloneDxSbomGenerator {
   /// Adds to an SBOM component the result of comparing the package with its Git repository.
   private static void writeRepositoryCheck(
       ObjectNode component, GitRepositoryCheckResult checkResult) {
-    // Add the `vcs` reference and the commit only if they were verified, because other tools treat
-    // them as facts.
     GitComparisonResultSerializer.toProperties(checkResult)
         .forEach((name, value) -> addProperty(component, "asaman:repository:" + name, value));
+    // Add the `vcs` reference and the commit only if they were verified, because other tools treat
+    // them as facts.
     checkResult
         .source()
         .filter(_ -> checkResult.status() == GitRepositoryCheckResult.Status.VERIFIED)

@@ -68,11 +68,12 @@ public record SlsaProvenance(
 
   /// The result of comparing a published wheel with its rebuild, as recorded in an attestation.
   ///
-  /// @param result how closely the wheels match
+  /// @param result how closely the wheels match, counting `minorDifferences`, so that no reader of
+  ///   the attestation overestimates the match
   /// @param summary the differences in one line
   /// @param lenientResult the better result, if any, that ignoring `minorDifferences` would give
   /// @param hasDifferentInstructions true if the machine code differs but was proven to behave the
-  ///   same
+  ///   same, which is a weaker proof than equal instructions
   /// @param rulesVersion the version of asaman's verification rules, or 0 if unknown
   /// @param repositoryCheck the result of comparing the release with its Git repository
   public record PublishedWheelComparison(
@@ -156,8 +157,6 @@ public record SlsaProvenance(
       RebuiltWheelInfo rebuiltWheel,
       PublishedWheelComparison comparison,
       AttestationAuthor author) {
-    // The statement's subject is the rebuilt wheel, never the published wheel. So a tool that
-    // checks only the subject and the signature cannot mistake a failed comparison for approval.
     ArrayNode dependencies = JsonMapper.shared().createArrayNode();
     recipe
         .tools()
@@ -213,6 +212,8 @@ public record SlsaProvenance(
         .ifPresent(checkResult ->
             GitComparisonResultSerializer.toProperties(checkResult)
                 .forEach(byproduct.withObject("/annotations/repository")::put));
+    // The statement's subject is the rebuilt wheel, never the published wheel. So a tool that
+    // checks only the subject and the signature cannot mistake a failed comparison for approval.
     return new InTotoStatement(
         rebuiltWheel.filename(), rebuiltWheel.sha256(), PREDICATE_TYPE, predicate);
   }
@@ -375,12 +376,12 @@ public record SlsaProvenance(
   private static PublishedWheelComparison parseComparison(JsonNode byproducts)
       throws AttestationRejectedException {
     rejectUnless(byproducts.isArray() && byproducts.size() == 1, AttestationRejectionReason.RESULT);
-    // The minor differences and the repository check are not read back. Users check the Git
-    // repository themselves.
     JsonNode byproduct = byproducts.path(0);
     Optional<WheelMatchLevel> result = parseMatchLevel(stringAt(byproduct, "/annotations/result"));
     String sha256 = stringAt(byproduct, "/digest/sha256");
     rejectUnless(result.isPresent() && isSha256(sha256), AttestationRejectionReason.RESULT);
+    // The minor differences and the repository check are not read back. Users check the Git
+    // repository themselves.
     return new PublishedWheelComparison(
         stringAt(byproduct, "/name"),
         sha256,

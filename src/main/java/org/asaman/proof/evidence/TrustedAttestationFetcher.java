@@ -42,6 +42,8 @@ import org.asaman.proof.result.WheelMatchLevel;
 /// Downloads and validates attestations: signed build results from third-party builders that the
 /// user trusts.
 ///
+/// @param requiredMatchLevel the worst result that still counts as a builder's confirmation
+/// @param acceptsEquivalentMachineCode false to count the result `equivalent` as `compiled`
 /// @param strictness decides whether minor differences between wheels are tolerated
 /// @param attestationSink receives the bytes of valid attestations, so that they can be republished
 /// @param unreachableBuilders collects the names of builders to skip after a failed download

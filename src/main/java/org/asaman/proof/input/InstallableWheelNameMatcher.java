@@ -38,8 +38,8 @@ public final class InstallableWheelNameMatcher {
     if (!file.isWheel()) {
       return file.version(project);
     }
-    // Older pip also drops a version suffix such as `_py3.9`.
     List<String> parts = splitFileName(file.filename());
+    // Older pip also drops a version suffix such as `_py3.9`.
     return parts.size() > 2 && ProjectName.normalize(parts.getFirst()).equals(project.value())
         ? Version.tryParse(parts.get(1))
             .or(() ->

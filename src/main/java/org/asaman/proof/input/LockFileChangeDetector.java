@@ -20,7 +20,8 @@ import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 ///
 /// @param loosenedSettings the verification settings that have become less strict since the
 ///   baseline
-/// @param skippableDependencies the baseline's index dependencies that may be skipped if unchanged
+/// @param skippableDependencies the baseline's index dependencies that may be skipped if unchanged,
+///   because the same settings still apply to them
 /// @param baselineLines all of the baseline's requirements
 /// @param skippableUrlLines the baseline's Git and URL dependencies that may be skipped if
 ///   unchanged

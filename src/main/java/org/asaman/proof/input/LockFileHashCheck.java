@@ -52,11 +52,11 @@ record LockFileHashCheck(
         continue;
       }
       boolean isRenamed = indexFiles.stream().anyMatch(file -> file.hasAnyHash(lockedHashes));
-      // If the lock file names an unconfigured index, a different hash is no error, because
-      // `indexFiles` come from another index.
       boolean isReplaced =
           !sameNameFiles.isEmpty()
               && sameNameFiles.stream().noneMatch(file -> file.mayHaveAnyHash(lockedHashes));
+      // If the lock file names an unconfigured index, a different hash is no error, because
+      // `indexFiles` come from another index.
       if (isRenamed || (isReplaced && unconfiguredIndex.isEmpty())) {
         throw createHashMismatchError(dependency, lockedFile.hash(), Optional.of(name));
       }

@@ -144,6 +144,8 @@ public final class VerifyCommandArgumentParser {
     if (!hasWheels(directory)) {
       return projectFiles;
     }
+    // A directory of downloaded wheels often has a requirements file too, which does not make it a
+    // project.
     boolean isProject =
         isWorkingDirectory
             || Files.exists(directory.resolve("pyproject.toml"))

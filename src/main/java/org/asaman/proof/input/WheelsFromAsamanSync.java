@@ -33,7 +33,8 @@ public record WheelsFromAsamanSync(
   ///
   /// @param isNamedInSettings true if the user's settings list the package under `only-binary`;
   ///   false if only the generated lock file does
-  /// @param canRebuild false if the wheel is compiled for another CPU architecture
+  /// @param canRebuild false if the wheel is compiled for another CPU architecture than the
+  ///   builder's, in which case only its files are compared
   public record OnlyBinaryWheel(
       RequirementLine line,
       Path file,

@@ -31,7 +31,8 @@ public enum BuildDifferenceCause {
   /// The builds differ in a build requirement, such as the version of setuptools or of a Rust
   /// crate.
   BUILD_REQUIREMENT,
-  /// The builds used different sdists, or different build options such as `--config-settings`.
+  /// The builds used different sdists, build options such as `--config-settings`, or fixed
+  /// conditions such as `SOURCE_DATE_EPOCH`.
   SOURCE;
 
   /// Returns the name used in reports, such as `hash-seed`.

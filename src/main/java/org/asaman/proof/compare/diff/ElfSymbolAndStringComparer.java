@@ -41,6 +41,7 @@ public final class ElfSymbolAndStringComparer {
 
   private static final int NGRAM_CHARS = 4;
 
+  /// A longer word counts as data, even if it looks like the path of a source file.
   private static final int MAX_SOURCE_PATH_CHARS = 4096;
 
   /// Matches the names of sections that hold compiler and linker tables rather than the program's
@@ -366,8 +367,6 @@ public final class ElfSymbolAndStringComparer {
 
   private Set<String> readNeededLibraries() {
     ByteBuffer entries = readSection(".dynamic");
-    // Leave out the C and C++ runtime libraries, because they vary by system. For example, newer
-    // glibc versions merge `libpthread` into `libc`.
     Set<String> libraries = new TreeSet<>();
     while (entries.remaining() >= (is64Bit ? 16 : 8)) {
       long tag = is64Bit ? entries.getLong() : entries.getInt();
@@ -377,6 +376,8 @@ public final class ElfSymbolAndStringComparer {
         String library =
             BundledLibrary.originalName(readDynamicString((int) value))
                 .replaceFirst("(\\.so\\.\\d+)[.0-9a-z]+$", "$1");
+        // Leave out the C and C++ runtime libraries, because they vary by system. For example,
+        // newer glibc versions merge `libpthread` into `libc`.
         if (!C_RUNTIME_LIBRARY.matcher(library).matches()) {
           libraries.add(library);
         }

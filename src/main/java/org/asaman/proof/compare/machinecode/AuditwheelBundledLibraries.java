@@ -7,6 +7,8 @@ import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// The shared libraries that auditwheel copied into a wheel for an extension module to load.
+/// auditwheel runs patchelf to rename them in the module and to add their directory to its RPATH.
+/// The proof applies both changes to what it reads from the rebuilt module.
 ///
 /// @param searchPathEntry the libraries' directory as written in the module's RPATH, such as
 ///   `$ORIGIN/../demo.libs`

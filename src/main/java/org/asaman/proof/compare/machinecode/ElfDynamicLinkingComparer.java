@@ -280,7 +280,7 @@ final class ElfDynamicLinkingComparer {
     long lastByteOffset = Math.max(0, rebuiltEntry.size() - 1);
     Block function = addressMap.rebuiltBlocks.functions.get(rebuiltEntry.start());
     // For a function with changed instructions, the equivalence proof has already compared the
-    // unwind rules, so only the start address is checked.
+    // unwind rules, so the same start address shows that both entries cover the same code.
     boolean coversSameCode =
         (function != null && addressMap.rewrittenFunctionSizes.containsKey(function))
             ? Objects.equals(

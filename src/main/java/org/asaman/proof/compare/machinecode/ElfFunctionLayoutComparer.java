@@ -39,12 +39,12 @@ final class ElfFunctionLayoutComparer {
                       ElfMemoryImage.EXECUTE),
           LINKING,
           location);
-      // Adjacent functions must normally keep their distance, because assembly code can use that
-      // distance as a constant.
       boolean isRealigned =
           hasWideAlignment
               && block.start() % WIDE_ALIGNMENT_BYTES == 0
               && shift % WIDE_ALIGNMENT_BYTES == 0;
+      // Adjacent functions must normally keep their distance, because assembly code can use that
+      // distance as a constant.
       require(
           shift == previousShift
               || isRealigned

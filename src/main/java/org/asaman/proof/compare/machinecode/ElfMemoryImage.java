@@ -207,11 +207,11 @@ final class ElfMemoryImage {
 
   /// Reads the NUL-terminated string at a file offset.
   String readStringAtOffset(long fileOffset) {
-    // Limit the total length of all strings read, so that a file with many overlapping strings
-    // cannot exhaust memory.
     int length = 0;
     while (readAtOffset(fileOffset + length, 1) != 0) {
       length++;
+      // Limit the total length of all strings read, so that a file with many overlapping strings
+      // cannot exhaust memory.
       require(--remainingStringBytes > 0, UNSUPPORTED, "length of names");
     }
     return new String(fileBytes, (int) fileOffset, length, ISO_8859_1);

@@ -21,8 +21,8 @@ final class ElfPaddingValidator {
 
   private ElfPaddingValidator() {}
 
-  /// Returns the length in bytes of the NOP instruction at `address`, or 0 if there is none. Reads
-  /// no further than `end`.
+  /// Returns the length in bytes of the NOP instruction at `address`, or 0 if there is none with a
+  /// standard encoding. Reads no further than `end`.
   static int nopLengthAt(ElfMemoryImage image, long address, long end) {
     long position = address;
     while (position < end && position < address + 6 && image.readUnsigned(position, 1) == 0x66) {

@@ -88,7 +88,8 @@ final class ElfProcedureLinkageTable {
   }
 
   /// Returns the name of the symbol that the PLT stub at `address` calls, or null if there is no
-  /// valid stub.
+  /// valid stub. The first lookup also marks the stub's bytes as accounted for, so that they are
+  /// not reported as hidden code.
   @Nullable String resolveStub(long address) {
     return symbolsByStubAddress.computeIfAbsent(
         address,

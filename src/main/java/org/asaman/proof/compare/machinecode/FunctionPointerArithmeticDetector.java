@@ -28,7 +28,7 @@ final class FunctionPointerArithmeticDetector {
   private static final int MAX_STEPS = 2_000_000;
 
   /// The number of bytes to search at the start of an array when deciding whether it is an array of
-  /// function pointers.
+  /// function pointers. If it is, any index is assumed to yield a function pointer.
   private static final int ARRAY_SCAN_BYTES = 64;
 
   private static final Set<Integer> ADDITIVE_MNEMONICS =
@@ -171,7 +171,6 @@ final class FunctionPointerArithmeticDetector {
   /// Traces each function pointer through the code, and returns true if any pointer may be used in
   /// arithmetic or to read code as data.
   private boolean tracePointersForArithmetic() {
-    // To be safe, a search that exceeds MAX_STEPS counts as having found arithmetic.
     Set<TrackedPointer> visitedPointers = new HashSet<>();
     while (!pointersToTrace.isEmpty()) {
       TrackedPointer pointer = pointersToTrace.pop();
@@ -188,6 +187,7 @@ final class FunctionPointerArithmeticDetector {
                   pointer.instructionAddress,
                   block.end() - pointer.instructionAddress)
               .decode();
+      // To be safe, a search that exceeds MAX_STEPS counts as having found arithmetic.
       if (visitedPointers.size() > MAX_STEPS
           || computesWithPointer(instruction, pointer.location)) {
         return true;

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// Determines which registers each function of the rebuilt ELF file reads and writes, and which
 /// registers its callers rely on.
 ///
-/// The analysis is needed because compilers may depart from the standard calling convention for
-/// calls within one file. For example, a caller may keep a value in any register that its callee
-/// leaves unchanged.
+/// The analysis is needed because compilers and hand-written assembly may depart from the standard
+/// calling convention for calls within one file. For example, a caller may keep a value in any
+/// register that its callee leaves unchanged, or take a result from any register.
 final class X86RegisterUsageAnalyzer {
   private static final Pattern NO_RETURN_IMPORTS =
       Pattern.compile(
@@ -390,8 +390,6 @@ final class X86RegisterUsageAnalyzer {
     if (instruction.getMnemonic() == Mnemonic.VZEROUPPER) {
       return 0; // vzeroupper keeps the xmm registers, and older GCC versions rely on that.
     }
-    // Pushing a callee-saved register only saves its value, so the return statement below does not
-    // count it as a read.
     long mask =
         (wantReads ? instruction.getRflagsRead() & 63 : instruction.getRflagsModified()) == 0
             ? 0
@@ -404,6 +402,7 @@ final class X86RegisterUsageAnalyzer {
         mask |= 1L << X86RegisterBitmasks.bitIndexOf(usedRegister.getRegister());
       }
     }
+    // Pushing a callee-saved register only saves its value, so it does not count as a read.
     return wantReads
             && instruction.getMnemonic() == Mnemonic.PUSH
             && instruction.getOp0Kind() == OpKind.REGISTER

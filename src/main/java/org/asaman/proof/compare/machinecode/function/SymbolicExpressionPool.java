@@ -91,7 +91,8 @@ final class SymbolicExpressionPool {
   }
 
   /// Returns the ID of the expression that keeps the lowest `widthBytes` bytes of `term` and sets
-  /// the higher bytes to zero.
+  /// the higher bytes to zero. The result is unsigned, so widening it again needs no new
+  /// expression.
   int truncate(int term, int widthBytes) {
     if (widthBytes >= Long.BYTES) {
       return term;

@@ -41,7 +41,7 @@ public interface X86Function {
 
   /// Returns the stack unwinding information for the instruction that contains `address`.
   ///
-  /// @param isCall true if the instruction is a call, in which case the result includes its
-  ///   exception handler
+  /// @param isCall true if `address` is the last byte of a call, in which case the result includes
+  ///   its exception handler
   UnwindInfo unwindInfoAt(long address, boolean isCall);
 }

@@ -100,9 +100,8 @@ final class X86InstructionInterpreter {
     // Ignore the auxiliary carry flag (AF), because no supported instruction reads it.
     state.undefinedFlags |= instruction.getRflagsUndefined() & ~RflagsBits.AF;
     if (state.get(X86RegisterBitmasks.RSP) != stackPointer) {
-      var _ =
-          // A signal handler may overwrite memory below rsp.
-          recordSideEffect("stack", List.of(state.get(X86RegisterBitmasks.RSP)));
+      // A signal handler may overwrite memory below rsp.
+      var _ = recordSideEffect("stack", List.of(state.get(X86RegisterBitmasks.RSP)));
     }
   }
 

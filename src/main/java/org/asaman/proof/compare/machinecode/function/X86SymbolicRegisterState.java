@@ -14,7 +14,7 @@ final class X86SymbolicRegisterState {
   private static final int FIRST_VECTOR_SLOT = 2 * X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
   /// The index in the [#slots] array that identifies the last instruction to set the CPU flags,
-  /// such as `cmp`.
+  /// such as `cmp`. The next three slots hold its two operands and the earlier flags that it kept.
   private static final int FLAG_SETTER_SLOT =
       FIRST_VECTOR_SLOT + X86RegisterBitmasks.GENERAL_REGISTER_COUNT;
 
