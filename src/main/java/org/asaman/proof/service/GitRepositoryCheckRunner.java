@@ -93,7 +93,7 @@ final class GitRepositoryCheckRunner {
             : session.rebuilders();
   }
 
-  /// Compares the wheel's release with its Git commit.
+  /// Compares the wheel's sdist with its Git commit, or the wheel itself if there is no sdist.
   ///
   /// @param sdistCheckResult the result of verifying the wheel against its sdist, which supplies
   ///   the settings for building the commit

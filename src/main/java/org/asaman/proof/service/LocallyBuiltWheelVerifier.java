@@ -51,6 +51,7 @@ import org.asaman.proof.stress.WheelReproducibilityResult;
 import org.asaman.proof.stress.WheelReproducibilityVerifier;
 
 /// Verifies wheels that asaman built, by rebuilding them from the user's lock file and settings.
+/// Each wheel's build record must agree with those files.
 ///
 /// @param syncedWheels the wheels from `asaman sync`, each with its rebuild result if one already
 ///   exists

@@ -99,8 +99,8 @@ final class PublishedWheelVerificationRunner {
                 .mapToInt(venv -> venv.releasesFromIndex().size())
                 .sum();
     listener.onEvent(new ProgressEvent.WorkPlanned(releaseCount));
-    // Restrict index pages to the releases being verified. Skip this with `--repository`, which
-    // also needs earlier releases.
+    // With `--quick`, restrict index pages to the releases being verified. Skip this with
+    // `--repository`, which also needs earlier releases.
     if (options.isQuickCheck() && pipeline.repositoryCheckRunner().isEmpty()) {
       fetcher
           .index()

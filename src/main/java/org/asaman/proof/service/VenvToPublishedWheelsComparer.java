@@ -104,7 +104,8 @@ record VenvToPublishedWheelsComparer(
   /// Compares the installed files with their wheels, and returns `wheelResults` with a failure for
   /// each modified package.
   ///
-  /// @param seedWheels the wheels of preinstalled packages, such as pip
+  /// @param seedWheels the wheels of preinstalled packages, such as pip, which get a result only if
+  ///   they were modified
   /// @param onSkipped receives each package or file that the report should list as skipped
   List<WheelVerificationResult> verifyInstalledFiles(
       List<WheelVerificationResult> wheelResults,

@@ -38,7 +38,6 @@ public record VerificationAttestationWriter(
 
   private void writeAttestation(
       WheelVerificationResult wheelResult, AttestationDirectory attestationDirectory) {
-    // A downloaded wheel gets no attestation if it differs from the index's copy.
     Optional<TrustedBuilderResults> builderResults = wheelResult.builderResults();
     DistributionFileId artifact = wheelResult.artifact();
     WheelVerificationResult strictResult = VerificationStrictness.NOTES_FAIL.apply(wheelResult);
@@ -46,6 +45,7 @@ public record VerificationAttestationWriter(
     Optional<WheelWithBuildRecord> locallyBuiltWheel = findLocallyBuiltWheel(wheelResult);
     builderResults.ifPresent(
         builderVotes -> copyBuilderAttestations(builderVotes, attestationDirectory));
+    // A downloaded wheel gets no attestation if it differs from the index's copy.
     if (rebuildSummary.rebuiltWheel().isPresent()
         && wheelResult.publication().status() == WheelPublicationInfo.Status.PUBLISHED) {
       attestationDirectory.recordRebuild(

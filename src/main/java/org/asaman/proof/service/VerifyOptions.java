@@ -17,7 +17,7 @@ import org.asaman.proof.result.policy.VerificationPolicy;
 /// @param checksMachineCode true to verify native binaries by rebuilding with the publisher's
 ///   compiler
 /// @param hasExplicitRequireOption true if the user specified how closely a rebuild must match,
-///   with `--require` or in the settings
+///   with `--require` or in the settings, even if the value is the default
 /// @param maxBuildAttempts the maximum number of build configurations to try per wheel
 public record VerifyOptions(
     String asamanVersion,

@@ -280,8 +280,8 @@ record WheelVerificationPipeline(
   /// if no wheel can be built from the commit either.
   private WheelVerificationResult retryBuildFromCommit(
       WheelToVerify wheel, WheelVerificationResult failedResult) throws InterruptedException {
-    // There is no retry if trusted builders must agree on the result.
     Optional<SourcePackage> commit = repositoryCheckRunner.orElseThrow().findCommitSource(wheel);
+    // There is no retry if trusted builders must agree on the result.
     if (commit.isEmpty() || failedResult.builderResults().isPresent()) {
       return failedResult;
     }

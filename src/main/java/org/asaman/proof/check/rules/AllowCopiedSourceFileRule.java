@@ -13,7 +13,8 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Accepts an unexpected file in a wheel if a build script, such as `setup.py`, could have copied
-/// the file from the project's source.
+/// the file from the project's source. The copy must be in the project's own packages, scripts or
+/// data directories, and must not replace or shadow another file.
 final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
   private static final Pattern PACKAGING_FILE_PATTERN =
       Pattern.compile("(?i)-info/|^(\\.|(build|dist)/)|(^|/)(PKG-INFO|setup\\.(py|cfg))$");

@@ -78,7 +78,8 @@ final class AllowDelvewheelPatchRule implements HarmlessDifferenceRule {
   }
 
   /// Returns true if a wheel's module differs from its source only by the DLL-loading code that
-  /// delvewheel inserts.
+  /// delvewheel inserts. That code must be a known patch that loads from the project's own `.libs`
+  /// directory.
   static boolean isSourceWithKnownPatch(
       byte[] moduleContent, byte[] sourceContent, ProjectName projectName) {
     String moduleText = FileContentClassifier.decodeLatin1WithLf(moduleContent);

@@ -67,12 +67,14 @@ final class AllowGeneratedMetadataRules {
         || (!directory.isEmpty() && !recordedPath.endsWith("/..") && wheel.hasDirectory(directory));
   }
 
-  /// Returns true if `path` is a `WHEEL` file that has only standard fields and does not change
-  /// where files are installed.
+  /// Returns true if `path` is a `WHEEL` file that has only standard fields and does not split the
+  /// modules differently between `purelib` and `platlib`.
   static boolean isStandardWheelMetadata(PublishedAndExpectedFileTrees trees, String path) {
     if (!toMetadataFileName(trees, path).equals("WHEEL")) {
       return false;
     }
+    // `Root-Is-Purelib` may differ if all modules move together, that is, if the wheel has no files
+    // under `.data/purelib` or `.data/platlib`.
     boolean mustCompareRootIsPurelib =
         trees.comparisonKind == FileTreeComparisonKind.REBUILD
             && trees.published instanceof FileTreeWithRenamedPaths(FileTree wheel, _)

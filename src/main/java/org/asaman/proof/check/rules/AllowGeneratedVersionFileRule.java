@@ -77,6 +77,8 @@ final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRule {
       return true;
     }
     String fileName = ArchiveMemberPaths.fileName(path);
+    // Only a Python or plain text file may hold the version. Plain text must not contain `#`, which
+    // starts a comment only in Python.
     if (!fileName.matches("[^.]+(\\.(py|txt))?")
         || FileExecutionRisk.runsAtPythonStartup(fileName)
         || !trees.publishedContentMatches(

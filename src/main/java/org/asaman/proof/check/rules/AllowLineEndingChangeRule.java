@@ -56,14 +56,14 @@ final class AllowLineEndingChangeRule implements HarmlessDifferenceRule {
                 !FileContentClassifier.decodeLatin1(content).replace("\r\n", "").contains("\n"))) {
       return true;
     }
-    // CRLF changes how a shell script runs: a backslash no longer continues a line, and `exit`
-    // followed by CR is an unknown command.
     boolean isWindowsWheel =
         trees
             .wheelName
             .filter(wheelName ->
                 wheelName.tags().stream().allMatch(tag -> tag.platform().startsWith("win")))
             .isPresent();
+    // CRLF changes how a shell script runs: a backslash no longer continues a line, and `exit`
+    // followed by CR is an unknown command.
     return trees.publishedContentMatches(
         path,
         content -> {

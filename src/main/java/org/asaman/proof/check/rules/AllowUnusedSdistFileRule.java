@@ -10,8 +10,8 @@ import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.result.FileExecutionRisk;
 
-/// Accepts an uncommitted sdist file that affects neither the build nor the installed package, such
-/// as a leftover file in `docs/`.
+/// Accepts an added or changed sdist file that affects neither the build nor the installed package,
+/// such as a leftover file in `docs/`.
 final class AllowUnusedSdistFileRule implements HarmlessDifferenceRule {
   private static final Pattern DEV_TOOL_DIRECTORY_PATTERN =
       Pattern.compile("\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");

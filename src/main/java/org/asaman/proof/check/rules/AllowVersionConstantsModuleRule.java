@@ -95,7 +95,8 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
   }
 
   /// Returns true if the published copy of a module such as `_version.py` can safely replace the
-  /// original. Only build information, such as the version or commit hash, may change.
+  /// original. Only build information, such as the version or commit hash, may change. No name that
+  /// another module imports may be removed.
   private static boolean isAllowedReplacement(
       PublishedAndExpectedFileTrees trees,
       String path,

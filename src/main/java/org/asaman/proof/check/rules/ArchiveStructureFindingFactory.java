@@ -61,7 +61,7 @@ public final class ArchiveStructureFindingFactory {
   }
 
   /// Returns a finding for each pair of files in the wheel that would be installed to the same
-  /// path.
+  /// path, most severe first. The finding is informational if both files have the same bytes.
   public static List<VerificationFinding> findInstallPathCollisions(WheelFileTree wheel) {
     return WheelInstallPathCollision.findAll(wheel).stream()
         .map(collision -> createCollisionFinding(wheel, collision))

@@ -30,7 +30,8 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 
 /// The two sides of a comparison: the files of a published wheel or sdist, and the files expected
-/// from its source. Corresponding files have the same path on both sides.
+/// from its source. Corresponding files have the same path on both sides. A wheel's files are at
+/// their install paths, as in [WheelFileTree#toInstalledLayout].
 public final class PublishedAndExpectedFileTrees {
   private static final int MAX_FILES_PER_MODULE = 8;
   private static final int MAX_SAME_CONTENT_MATCHES = 50;
@@ -251,8 +252,6 @@ public final class PublishedAndExpectedFileTrees {
   /// content at `path`.
   public VerificationFinding attachFingerprint(
       VerificationFinding finding, FileTree publishedArchive, String path) {
-    // `verify --accept` saves the fingerprint, so that a reviewed file is reported again if it
-    // changes.
     FileTree sourceFiles = project().files();
     // Hash the rebuilt file, or the module that the published file shadows. A user's acceptance of
     // the finding then expires when that build output changes.

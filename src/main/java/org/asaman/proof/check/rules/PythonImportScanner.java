@@ -52,7 +52,8 @@ final class PythonImportScanner {
 
   /// Returns true if any Python file may import `moduleName` or one of its members.
   ///
-  /// @param searchTerm a substring of `moduleName`, used to skip unrelated files quickly
+  /// @param searchTerm a substring of `moduleName`, used to skip unrelated files quickly; empty to
+  ///   scan every file
   /// @param isIgnoredPath selects files whose imports do not count
   boolean mayImport(String moduleName, String searchTerm, Predicate<String> isIgnoredPath) {
     return mayImport(moduleName, new Search(searchTerm, /* skipsTests= */ false), isIgnoredPath);
@@ -153,8 +154,6 @@ final class PythonImportScanner {
     StringBuilder dottedName = new StringBuilder();
     String fromPrefix = "";
     boolean isInImportList = false;
-    // An attribute access counts as an import too: for the search term `a`, the expression `a.c`
-    // yields `a.c`.
     for (int i = 0; i + 1 < tokens.size(); i++) {
       PythonToken token = tokens.get(i);
       boolean isEndOfStatement = token.kind() == PythonToken.Kind.NEWLINE || token.is(";");
@@ -174,6 +173,8 @@ final class PythonImportScanner {
       } else if (token.kind() == PythonToken.Kind.NAME || token.is(".") || token.is("*")) {
         dottedName.append(token.text());
       }
+      // An attribute access counts as an import too: for the search term `a`, the expression `a.c`
+      // yields `a.c`.
       if (i + 2 < tokens.size()
           && (token.is(searchTerm)
               ? tokens.get(i + 1).is(".")

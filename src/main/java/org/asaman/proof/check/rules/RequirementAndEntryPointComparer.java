@@ -51,13 +51,13 @@ final class RequirementAndEntryPointComparer {
   /// Returns a hash of the requirements or entry points that a published metadata file wrongly adds
   /// or omits, if any.
   static Optional<String> hashMismatch(PublishedAndExpectedFileTrees trees, String path) {
-    // Return no hash for a file that installers may parse in different ways.
     Optional<byte[]> content =
         AllowGeneratedMetadataRules.toMetadataFileName(trees, path).isEmpty()
             ? Optional.empty()
             : trees.published.readMetadataFile(path);
     // Hash only the mismatch, so that a user who has accepted it need not review it again in later
     // releases.
+    // Return no hash for a file that installers may parse in different ways.
     return content
         .flatMap(bytes ->
             path.endsWith("/entry_points.txt")

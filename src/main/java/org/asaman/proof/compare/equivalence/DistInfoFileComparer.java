@@ -22,6 +22,7 @@ record DistInfoFileComparer(
     String distInfoDirectory, WheelFileTree published, WheelFileTree rebuilt) {
 
   /// Matches a descriptive `METADATA` field, such as `Summary`, which does not affect installation.
+  /// Only `License` and `Description` may span several lines.
   private static final Pattern DESCRIPTIVE_FIELD_PATTERN =
       Pattern.compile(
           "(?i:Metadata-Version|Summary|Description(-Content-Type)?|Keywords|Classifier|Platform|Dynamic|"

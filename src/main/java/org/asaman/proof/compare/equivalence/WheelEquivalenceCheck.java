@@ -11,7 +11,9 @@ import org.asaman.formats.archive.ZipTimestampCopier;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
-/// Checks whether two wheels install the same files and directories.
+/// Checks whether two wheels install the same files and directories, with the same bytes and
+/// executable bits. Only the archive format and the files that [DistInfoFileComparer] allows may
+/// differ.
 ///
 /// This check assumes that each file in a wheel installs to a different path. Callers must confirm
 /// that with [WheelInstallPathCollision#findAll].
