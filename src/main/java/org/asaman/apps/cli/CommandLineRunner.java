@@ -193,7 +193,7 @@ public final class CommandLineRunner implements LegacyCommandForwarder {
                 (argument.startsWith("--output=")
                         && !(programCommand instanceof BuildCommand build && !build.release))
                     // Ignore the `locked` setting for `asaman sync`, whose job is to update the
-                    // lock file.
+                    // build lock.
                     || (argument.equals("--locked") && programCommand instanceof SyncCommand)
                     // The `exclude-newer` setting is for the project's builds, not for verifying
                     // published wheels.

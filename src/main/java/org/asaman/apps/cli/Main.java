@@ -42,11 +42,9 @@ public final class Main {
     }
   }
 
-  /// Decodes the command-line arguments, which asaman's Windows launcher URL-encodes to preserve
-  /// non-ASCII characters.
+  /// Decodes the command-line arguments. The Windows launcher URL-encodes them, because Java would
+  /// lose characters outside the system code page.
   private static String[] decodeArguments(String[] rawArguments) {
-    // The Windows launcher URL-encodes arguments, because Java would lose characters outside the
-    // system code page.
     return Boolean.getBoolean("asaman.escaped")
         ? Stream.of(rawArguments)
             .map(argument -> URLDecoder.decode(argument, UTF_8))

@@ -14,7 +14,8 @@ import org.asaman.formats.requirements.LineLocation;
 /// Chooses the file and line at which GitHub code scanning shows a SARIF result.
 ///
 /// @param root the repository root, or the working directory if there is no repository
-/// @param fallbackLocation the location for results that have no file in the repository
+/// @param fallbackLocation the location for results that have no file in the repository. GitHub
+///   rejects the whole report if a result names no file
 record SarifLocationResolver(Path root, FileLocation fallbackLocation) {
   private static final List<String> PROJECT_FILES =
       List.of("pyproject.toml", "asaman.toml", "requirements.txt", "setup.py", "README.md");

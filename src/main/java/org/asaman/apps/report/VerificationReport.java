@@ -25,7 +25,8 @@ import org.asaman.proof.result.policy.WheelVerificationVerdict;
 ///
 /// @param summaryHints the hints to print below the summary
 /// @param settingsFile the project's settings file, such as `pyproject.toml`
-/// @param failures the failing wheels, most severe first
+/// @param failures the failing wheels and repository comparisons, most severe first. Differences
+///   come before what could not be checked
 /// @param repositoryComparisons the results of comparing releases with their git repositories, most
 ///   severe first
 public record VerificationReport(

@@ -15,11 +15,12 @@ import org.asaman.proof.result.policy.PolicyDecisionStatus;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
-/// The wheel counts of a verification run.
+/// The wheel counts of a verification run. A missing sdist, a release without a wheel and the stray
+/// files of a virtual environment do not count as wheels.
 ///
 /// @param screened the number of wheels checked without a rebuild, as with `verify --quick`
 /// @param results the number of wheels with each result, such as `match`
-/// @param byRelease the number of checked wheels and sdists for each release, such as `six 1.16.0`
+/// @param byRelease the number of results of any kind for each release, such as `six 1.16.0`
 public record VerificationResultCounts(
     long wheels,
     long failing,

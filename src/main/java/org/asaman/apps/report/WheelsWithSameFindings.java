@@ -65,7 +65,8 @@ public record WheelsWithSameFindings(
         .map(WheelsWithSameFindings::of);
   }
 
-  /// Merges the groups that have the same release and verification result.
+  /// Merges the groups that have the same release and verification result, even if their findings
+  /// differ. A finding that would print like an earlier one is dropped.
   static List<WheelsWithSameFindings> mergeByRelease(List<WheelsWithSameFindings> groups) {
     // Repository comparisons and entries that need their own summary line stay separate.
     return groupBy(

@@ -258,7 +258,7 @@ public final class PackageIndexServer implements AutoCloseable {
   }
 
   /// Handles the request, then closes the connection if the client sent `Connection: close` or used
-  /// HEAD. The Helidon web server mishandles both cases.
+  /// HEAD.
   private static void closeConnectionIfNeeded(
       FilterChain chain, RoutingRequest request, RoutingResponse response) {
     // Work around two bugs in Helidon 4.5.0: it sends a body in reply to HEAD, and it acknowledges

@@ -155,8 +155,7 @@ final class ServerPackageCatalog {
     return new CachedListing(project.map(this::buildListing), now, now);
   }
 
-  /// Returns a copy of an upstream project page that is safe to pass on to installers. For example,
-  /// it drops file names that contain `%`, which installers decode inconsistently.
+  /// Returns a copy of an upstream project page that is safe to pass on to installers.
   private IndexProjectPage sanitizePage(IndexProjectPage upstreamPage) {
     // Drop files with `%` in their name, because clients decode such names differently. Unless the
     // policy is WARN, also drop the PEP 658 metadata hashes, so that installers read the metadata
@@ -201,7 +200,7 @@ final class ServerPackageCatalog {
   }
 
   /// Returns a copy of an upstream project page that also lists the wheels that this server built
-  /// from sdists.
+  /// from sdists. Such a wheel is listed only while the upstream index has no file of that name.
   private IndexProjectPage withLocallyBuiltWheels(IndexProjectPage upstreamPage) {
     List<DistributionFile> allFiles = new ArrayList<>(upstreamPage.files());
     for (WheelVerificationDatabase.LocallyBuiltWheel wheel :

@@ -26,8 +26,7 @@ record VerificationHistoryStore(
     Map<String, Integer> parameters = Map.of("rules", currentRulesVersion);
     database.runInTransaction(() -> {
       // Clear outdated repository results, so that a server started with `--repository` checks
-      // these wheels again. Then archive, requeue and clear the wheel results. A byte-for-byte
-      // match is not cleared, because it holds under any version of the rules.
+      // these wheels again.
       database.update(
           "update wheel set repository = '' where rules < :rules and repository like '%\"result\":\"verified\"%'",
           parameters);
@@ -41,6 +40,7 @@ record VerificationHistoryStore(
               + WHERE_OUTDATED_SQL
               + " and state = 'done'",
           parameters);
+      // A byte-for-byte match is not cleared, because it holds under any version of the rules.
       database.update(
           "update wheel set result = '', summary = '', report = ''"
               + WHERE_OUTDATED_SQL

@@ -60,9 +60,10 @@ public final class AcceptedFindingsStore {
 
   /// Creates the policies that decide which wheels pass verification. An accepted finding applies
   /// only to the project that accepted it.
+  ///
+  /// @param targets must already hold the packages of each lock or requirements file, if the
+  ///   policies are to evaluate results
   MultiProjectVerificationPolicy createProjectPolicies(VerifyTargets targets) {
-    // The policy can evaluate results only if `targets` already holds the packages listed in each
-    // lock or requirements file.
     return new MultiProjectVerificationPolicy(
         policy,
         projects.stream()

@@ -30,8 +30,8 @@ public final class BuildInputOptions {
   private static final Pattern SDIST_NAME_PATTERN =
       Pattern.compile(".*\\.(tar\\.gz|tgz|tar\\.bz2|tar\\.xz|zip)");
 
-  /// The name of the running command, such as `asaman bundle`, if that command requires a lock
-  /// file.
+  /// The name of the running command, such as `asaman bundle`, if that command requires a build
+  /// lock.
   Optional<String> commandRequiringLock = Optional.empty();
 
   final List<Path> projectDirectories = new ArrayList<>();
@@ -97,8 +97,8 @@ public final class BuildInputOptions {
 
   @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
 
-  /// Returns the argument that makes a lock file mandatory, such as `--locked`, for use in error
-  /// messages. Returns empty if a lock file is optional.
+  /// Returns the argument that makes a build lock mandatory, such as `--locked`, for use in error
+  /// messages. Returns empty if a build lock is optional.
   Optional<String> findArgumentRequiringLock() {
     return commandRequiringLock
         .or(() -> locked ? Optional.of("--locked") : Optional.empty())
@@ -159,7 +159,8 @@ public final class BuildInputOptions {
         .anyMatch(file -> Files.isRegularFile(directory.resolve(file)));
   }
 
-  /// Classifies each positional argument as a requirements file, sdist or directory.
+  /// Classifies each positional argument as a requirements file, sdist or directory, and checks
+  /// that the options allow building it.
   ///
   /// @param defaultToCurrentProject what to build if there are no arguments: true for the current
   ///   project, false for its dependencies

@@ -16,8 +16,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Implements `asaman bundle`, which packs a lock file's sdists and build dependencies into one
-/// archive for offline builds.
+/// Implements `asaman bundle`, which packs everything that a locked build needs into one archive
+/// for offline builds.
 @Command(
     name = "bundle",
     customSynopsis = "asaman bundle [FILE] [-o BUNDLE] [OPTIONS]",

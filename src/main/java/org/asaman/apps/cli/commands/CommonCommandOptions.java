@@ -263,7 +263,7 @@ public final class CommonCommandOptions {
     return createRequest(inputOptions, WheelRepairSettings.NONE, servers);
   }
 
-  /// Creates a build request that uses the default output directory, `./wheels`.
+  /// Creates a build request for a command that writes no wheels to an output directory.
   public BuildRequest createRequest(
       BuildInputOptions inputOptions, WheelRepairSettings repair, RemoteServerOptions servers) {
     return createRequest(

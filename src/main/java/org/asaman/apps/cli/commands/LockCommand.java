@@ -32,8 +32,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Implements `asaman lock`, which pins the sdists and build dependencies of a requirements file or
-/// project in a `.build.toml` file.
+/// Implements `asaman lock`, which pins every build input of a requirements file or project, such
+/// as sdists and build dependencies, in a `.build.toml` file.
 @Command(
     name = "lock",
     customSynopsis = "asaman lock [FILE | DIR] [OPTIONS]",

@@ -225,7 +225,8 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
         + "/";
   }
 
-  /// Returns how many verification or build jobs the server may run at once.
+  /// Returns how many verification or build jobs the server may run at once. A remote execution
+  /// server can take more jobs than this machine.
   private int maxConcurrentJobs() {
     return options.remoteOptions.serverUrls.isEmpty()
         ? options.commonOptions.jobs

@@ -27,8 +27,8 @@ final class PackageSelectionOptions {
               + " Limit this with NAME:PLATFORM or NAME:PYTHON. May be repeated.")
   List<String> onlyBinary = List.of();
 
-  /// The dependency groups, extras and `only-binary` packages from the project's settings, or empty
-  /// if the settings have not been read yet.
+  /// The dependency groups, extras and `only-binary` packages that the project has saved, including
+  /// those chosen with `asaman lock`. Only `asaman sync` and `asaman sbom` set this field.
   Optional<DependencySelectionOptions> selectionFromSettings = Optional.empty();
 
   /// Returns the dependency groups, extras and `only-binary` packages to use, by merging the

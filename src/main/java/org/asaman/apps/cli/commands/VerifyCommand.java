@@ -245,9 +245,8 @@ public class VerifyCommand extends AbstractCliCommand {
   }
 
   /// Returns the positional arguments, except for the output directories of `asaman sync`, which
-  /// are verified separately.
+  /// `ProjectVerifier` checks.
   private List<String> listTargetsExceptSyncOutputs() {
-    // `ProjectVerifier` checks the excluded directories.
     return targets.stream()
         .filter(target ->
             outputDirectoriesByTarget.get().getOrDefault(target, List.of()).stream()

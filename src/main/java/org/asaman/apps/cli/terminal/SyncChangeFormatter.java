@@ -46,7 +46,7 @@ public final class SyncChangeFormatter {
   /// .venv`.
   public static List<String> formatChanges(
       List<SyncChange> changes, boolean listNewlyLockedPackages) {
-    // List each release only once, even if it changed in both the lock file and the virtual
+    // List each release only once, even if it changed in both the build lock and the virtual
     // environment.
     Set<Release> alreadyListedReleases = new HashSet<>();
     Set<Release> releasesRemovedFromLock =
