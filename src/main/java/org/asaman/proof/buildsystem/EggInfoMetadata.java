@@ -17,7 +17,8 @@ import org.asaman.proof.compare.filetree.FileTree;
 /// The package metadata stored in an sdist's `PKG-INFO` and `.egg-info` files.
 ///
 /// The uploader can forge these files. They are therefore only a fallback for values that cannot be
-/// read from the build settings, such as requirements that `setup.py` computes.
+/// read from the build settings, such as requirements that `setup.py` computes. The comparison with
+/// the commit checks those values.
 public record EggInfoMetadata(
     PackageMetadataHeaders pkgInfo,
     List<DeclaredRequirement> requirements,

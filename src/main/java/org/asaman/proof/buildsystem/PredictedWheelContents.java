@@ -65,6 +65,8 @@ public final class PredictedWheelContents {
   }
 
   /// Records that the build copies the file at `sourcePath` into the wheel at `installedPath`.
+  /// Replaces an earlier file at that path only if the new `presence` is `ALWAYS` or is stricter
+  /// than the earlier one.
   ///
   /// @param presence whether the file is required or optional in the wheel
   void addFile(String installedPath, String sourcePath, ExpectedPresence presence) {
@@ -100,8 +102,8 @@ public final class PredictedWheelContents {
             file -> installedAndSourcePathFilter.test(file.getKey(), file.getValue().sourcePath()));
   }
 
-  /// Records that the wheel may contain more files than predicted, for example because a custom
-  /// build script runs.
+  /// Records that the wheel's file list may differ from the prediction, for example because a
+  /// custom build script runs.
   void markIncomplete() {
     isIncomplete = true;
   }
@@ -159,8 +161,8 @@ public final class PredictedWheelContents {
     return new FileTreeWithRenamedPaths(sourceTree, sourceByInstalledPath);
   }
 
-  /// Returns true if the wheel may contain more files than predicted, for example because a custom
-  /// build script runs.
+  /// Returns true if the wheel's file list may differ from the prediction, for example because a
+  /// custom build script runs.
   public boolean isIncomplete() {
     return isIncomplete;
   }

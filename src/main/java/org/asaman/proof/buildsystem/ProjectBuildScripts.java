@@ -65,7 +65,7 @@ public final class ProjectBuildScripts {
   }
 
   /// Returns the name of a build hook (a script such as `hatch_build.py`, or a plugin) that may
-  /// write files.
+  /// write files. The name is only a hint for the user, and must not be used to allow a file.
   public Optional<String> findFileWritingHook() {
     return Stream.concat(
             entryScripts.stream()

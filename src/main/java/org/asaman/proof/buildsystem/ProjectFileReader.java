@@ -117,7 +117,8 @@ final class ProjectFileReader {
 
   /// Returns the files and directories that match a glob.
   ///
-  /// @param includeHidden true if wildcards should also match names that start with a dot
+  /// @param includeHidden true if wildcards should also match names that start with a dot, as in
+  ///   Python's `pathlib` but not in its `glob` module
   Set<String> glob(String pattern, boolean includeHidden) {
     Set<String> matches = new TreeSet<>(Set.of(""));
     for (String segment : ArchiveMemberPaths.normalize(pattern).split("/")) {

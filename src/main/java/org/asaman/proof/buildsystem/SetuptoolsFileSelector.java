@@ -280,7 +280,8 @@ final class SetuptoolsFileSelector {
                 && PathGlobMatcher.fnmatch(sourceDirectory + pattern.getKey(), path, projectFiles));
   }
 
-  /// Predicts the data files that setuptools' `include_package_data` option adds to the wheel.
+  /// Predicts the data files that setuptools' `include_package_data` option adds to the wheel. Each
+  /// file in the sdist's file list goes to the nearest enclosing package.
   private void addManifestData(Set<String> alreadySelectedFiles) {
     Optional<Boolean> includePackageData = options.get("include_package_data").evaluateAsBoolean();
     if (!includePackageData.orElse(true)) {

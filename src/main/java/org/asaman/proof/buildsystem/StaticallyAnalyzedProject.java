@@ -234,7 +234,7 @@ public record StaticallyAnalyzedProject(
   }
 
   /// Returns true if the build settings explicitly declare the same project name as the published
-  /// release.
+  /// release. Returns false if the name is known only at build time.
   public boolean declaresReleaseName() {
     return metadata.name().filter(release::hasName).isPresent();
   }

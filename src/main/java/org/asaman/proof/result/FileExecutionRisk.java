@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 /// How dangerous a tampered file would be, judged by when the file can run. The constants are
 /// ordered from most to least dangerous.
 public enum FileExecutionRisk {
-  /// The highest risk, for example a `.pth` file, which Python runs at every startup.
+  /// The highest risk, for example a `.pth` file, which Python runs at every startup. A changed
+  /// requirement or entry point has the same risk.
   STARTUP,
   /// A Python module, native library or script.
   CODE,

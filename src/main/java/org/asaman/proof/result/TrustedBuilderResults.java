@@ -100,7 +100,8 @@ public record TrustedBuilderResults(
     return text.toString();
   }
 
-  /// Groups the remote builders that did not confirm the wheel by their reason.
+  /// Groups the remote builders that did not confirm the wheel by their reason. Builders that
+  /// reported nothing are left out.
   ///
   /// @return a map from each reason to builder names, such as `alice, bob`
   public SortedMap<String, String> groupDisagreeingBuildersByReason() {

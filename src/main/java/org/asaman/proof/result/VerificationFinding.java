@@ -62,7 +62,8 @@ public record VerificationFinding(
         Optional.empty());
   }
 
-  /// Creates a finding for a file that exists only in the published archive.
+  /// Creates a finding for a file of the published archive that was not compared with a reference
+  /// file.
   public static VerificationFinding of(FindingType type, String path) {
     return new VerificationFinding(type, path, true, false, List.of());
   }

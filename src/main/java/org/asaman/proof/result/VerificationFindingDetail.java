@@ -9,7 +9,7 @@ public sealed interface VerificationFindingDetail {
   record AddedLine(String text) implements VerificationFindingDetail {}
 
   /// The path of a second file that a finding's message mentions, such as the sdist file that a
-  /// wheel file was copied from.
+  /// wheel file was copied or generated from, or another file that is installed at the same path.
   record RelatedFilePath(String text) implements VerificationFindingDetail {}
 
   /// A requirement, entry point or setting that differs between the published package and its

@@ -42,7 +42,7 @@ public final class RequirementSetComparer {
   /// Creates a comparer for a project's requirements.
   ///
   /// @param requiresPython the project's supported Python versions; environment markers are
-  ///   compared only for these versions
+  ///   compared only for these versions, because a backend may drop a marker that is always true
   public RequirementSetComparer(
       Collection<DeclaredRequirement> requirements,
       ProjectName projectName,

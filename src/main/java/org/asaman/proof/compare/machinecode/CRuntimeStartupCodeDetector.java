@@ -12,7 +12,7 @@ import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
 
 /// Recognizes the standard startup and shutdown routines, such as `_init`, that glibc and GCC add
 /// to a shared library. These routines vary between toolchain versions, so all known variants of a
-/// routine count as equivalent.
+/// routine count as equivalent. An unknown variant is compared like any other function.
 final class CRuntimeStartupCodeDetector {
   enum StartupRole {
     INIT,

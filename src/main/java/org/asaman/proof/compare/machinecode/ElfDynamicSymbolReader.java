@@ -27,7 +27,7 @@ final class ElfDynamicSymbolReader {
       boolean isInHashTable) {
     /// Returns true if calling `dlsym` with this symbol's name would find the symbol.
     boolean isFoundByDlsym() {
-      // `dlsym` finds even an undefined symbol if its value is non-zero.
+      // `dlsym` finds even an undefined symbol if it is thread-local or its value is non-zero.
       return isInHashTable && (value != 0 || isThreadLocal());
     }
 

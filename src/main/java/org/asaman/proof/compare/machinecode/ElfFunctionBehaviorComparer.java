@@ -270,7 +270,7 @@ final class ElfFunctionBehaviorComparer {
   }
 
   /// Returns an instruction's `target` unchanged, or throws if the target is null or points into
-  /// the middle of a function.
+  /// the middle of a function, which includes its `.cold` part.
   ///
   /// @param referringFunction the function that contains the instruction
   private X86Function.ExternalTarget requireValidTarget(

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The section headers and symbol table (`.symtab`) of an ELF file. An attacker can forge both,
-/// because the loader never reads them.
+/// because the loader never reads them. In a published file, they are therefore only hints.
 record ElfSectionsAndSymbols(
     List<ElfSectionsAndSymbols.SectionHeader> headers,
     List<ElfSectionsAndSymbols.SymbolEntry> symbols) {

@@ -71,7 +71,7 @@ public record PublisherBuildSettings(
     mypyc = List.copyOf(mypyc);
     mypyc.forEach(path -> RebuildRecipe.requireMatch(path, MODULE_PATH_REGEX));
     switches.forEach(name -> RebuildRecipe.requireMatch(name, PackagePins.SWITCH_REGEX));
-    // Python tags are the only option values that may be passed to `bdist_wheel`.
+    // Only the options that set the wheel's Python and ABI tags may be passed to `bdist_wheel`.
     options.forEach(option -> RebuildRecipe.requireMatch(option, BDIST_WHEEL_OPTION_REGEX));
     if (canonicalTime.filter(time -> time < 0 || time > BuildSettings.MAX_EPOCH).isPresent()) {
       throw new IllegalArgumentException("the timestamp is out of range for a wheel");
