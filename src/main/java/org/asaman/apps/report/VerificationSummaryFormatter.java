@@ -72,7 +72,7 @@ record VerificationSummaryFormatter(
 
   private void addLocalWheelSummary(Path wheelDirectory) {
     outputLines.add(
-        "%s of %s equal to the wheels in %s, file by file; no source was compared%s"
+        "%s of %s matched the wheels in '%s' file by file (no source was compared)%s"
             .formatted(
                 resultsWithStatus(PolicyDecisionStatus.PASSES).count(),
                 pluralize(counts.wheels(), "installed package"),
