@@ -158,7 +158,10 @@ public record AvailableWheelInventory(
     } catch (NoSuchFileException _) {
       return List.of();
     } catch (NotDirectoryException _) {
-      throw AsamanException.badFile(folder, "expected a directory of wheels, but found a file");
+      throw AsamanException.badFile(
+          folder,
+          "expected a directory of wheels, but found a file",
+          Hint.of("pass the directory that contains the wheels, or move this file away"));
     } catch (IOException e) {
       throw AsamanException.badFile(
           folder, "failed to list the directory", e, Hint.of("check its permissions"));
@@ -188,7 +191,9 @@ public record AvailableWheelInventory(
             file,
             Message.of("the file is not the wheel that asaman built")
                 .withCause("its hash differs from the one in the .build.json file next to it")
-                .withHints(Hint.of("find out what changed it, then delete it and build it again")));
+                .withHints(
+                    Hint.of("find out what changed it, since it may have been tampered with"),
+                    Hint.of("then delete it and build it again with `asaman sync` (or `build`)")));
       }
       return new CheckedWheel(
           file, digest.size(), Hash.sha256(digest.hash()), foreign, record, /* readable= */ true);

@@ -280,7 +280,8 @@ public final class MissingWheelFilesCheck {
     } catch (AsamanException | MachineSetupException _) {
       indexUnreachable.set(true);
       listener.onEvent(new ProgressEvent.UncacheableRun());
-      reportSkippedOnce("a request to the index failed");
+      reportSkippedOnce(
+          "a request to the index failed", Hint.of("test the wheels before you rely on them"));
       return List.of();
     }
   }
@@ -302,11 +303,12 @@ public final class MissingWheelFilesCheck {
         : Optional.empty();
   }
 
-  private void reportSkippedOnce(String reason) {
+  private void reportSkippedOnce(String reason, Hint... hints) {
     if (!skipReported.getAndSet(true)) {
       listener.note(
           Message.of("cannot check that the built wheels have all modules of the published wheels")
-              .withCause(reason));
+              .withCause(reason)
+              .withHints(hints));
     }
   }
 }

@@ -29,6 +29,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -276,8 +277,12 @@ public record ValidatingWheelWriter(
     if (layout == OutputFolderLayout.RELEASE
         && output.wouldReplace(sdist.fileName(), sdist.digest())) {
       listener.note(
-          "replaced " + sdist.fileName() + ", which had different content",
-          Hint.of("build all wheels of a release in one run, with one `--python` for each Python"));
+          Message.of("replaced " + sdist.fileName() + ", which had different content")
+              .withDetail("wheels from earlier runs may not match the new source distribution")
+              .withHints(
+                  Hint.of(
+                      "build all wheels of a release in one run,"
+                          + " with one `--python` for each Python")));
     }
     Path _ = output.write(sdist.fileName(), sdist.digest());
   }

@@ -80,8 +80,10 @@ public record WheelWarningReporter(
             || settings.get(PackageSettings.SYSTEM_LIBRARIES).isPresent())) {
       warnings.add(
           Message.of(
-              "this build ignores the `include` and `system-libraries` settings",
-              BuildHints.hermeticUpgrade("to apply them")));
+                  "this build ignores the `include` and `system-libraries` settings",
+                  BuildHints.hermeticUpgrade("to apply them"))
+              .withDetail(
+                  "they need conda-forge's compilers (`--hermetic`) and a recent build lock"));
     }
     WheelName name = WheelName.parse(wheel.fileName());
     if (settings.autoBuildTag()
@@ -91,7 +93,7 @@ public record WheelWarningReporter(
       warnings.add(
           Message.of(
               "the `build-tag` setting is ignored for raw (unmodified) wheels",
-              Hint.of("remove `build-tag`, or build without the `raw` option")));
+              Hint.of("remove `build-tag`, or build without the `raw` option of `asaman build`")));
     }
     bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isGpl)
         .ifPresent(names ->

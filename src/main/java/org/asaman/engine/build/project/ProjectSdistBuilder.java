@@ -2,6 +2,7 @@ package org.asaman.engine.build.project;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
@@ -185,15 +186,22 @@ public record ProjectSdistBuilder(
   }
 
   private void warnAboutUnverifiableSettings(SourcePackage source) {
-    if (!source.environment().isEmpty()
-        || !source.configSettings().isEmpty()
-        || !source.config().wheelLockLines().isEmpty()
-        || !source.installer().extraRequires().isEmpty()) {
+    List<String> ignoredSettings = new ArrayList<>(source.config().wheelLockLines());
+    source
+        .environment()
+        .keySet()
+        .forEach(name -> ignoredSettings.add("environment variable " + name));
+    if (!source.configSettings().isEmpty()) {
+      ignoredSettings.add("`config-settings`");
+    }
+    if (!source.installer().extraRequires().isEmpty()) {
+      ignoredSettings.add("`extra-build-dependencies`");
+    }
+    if (!ignoredSettings.isEmpty()) {
       listener.warn(
           Message.of("others may be unable to reproduce this release with `asaman verify`")
-              .withCause("your build uses at least one of these settings, which it ignores:")
-              .withDetail("environment variables, extra build dependencies, `config-settings`,")
-              .withDetail("`include`, `system-libraries`, `build-tag`")
+              .withCause("that command ignores these settings of " + source.subject() + ":")
+              .withAbbreviatedDetails(ignoredSettings)
               .withHints(Hint.of("move them into the build backend's own configuration")));
     }
   }
@@ -203,7 +211,7 @@ public record ProjectSdistBuilder(
       listener.warn(
           sdist.subject()
               + " has no git commit, so nobody can compare this release with a repository",
-          Hint.of("commit the project to git, and build it again"));
+          Hint.of("commit the project to git, then run the same command again"));
       return;
     }
     warnAboutFiles(

@@ -107,7 +107,10 @@ public record ReproducibleSdistBuilder(
           : e;
     } catch (IOException e) {
       throw AsamanException.badFile(
-          folder, "failed to write the source distribution", e, BuildHints.CHECK_CACHE);
+          folder,
+          "failed to write the source distribution to asaman's cache",
+          e,
+          BuildHints.CHECK_CACHE);
     } finally {
       store.deleteTempFolder(folder);
     }

@@ -88,19 +88,22 @@ public record BuildToolAgeCheck(
                 "%s uses %s, uploaded on %s"
                     .formatted(source.subject(), release.displayName(), uploadTime));
     if (uploadTime.isAfter(lockedCutoff)) {
-      throw new AsamanException(new Problem.InvalidPin(pins.pinFile(), message));
+      throw new AsamanException(
+          new Problem.InvalidPin(pins.pinFile(), message.withDetail(describeCutoff(lockedCutoff))));
     }
     if (uploadTime.isAfter(projectCutoff)) {
       throw new AsamanException(
           new Problem.InvalidPin(
               pins.pinFile(),
-              message.withHints(
-                  relockHint("if you changed that date, run", pins), LATER_DATE_HINT)));
+              message
+                  .withDetail(describeCutoff(projectCutoff))
+                  .withHints(relockHint("if you changed that date, run", pins), LATER_DATE_HINT)));
     }
     if (uploadTime.isAfter(currentLimit.cutoff(now))) {
       listener.warn(
           message
               .at(pins.file())
+              .withDetail(describeCutoff(currentLimit.cutoff(now)))
               .withHints(
                   relockHint(
                       "to lock an older version, run", pins, "--upgrade", tool.name().value())));
@@ -108,6 +111,10 @@ public record BuildToolAgeCheck(
   }
 
   /// Suggests the command that maintains this build lock, with the given options.
+  private static String describeCutoff(Instant cutoff) {
+    return "`exclude-newer` allows uploads until " + Instant.ofEpochSecond(cutoff.getEpochSecond());
+  }
+
   private Hint relockHint(String text, PinnedVersionsOrigin.Locked pins, String... options) {
     boolean isSynced = request.packages().isSynced();
     Stream<String> inputFile = isSynced ? Stream.empty() : Stream.of(pins.pinFile().inputPath());
@@ -141,7 +148,8 @@ public record BuildToolAgeCheck(
     List<String> packageSpecificPins = tooNewByIsShared.getOrDefault(false, List.of());
     List<String> sharedPackages = tooNewByIsShared.getOrDefault(true, List.of());
     Message message =
-        Message.of("locked conda-forge packages are newer than `exclude-newer` allows");
+        Message.of("locked conda-forge packages are newer than `exclude-newer` allows")
+            .withDetail(describeCutoff(cutoff));
     if (!packageSpecificPins.isEmpty()) {
       throw new AsamanException(
           new Problem.InvalidPin(

@@ -142,7 +142,7 @@ public record CachingWheelCanonicalizer(DiskCacheStore store, long epoch) {
       throw withPackageName(e, folder, source);
     } catch (IOException e) {
       throw AsamanException.badFile(
-          rawFile, "failed to write the wheel", e, BuildHints.CHECK_CACHE);
+          rawFile, "failed to write the wheel to asaman's cache", e, BuildHints.CHECK_CACHE);
     } finally {
       store.deleteTempFolder(folder);
     }

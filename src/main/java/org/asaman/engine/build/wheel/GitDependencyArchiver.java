@@ -167,8 +167,9 @@ public record GitDependencyArchiver(
     throw new AsamanException(
         new Problem.StaleLock(
             plan.lockedPins().orElseThrow().pinFile(),
-            "the commit of %s has version %s, not %s"
-                .formatted(target.project(), actualVersion, lockedVersion),
+            "git commit %.12s of %s has version %s, not %s as locked"
+                .formatted(
+                    target.source().commit(), target.project(), actualVersion, lockedVersion),
             target.project().value()));
   }
 

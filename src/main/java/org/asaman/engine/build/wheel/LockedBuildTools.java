@@ -92,7 +92,12 @@ public final class LockedBuildTools {
         || !entry.requires().containsAll(source.buildRequirements())
         || (!source.isFolder() && !sdistAndWheelRequirements(source).equals(entry.requires()))) {
       throw AsamanException.staleLock(
-          pinFile, "the project's build backend or build requirements have changed");
+          pinFile,
+          source.buildSystem().backend().equals(entry.backend())
+              ? "the project's build requirements have changed since it was locked with [%s]"
+                  .formatted(BuildBackendResponse.abbreviate(entry.requires()))
+              : "the project's build backend has changed from %s to %s"
+                  .formatted(entry.backend(), source.buildSystem().backend()));
     }
     if (system.locksLibraries()
         && source.isFolder()

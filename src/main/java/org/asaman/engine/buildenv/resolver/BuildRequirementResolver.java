@@ -211,7 +211,8 @@ public final class BuildRequirementResolver {
               "to use versions from an index instead",
               "PACKAGE",
               "build-requires",
-              List.of("EACH-BUILD-REQUIREMENT")));
+              List.of("EACH-BUILD-REQUIREMENT")),
+          Hint.of("list everything in the package's `build-system.requires`, without the URLs"));
     }
   }
 

@@ -92,6 +92,10 @@ public record ResolvedBuildRequirements(
                             : "the cutoff date ")
                         + date.instant().toString().substring(0, 10))
                 .withCause("the index has no upload time for " + String.join(", ", undatedReleases))
+                .withDetails(
+                    date.reason() == ExcludeNewerCutoff.Reason.ASKED
+                        ? List.of()
+                        : List.of("asaman ignores later releases to keep the build reproducible"))
                 .withDetail("asaman estimated the dates from the timestamps in the archives")
                 .withHints(Hint.of("for exact dates, use an index that reports upload times")));
   }

@@ -83,6 +83,7 @@ final class UvInterpreterOptions {
         new Problem.BadInterpreter(
             interpreter.executable().toString(),
             Message.of(message)
+                .withDetail("this path is inside the root file system that the build runs in")
                 .withDetail("`--root` supports only " + supportedKinds)
                 .withHints(
                     Hint.of(

@@ -233,6 +233,7 @@ public record UvRunner(
         new Problem.BadTool(
             binary.toString(),
             Message.of("failed to start uv")
+                .withDetail("asaman uses uv to resolve and install build dependencies")
                 .withCause(String.valueOf(e.getMessage()))
                 .withHints(
                     Hint.of("reinstall uv, or delete `.tools` if you run asaman from a checkout"))),

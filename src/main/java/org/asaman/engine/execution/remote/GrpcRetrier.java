@@ -148,9 +148,10 @@ final class GrpcRetrier {
                       Hint.of("for mutual TLS, also pass `--remote-cert` and `--remote-key`"))
                   : Message.of(
                       "the server does not answer",
-                      Hint.of("check that the server is running"),
+                      Hint.of("check that the server is running, and try again"),
                       Hint.of(
-                          "check the URL's scheme: `grpcs://` uses TLS, and `grpc://` does not"));
+                          "for a new URL, check its scheme: `grpcs://` uses TLS,"
+                              + " and `grpc://` does not"));
           case DEADLINE_EXCEEDED ->
               failure.withCause("the request timed out").withHints(RETRY_HINT);
           case UNAUTHENTICATED ->

@@ -45,7 +45,10 @@ public record RemoteServerUrl(boolean tls, String host, int port, String instanc
 
   private static AsamanException invalidUrl(String cause, Hint hint) {
     return AsamanException.usage(
-        Message.of("invalid URL for the remote build server or cache", hint).withCause(cause));
+        Message.of("invalid URL for the remote build server or cache", hint)
+            .withCause(cause)
+            .withDetail(
+                "the URL (`--remote` or `--remote-cache`) is hidden, as it may hold a secret"));
   }
 
   @Override

@@ -65,6 +65,8 @@ record RootfsManifest(
         rootfs.folder(),
         Message.of("cannot use the cached root file system")
             .withCause(cause)
+            .withDetail(
+                "this is asaman's copy of the system that builds run in, which it can recreate")
             .withHints(Hint.of("delete this directory and run the same command again")));
   }
 }

@@ -111,7 +111,9 @@ record ContainerImage(
     Path blob = imageRoot.resolve("blobs/sha256/" + sha256);
     Path file = isRegularFile(blob) ? blob : imageRoot.resolve(sha256);
     if (!hashBlob(file).equals(sha256)) {
-      throw new IOException("hash mismatch for sha256:" + sha256);
+      throw new IOException(
+          "a file of the image is damaged or was tampered with: hash mismatch for sha256:"
+              + sha256);
     }
     return file;
   }
@@ -155,7 +157,12 @@ record ContainerImage(
             .toList();
     if (matches.size() != 1) {
       String description = matches.isEmpty() ? "no image" : "several images";
-      throw new IOException("the image index lists " + description + " for linux/" + architecture);
+      throw new IOException(
+          "the image index lists "
+              + description
+              + " for linux/"
+              + architecture
+              + ", but this machine needs exactly one");
     }
     return matches.getFirst();
   }
@@ -183,7 +190,9 @@ record ContainerImage(
 
   static JsonNode readJson(Path file) throws IOException {
     if (!isRegularFile(file) || Files.size(file) > MAX_JSON_BYTES) {
-      throw new IOException("the image's " + file.getFileName() + " is missing or too large");
+      String defect =
+          isRegularFile(file) ? "larger than " + (MAX_JSON_BYTES >> 20) + " MiB" : "missing";
+      throw new IOException("the image's " + file.getFileName() + " is " + defect);
     }
     try {
       return JSON.readTree(Files.readAllBytes(file));

@@ -97,7 +97,9 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
     String text = name.toString();
     if (!decodesLosslessly(name, text)) {
       throw AsamanException.badFile(
-          file, "the file name or symlink target is not UTF-8", Hint.of("rename or remove it"));
+          file,
+          "the file name or symlink target is not UTF-8",
+          Hint.of("rename or remove it, since it is part of the `--root` directory"));
     }
     return text;
   }

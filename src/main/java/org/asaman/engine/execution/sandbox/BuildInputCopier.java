@@ -28,6 +28,9 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.DirectoryLister;
 
 /// Copies a build's input files into its build directory on the host. Landlock builds and
@@ -142,8 +145,15 @@ final class BuildInputCopier {
           pendingSymlinks.remove(link);
         }
         if (symlinkCopyCount > MAX_SYMLINK_COPIES) {
-          throw new IOException(
-              "the source's symlinks expand to more than " + MAX_SYMLINK_COPIES + " files");
+          throw AsamanException.badFile(
+              inputDirectory.relativize(link),
+              Message.of(
+                      "the source's symlinks expand to more than " + MAX_SYMLINK_COPIES + " files")
+                  .withDetail(
+                      "on this system, asaman replaces each symlink with a copy of its target")
+                  .withHints(
+                      Hint.of(
+                          "remove the symlinks to large directories, or use the published wheel")));
         }
       }
     }

@@ -50,7 +50,7 @@ final class BuildPathLeakCheck {
           Message.of("cannot build " + fileName + " reproducibly")
               .withCause("its file '" + changedFile.get() + "' depends on the build directory")
               .withDetail("another user owns the usual build directory, /tmp/pip-wheel-build")
-              .withHints(Hint.of("try again after that directory is deleted"));
+              .withHints(Hint.of("ask its owner to delete that directory, then try again"));
       throw new AsamanException(
           new Problem.BadWheel(
               fileName,

@@ -207,7 +207,8 @@ public final class LocalActionExecutor implements BuildActionExecutor {
           scratch,
           "failed to run the build in this temporary directory",
           e,
-          Hint.of("check the free disk space and memory, then run the command again"));
+          Hint.of("check the free disk space and memory, then run the command again"),
+          Hint.of("if both are sufficient, report this to asaman's maintainers"));
     } finally {
       store.deleteTempFolder(scratch);
     }

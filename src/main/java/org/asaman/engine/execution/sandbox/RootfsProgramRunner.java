@@ -99,7 +99,8 @@ public record RootfsProgramRunner(
           .equals(readElfMachine(Path.of("/proc/self/exe")))) {
         throw AsamanException.badFile(
             displayName,
-            "the image is for a different CPU architecture",
+            "the image is for a different CPU architecture than this machine's "
+                + System.getProperty("os.arch"),
             Hint.of("pass an image for this machine with `--root`"));
       }
       throw e.problem() instanceof Problem.SandboxUnavailable(Message message, _)
