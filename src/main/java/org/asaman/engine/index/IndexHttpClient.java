@@ -26,6 +26,7 @@ import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -295,8 +296,10 @@ public final class IndexHttpClient {
         return request.read(response);
       }
     }
-    throw NetworkErrorClassifier.responseError(
-        originalUrl, "the server redirects more than " + MAX_REDIRECTS + " times");
+    throw responseError(
+        originalUrl,
+        Message.of("the server redirects more than " + MAX_REDIRECTS + " times")
+            .withDetail(describeRedirect(url.toString())));
   }
 
   /// Returns true if access is denied to the whole index, and not just to one project's page.
@@ -339,15 +342,24 @@ public final class IndexHttpClient {
     try {
       to = from.resolve(Urls.parse(location));
     } catch (IllegalArgumentException e) {
-      throw NetworkErrorClassifier.responseError(from, "the server redirects to an invalid URL");
+      throw responseError(
+          from,
+          Message.of("the server redirects to an invalid URL")
+              .withDetail(describeRedirect(location)));
     }
     if (!Urls.isValidHttpUrl(to)) {
-      throw NetworkErrorClassifier.responseError(
-          from, "the server's redirect is not a valid http or https URL");
+      throw responseError(
+          from,
+          Message.of("the server's redirect is not a valid http or https URL")
+              .withDetail(describeRedirect(location)));
     }
     if (!Urls.isLinkAllowed(from, to)) {
-      throw NetworkErrorClassifier.responseError(
-          from, "refusing to follow a remote server's redirect to this machine");
+      throw responseError(
+          from,
+          Message.of("refusing to follow a remote server's redirect to this machine")
+              .withDetail(describeRedirect(location))
+              .withDetail(
+                  "the server is misconfigured, or is trying to reach your local services"));
     }
     if (Urls.isHttps(from) && !Urls.isHttps(to) && !isTrustedHost(to)) {
       throw NetworkErrorClassifier.requestError(
@@ -359,6 +371,18 @@ public final class IndexHttpClient {
               .withCause("the redirect leads to " + Urls.redact(to)));
     }
     return to;
+  }
+
+  private static String describeRedirect(String target) {
+    return "redirect target: " + DisplayTextSanitizer.truncate(Urls.redact(target), 200);
+  }
+
+  /// Like [NetworkErrorClassifier#responseError], for a message with details. Findings hash the
+  /// hint, so `DownloadErrorMessageNormalizer` must match its wording.
+  static AsamanException responseError(URI url, Message message) {
+    return NetworkErrorClassifier.requestError(
+        url,
+        message.withHints(Hint.of("check the URL, or report this to the server's administrator")));
   }
 
   /// Throws if the response has an HTTP error status. A temporary error such as 503 is thrown as an

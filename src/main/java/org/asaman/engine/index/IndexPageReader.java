@@ -117,8 +117,10 @@ record IndexPageReader(
     }
     byte[] body = decompressBody(response).readNBytes(maxBytes + 1);
     if (body.length > maxBytes) {
-      throw NetworkErrorClassifier.responseError(
-          response.url(), "the page is larger than " + (maxBytes >> 20) + " MiB");
+      throw IndexHttpClient.responseError(
+          response.url(),
+          Message.of("the page is larger than " + (maxBytes >> 20) + " MiB")
+              .withDetail("that is asaman's limit for one page of a package index"));
     }
     try {
       String contentType = response.header("Content-Type").orElse("text/html");
@@ -166,9 +168,10 @@ record IndexPageReader(
       case "gzip", "x-gzip" -> new GZIPInputStream(response.body());
       case "identity", "" -> response.body();
       default ->
-          throw NetworkErrorClassifier.responseError(
+          throw IndexHttpClient.responseError(
               response.url(),
-              "the response has an unsupported content encoding '" + encoding + "'");
+              Message.of("the response has an unsupported content encoding '" + encoding + "'")
+                  .withDetail("expected a gzip or uncompressed page from the package index"));
     };
   }
 

@@ -36,6 +36,8 @@ public record PublisherAttestation(
   private static final String COMMIT_OID = "1.3.6.1.4.1.57264.1.13";
   private static final int DER_OCTET_STRING = 4;
   private static final int DER_UTF8_STRING = 12;
+  private static final Message INDEX_FAULT =
+      Message.of("the index sent invalid data, which alone is no sign of tampering");
 
   /// Parses the first attestation in a file's provenance JSON.
   ///
@@ -44,24 +46,32 @@ public record PublisherAttestation(
     try {
       JsonNode bundle = JsonMapper.shared().readTree(provenance).at("/attestation_bundles/0");
       if (!bundle.at("/publisher/kind").isString()) {
-        throw invalidProvenance(file, "names no publisher");
+        throw invalidProvenance(file, "names no publisher", INDEX_FAULT);
       }
       JsonNode statement = bundle.at("/attestations/0/envelope/statement");
       if (!statement.isMissingNode() && !hasSubject(statement.asString(""), file)) {
-        throw invalidProvenance(file, "is about another file");
+        throw invalidProvenance(
+            file,
+            "is about another file",
+            Message.of(
+                "the index mixed up its records, or the file was replaced after it was signed",
+                Hint.of("do not trust this file until the mismatch is explained")));
       }
       return parseBundle(bundle);
     } catch (JacksonException | IllegalArgumentException _) {
-      throw invalidProvenance(file, "is malformed");
+      throw invalidProvenance(file, "is malformed", INDEX_FAULT);
     }
   }
 
-  private static AsamanException invalidProvenance(DistributionFile file, String reason) {
+  private static AsamanException invalidProvenance(
+      DistributionFile file, String reason, Message cause) {
     return AsamanException.badFile(
         file.filename(),
         Message.of(
-            "its attestation on the index (PEP 740) " + reason,
-            Hint.of("report this to the index's administrator")),
+                "its attestation on the index (PEP 740) " + reason,
+                Hint.of("report this to the index's administrator"))
+            .withCause(cause)
+            .withDetail("without a valid attestation, asaman cannot tell who published the file"),
         Message.of("its provenance " + reason));
   }
 

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.function.IORunnable;
 import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -25,6 +24,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 
@@ -164,8 +164,15 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     for (int count; (count = response.body().read(buffer)) >= 0; ) {
       if (bytesWritten + count > sizeLimit) {
         tooLarge = true;
-        throw NetworkErrorClassifier.responseError(
-            response.url(), "the download is larger than the expected " + sizeLimit + " bytes");
+        throw IndexHttpClient.responseError(
+            response.url(),
+            Message.of("the download is larger than the expected " + sizeLimit + " bytes")
+                .withDetails(
+                    file.size().isPresent()
+                        ? List.of(
+                            "that is the size that the lock file or the server lists for this file",
+                            "the download was discarded, since the file may have been replaced")
+                        : List.of("that is asaman's limit for this download")));
       }
       if (totalBytes >= PROGRESS_STEP_BYTES
           && (bytesWritten == 0

@@ -21,6 +21,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
@@ -231,7 +232,9 @@ public final class WheelhouseClient {
         PackageIndexOptions.localPath(baseUrl).filter(path -> !Files.isRegularFile(path));
     if (folder.filter(path -> !Files.isDirectory(path)).isPresent()) {
       throw NetworkErrorClassifier.requestError(
-          baseUrl, "the directory does not exist", Hint.of("check the path"));
+          baseUrl,
+          Message.of("the directory does not exist", Hint.of("check the path"))
+              .withDetail("it was given as a location of already built wheels"));
     }
     return folder
         .map(FindLinksReader::listFolder)

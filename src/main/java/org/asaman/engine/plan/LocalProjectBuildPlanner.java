@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
@@ -89,13 +90,16 @@ record LocalProjectBuildPlanner(
       staleness.warnings(file).forEach(listener::warn);
     } else if (lockRequiredBy.isPresent() || lock.toolchain().isPresent()) {
       throw AsamanException.staleLock(
-          lockFile.file(), "it is for another Python: " + lock.interpreter());
+          lockFile.file(),
+          "it is for another Python: %s, but this is %s"
+              .formatted(lock.interpreter(), LockedInterpreter.of(python)));
     } else {
       listener.warn(
           Message.of(
                   "not using the versions and hashes locked in " + file,
                   Hint.of("to use them, select the locked Python with `--python`"))
               .withCause("the file is for " + lock.interpreter())
+              .withDetail("this build uses " + LockedInterpreter.of(python))
               .withDetail("build dependencies are resolved again, as of the lock's date"));
     }
     return plan;

@@ -49,7 +49,8 @@ public record OutputAsInputGuard(Path outputFolder, List<RequirementLine> lines)
     throwUsageIf(
         options.index().filter(mainIndex -> contains(mainIndex.url())).isPresent(),
         "the package index must not be inside the output directory " + outputFolder,
-        Hint.of("move the index to another directory"));
+        Hint.of("move the index to another directory"),
+        Hint.of("or choose an output directory that does not contain the `--index-url` path"));
     return new PackageIndexOptions(
         options.index(),
         options.extraIndexes().stream().filter(extraIndex -> !contains(extraIndex.url())).toList(),

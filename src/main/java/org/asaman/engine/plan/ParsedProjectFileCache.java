@@ -319,7 +319,10 @@ public final class ParsedProjectFileCache {
                         Hint.of(
                             "use one index for it, or select only one of the extras or groups that need it"))
                     .withCause(
-                        "the indexes have different files, but both wheels would get the same name")));
+                        "the indexes have different files, but both wheels would get the same name")
+                    .withDetail(
+                        "also required by %s:%s"
+                            .formatted(earlierLine.origin().file(), earlierLine.origin().line()))));
       }
     }
     return problems;

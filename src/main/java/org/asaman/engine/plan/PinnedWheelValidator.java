@@ -105,7 +105,8 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
           new Problem.InvalidPin(
               file,
               Message.of("the locked wheel " + wheel.filename() + " does not match the index")
-                  .withCause("the index lists its hash for " + filenames.getFirst())));
+                  .withCause("the index lists its hash for " + filenames.getFirst())
+                  .withDetail("the entry may have been edited to install a different wheel")));
     }
   }
 

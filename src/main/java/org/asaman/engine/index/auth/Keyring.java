@@ -22,7 +22,9 @@ import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 
 /// Fetches credentials from the `keyring` command, and caches the result for each index.
 public final class Keyring {
@@ -109,8 +111,14 @@ public final class Keyring {
           new AsamanException(
               new Problem.BadTool(
                   program.toString(),
-                  "the credential lookup failed to run or timed out",
-                  Hint.of("check that `keyring` works, or set `PIP_KEYRING_PROVIDER=disabled`")),
+                  Message.of(
+                          "failed to look up the index credentials",
+                          Hint.of(
+                              "check that `keyring` works, or set `PIP_KEYRING_PROVIDER=disabled`"))
+                      .withCause(
+                          e instanceof IOException cause
+                              ? ProblemFormatter.describe(cause)
+                              : "timed out after 1 minute")),
               e));
     }
   }

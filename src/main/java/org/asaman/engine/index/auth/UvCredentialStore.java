@@ -14,6 +14,7 @@ import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the credentials saved by `uv auth login URL`. They apply to that URL and to all paths
@@ -57,8 +58,10 @@ public final class UvCredentialStore {
       throw new MachineSetupException(
           AsamanException.badFile(
               file,
-              "failed to read uv's stored credentials",
-              Hint.of("remove the file, and log in again with `uv auth login`")));
+              Message.of(
+                      "failed to read uv's stored credentials",
+                      Hint.of("remove the file, and log in again with `uv auth login`"))
+                  .withDetail("the file is unreadable, or is not in uv's TOML format")));
     }
   }
 

@@ -14,6 +14,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// Chooses the CA certificates for verifying HTTPS servers. The first available source wins: pip's
 /// `cert` setting, a variable such as `SSL_CERT_FILE`, the operating system, or the bundle shipped
@@ -97,8 +98,11 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
         if (!Files.isReadable(path)) {
           throw AsamanException.badFile(
               value,
-              "failed to read the CA certificates",
-              Hint.of("set `" + variable + "` to a readable PEM file, or unset it"));
+              Message.of(
+                      "failed to read the CA certificates",
+                      Hint.of("set `" + variable + "` to a readable PEM file, or unset it"))
+                  .withDetail(
+                      Files.notExists(path) ? "the file does not exist" : "permission denied"));
         }
         return Optional.of(path);
       }

@@ -29,6 +29,7 @@ import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.DirectoryLister;
 
 /// Reads and writes certificates, and reads private keys, in the PEM format that pip and OpenSSL
@@ -121,8 +122,11 @@ final class PemCertificates {
   private static <T> T translateErrors(Path file, ReadOperation<T> operation) {
     try {
       return operation.get();
-    } catch (IOException _) {
-      throw AsamanException.badFile(file, "failed to read the certificate file", PEM_HINT);
+    } catch (IOException e) {
+      throw AsamanException.badFile(
+          file,
+          Message.of("failed to read the certificate file", PEM_HINT)
+              .withDetail(ProblemFormatter.describe(e)));
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw AsamanException.badFile(
           file,
@@ -145,7 +149,10 @@ final class PemCertificates {
         .results()
         .forEach(block -> pemBlocks.append(block.group()).append('\n'));
     if (pemBlocks.isEmpty()) {
-      throw AsamanException.badFile(fileOrFolder, "no certificate found", PEM_HINT);
+      throw AsamanException.badFile(
+          fileOrFolder,
+          Message.of("no certificate found", PEM_HINT)
+              .withDetail("expected a block that starts with -----BEGIN CERTIFICATE-----"));
     }
     return CertificateFactory.getInstance("X.509")
         .generateCertificates(

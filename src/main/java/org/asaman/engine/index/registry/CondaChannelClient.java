@@ -30,6 +30,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Hash;
@@ -78,7 +79,7 @@ public final class CondaChannelClient {
     } catch (IllegalArgumentException _) {
       throw AsamanException.usage(
           "invalid conda-forge mirror URL '" + redactSecrets(channelUrl) + "'",
-          Hint.of("correct `--toolchain-mirror`"));
+          Hint.of("correct `--toolchain-mirror`, as in https://example.org/conda-forge"));
     }
     this.httpClient =
         new IndexHttpClient(
@@ -107,9 +108,16 @@ public final class CondaChannelClient {
       if (!download.digest().equals(digest)) {
         throw AsamanException.badFile(
             file.filename(),
-            "the download's size does not match the build lock",
-            Hint.of("check who changed the build lock"),
-            SyncedProjectHints.syncOrLock("then recreate it with", "--upgrade"));
+            Message.of(
+                    "the download's size does not match the build lock",
+                    Hint.of("check who changed the build lock"),
+                    SyncedProjectHints.syncOrLock("then recreate it with", "--upgrade"))
+                .withDetail("this conda package is part of the Python and tools used for builds")
+                .withDetail(
+                    "locked: %s bytes, downloaded: %s bytes"
+                        .formatted(digest.size(), download.digest().size()))
+                .withDetail(
+                    "the hash matches, so the file is intact and the locked size is wrong"));
       }
       store.moveIn(target, digest);
     } finally {
@@ -237,6 +245,7 @@ public final class CondaChannelClient {
                                   Hint.of(
                                       "check your network, or pass a conda-forge mirror with `--toolchain-mirror`"))
                           : failure.message())
+                      .withDetail("asaman downloads Python and build tools from this conda channel")
                       .mapText(CondaChannelClient::redactSecrets)));
       default -> error;
     };

@@ -215,9 +215,13 @@ public record OciRegistryClient(
     }
     byte[] body = response.body().readNBytes(MAX_JSON_BYTES + 1);
     if (body.length > MAX_JSON_BYTES) {
-      throw NetworkErrorClassifier.responseError(
+      throw NetworkErrorClassifier.requestError(
           response.url(),
-          "the registry's response is larger than " + (MAX_JSON_BYTES >> 20) + " MiB");
+          Message.of(
+                  "the registry's response is larger than " + (MAX_JSON_BYTES >> 20) + " MiB",
+                  Hint.of("report this to the registry's administrator, or use another image"))
+              .withDetail(
+                  "that is asaman's limit for a container image's metadata or access token"));
     }
     return body;
   }

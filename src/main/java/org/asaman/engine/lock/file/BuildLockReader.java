@@ -30,6 +30,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.project.GitMergeConflictParser;
@@ -100,7 +101,10 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
             : HermeticBuildRules.FIRST;
     if (hasTargets && !rules.supportsMultiTargetLock()) {
       throw root.error(
-          "build-rules", "`build-rules` is too low for this `lock-version`", RECREATE_HINT);
+          "build-rules",
+          "`build-rules` (the version of the build defaults) is too low for `lock-version` "
+              + format,
+          RECREATE_HINT);
     }
     BuildLockTomlSchema targetSchema =
         isProjectLock ? BuildLockTomlSchema.PROJECT_TARGET : BuildLockTomlSchema.TARGET;
@@ -118,7 +122,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
           default ->
               throw root.error(
                   "build-deps",
-                  "invalid `build-deps`, expected 'source' or 'binary'",
+                  "invalid `build-deps` '%s', expected 'source' or 'binary'"
+                      .formatted(DisplayTextSanitizer.truncate(root.string("build-deps"), 40)),
                   RECREATE_HINT);
         };
     if (!hasTargets) {
@@ -328,7 +333,10 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         && toolchain
             .map(sharedToolchain -> !sharedToolchain.spec().rules().pinsMesonWraps())
             .orElse(true)) {
-      throw table.error("wraps", "this build lock's format does not allow `wraps`", RECREATE_HINT);
+      throw table.error(
+          "wraps",
+          "this build lock's format does not allow `wraps` (Meson subprojects)",
+          RECREATE_HINT);
     }
     if (pins.equals(PackagePins.NONE)) {
       return pins;
@@ -393,6 +401,13 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     return readFileEntry(table, "a wheel", name -> name.endsWith(".whl"));
   }
 
+  private static String describeFile(TomlTableReader table) {
+    return table
+        .optionalString("name")
+        .map(name -> DisplayTextSanitizer.truncate(name, 100))
+        .orElse("a locked file");
+  }
+
   private DistributionFile readSdist(TomlTableReader table) {
     return readFileEntry(table, "an sdist", ArchiveFileExtensions::isSdist);
   }
@@ -402,11 +417,11 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.FILE);
     List<Hash> hashes = table.hashes();
     if (hashes.isEmpty()) {
-      throw table.error("hashes", "a locked file is missing its hash", RECREATE_HINT);
+      throw table.error("hashes", describeFile(table) + " is missing its hash", RECREATE_HINT);
     }
     OptionalLong size = table.optionalNumber("size");
     if (size.isPresent() && size.getAsLong() < 0) {
-      throw table.error("size", "a locked file has a negative `size`", RECREATE_HINT);
+      throw table.error("size", describeFile(table) + " has a negative `size`", RECREATE_HINT);
     }
     String name = table.string("name");
     if (!DistributionFile.isValidFileName(name) || !isValidName.test(name)) {
