@@ -82,7 +82,9 @@ public record PackageInstallFilter(
     }
     throwUsageIf(
         currentMember.isEmpty(),
-        "the workspace members of " + input.file() + " cannot be installed together",
+        "the workspace members of "
+            + input.file()
+            + " conflict, so they cannot be installed together",
         Hint.of("pass `--package` with one of: " + memberNames));
     return new PackageInstallFilter(
         selectionOverride, excludedGroups, noInstallProject, Set.of(currentMember.orElseThrow()));

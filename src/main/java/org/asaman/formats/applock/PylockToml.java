@@ -98,7 +98,11 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
         Stream.concat(sdist.stream(), entry.tables("wheels").stream()).toList();
     if (Stream.of("vcs", "directory", "archive").filter(entry::has).count()
         > (files.isEmpty() ? 1 : 0)) {
-      throw entry.error("name", name + " is locked from several sources", RELOCK_HINT);
+      throw entry.error(
+          "name",
+          name + " is locked from several sources",
+          Hint.of("keep only one of `vcs`, `directory`, `archive`, or `sdist` with `wheels`"),
+          Hint.of("or regenerate the lock file with the tool that wrote it"));
     }
     if (entry
         .optionalTable("directory")

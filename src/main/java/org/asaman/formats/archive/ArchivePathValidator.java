@@ -89,8 +89,10 @@ final class ArchivePathValidator {
 
   private Node createChild(Node parent, String path, String segment, MemberType type) {
     if (++nodeCount > rules.limits().maxMembers()) {
-      throw rules.badArchive(
-          path, "is one more than the limit of " + rules.limits().maxMembers() + " members");
+      throw rules.limitExceeded(
+          path,
+          "is one more than the limit of " + rules.limits().maxMembers() + " members",
+          "it has more than " + rules.limits().maxMembers() + " files and directories");
     }
     String foldedName = fold(segment);
     Node collidingNode = parent.childrenByFoldedName.get(foldedName);
@@ -119,7 +121,10 @@ final class ArchivePathValidator {
     }
     totalPathBytes += length;
     if (totalPathBytes > rules.limits().maxTotalPathBytes()) {
-      throw rules.badArchive(path, "makes all names together longer than the limit");
+      throw rules.limitExceeded(
+          path,
+          "makes all names together longer than the limit",
+          "its file names total more than " + rules.limits().maxTotalPathBytes() + " bytes");
     }
   }
 

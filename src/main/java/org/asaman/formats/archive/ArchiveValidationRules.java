@@ -45,6 +45,20 @@ record ArchiveValidationRules(
         new Problem.BadArchive(archiveName, memberName, message, Optional.of(explanation)));
   }
 
+  /// Returns the error for an exceeded size limit. The terminal shows `cause`, and reports show
+  /// `message`.
+  AsamanException limitExceeded(String memberName, String message, String cause) {
+    return badArchive(
+        memberName,
+        message,
+        Message.of("cannot use " + archiveName)
+            .withCause(cause)
+            .withDetail("this limit protects against archives that exhaust your disk or memory")
+            .withHints(
+                Hint.of("if you created it, create it again with fewer or smaller files"),
+                Hint.of("otherwise, try another version and report this to its maintainers")));
+  }
+
   /// Validates a symlink's target, and returns it normalized: `./a//b` becomes `a/b`.
   ///
   /// The target must stay inside the archive's top-level folder, such as `demo-1.0/`. `..` is

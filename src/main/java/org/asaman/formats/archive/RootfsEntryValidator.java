@@ -30,11 +30,12 @@ public final class RootfsEntryValidator {
     pathValidator.add(path, ArchivePathValidator.MemberType.FILE);
     remainingBytes -= size;
     if (remainingBytes < 0) {
-      throw rules.badArchive(
+      throw rules.limitExceeded(
           path,
           "makes all files larger than the limit of "
               + rules.limits().maxUnpackedBytes()
-              + " bytes");
+              + " bytes",
+          "its files total more than " + rules.limits().maxUnpackedBytes() + " bytes");
     }
     sink.file(path, executable, new SizeLimitedInputStream(content, size, rules));
   }

@@ -175,11 +175,12 @@ final class TarReader {
     fileSizes.put(path, size);
     totalHardLinkBytes += size;
     if (totalHardLinkBytes > rules.limits().maxUnpackedBytes()) {
-      throw rules.badArchive(
+      throw rules.limitExceeded(
           path,
           "makes all hard links larger than the limit of "
               + rules.limits().maxUnpackedBytes()
-              + " bytes");
+              + " bytes",
+          "its hard-linked files total more than " + rules.limits().maxUnpackedBytes() + " bytes");
     }
     sink.tarMetadata(path, header.metadata());
     sink.hardLink(path, target);

@@ -173,7 +173,11 @@ public final class ZipArchive implements AutoCloseable {
                     : ArchivePathValidator.MemberType.FILE);
       }
       if (member.size() > remainingBytes) {
-        throw rules.badArchive(member.name(), "expands past the limit for an archive of this size");
+        throw rules.limitExceeded(
+            member.name(),
+            "expands past the limit for an archive of this size",
+            "member '%s' expands past the limit (%d bytes, with only %d left)"
+                .formatted(member.name(), member.size(), remainingBytes));
       }
       remainingBytes -= member.size();
       centralDirectory.add(member);

@@ -260,6 +260,7 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
     return new Problem.BadFile(
         file.toString(),
         message,
-        Hint.of("build the wheel again to recreate this record of its build inputs"));
+        Hint.of("to recreate this record of a wheel's build inputs, delete it and the wheel"),
+        Hint.of("then repeat the `asaman sync` or `asaman build` command that built the wheel"));
   }
 }

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
@@ -281,10 +282,16 @@ public final class AcceptedFindingsFile {
     if (text.length() > MAX_FILE_BYTES
         || !new HashSet<>(new AcceptedFindingsFile(file, text).findings())
             .equals(new HashSet<>(retainedFindings))) {
+      Message message = Message.of("the file of accepted findings cannot be updated safely");
       throw AsamanException.badFile(
           file,
-          "the file of accepted findings cannot be updated safely",
-          Hint.of("keep it below 16 MiB, with each `reason` on one line"));
+          text.length() > MAX_FILE_BYTES
+              ? message
+                  .withCause("it would be larger than 16 MiB")
+                  .withHints(Hint.of("remove the entries of packages that you no longer use"))
+              : message
+                  .withCause("rewriting it would change other entries")
+                  .withHints(Hint.of("edit it so that each `reason` is on one line")));
     }
     return text;
   }

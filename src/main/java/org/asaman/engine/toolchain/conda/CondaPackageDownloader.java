@@ -149,7 +149,7 @@ final class CondaPackageDownloader {
         pkg,
         () -> {
           if (needsDownload(pkg)) {
-            requireNetwork(pkg.fileName());
+            requireNetwork("the build dependency " + pkg.fileName());
             client.channel().download(pkg.path(), pkg.content());
             store.putValue(downloadKey(pkg), pkg.content());
           }

@@ -640,7 +640,7 @@ public final class CondaToolchainProvider {
       RattlerCondaClient.Task task,
       List<String> arguments,
       Function<List<String>, T> parser) {
-    downloader.requireNetwork("the toolchain");
+    downloader.requireNetwork("the compiler toolchain");
     try {
       List<String> lines = client.query(task, arguments);
       T result = parseOrThrow(() -> parser.apply(lines));
@@ -681,6 +681,7 @@ public final class CondaToolchainProvider {
               client.redactedLocation(),
               Message.of("the conda channel lists an unusable package")
                   .withCause(String.valueOf(e.getMessage()))
+                  .withDetail("asaman gets the compilers and libraries for builds from there")
                   .withHints(RattlerCondaClient.OTHER_VERSIONS_HINT)),
           e);
     }

@@ -48,7 +48,8 @@ public final class RattlerCondaClient {
       SyncedProjectHints.syncOrLock(
           "if the package is faulty, lock newer build dependencies with", "--upgrade");
   static final Hint OTHER_VERSIONS_HINT =
-      Hint.of("choose other toolchain versions, or another mirror with `--toolchain-mirror`");
+      Hint.of(
+          "choose other toolchain versions (`toolchain` setting), or pass `--toolchain-mirror`");
   static final String WHEEL_FILE_NAME =
       "py_rattler-0.30.0-cp310-abi3-manylinux2014_x86_64.manylinux_2_17_x86_64.whl";
   private static final Digest WHEEL_DIGEST =
@@ -156,7 +157,9 @@ public final class RattlerCondaClient {
                         WHEEL_FILE_NAME,
                         Message.of("your index does not have this wheel")
                             .withDetail("asaman needs it to download compilers from conda-forge")
-                            .withHints(Hint.of("pass `--with-index` with an index that has it")))));
+                            .withHints(
+                                Hint.of("add py-rattler from PyPI to your index"),
+                                Hint.of("or pass `--with-index` with an index that has it")))));
     return index.download(file, List.of(Hash.sha256(WHEEL_DIGEST.hash())), store);
   }
 
@@ -194,7 +197,8 @@ public final class RattlerCondaClient {
               "py-rattler",
               Message.of("asaman's helper for installing compilers and libraries failed")
                   .withCause(String.valueOf(e.getMessage()))
-                  .withHints(Hint.of("run the command again"))),
+                  .withHints(
+                      Hint.of("check the free disk space and memory, then run the command again"))),
           e);
     } catch (InterruptedException _) {
       throw ParallelTasks.cancelled("interrupted while py-rattler was running");

@@ -92,7 +92,9 @@ public record MesonWrapFetcher(
             new Problem.InvalidPin(
                 pinFile,
                 Message.of("a locked Meson subproject of " + source.subject() + " is invalid")
-                    .withCause("the source has no .wrap file that names " + wrap)));
+                    .withCause("the source has no .wrap file that names " + wrap)
+                    .withDetail(
+                        "the build would use an archive that the package does not ask for")));
       }
     }
     return withWraps(pinnedWraps);

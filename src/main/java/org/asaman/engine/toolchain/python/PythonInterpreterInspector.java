@@ -312,13 +312,16 @@ record PythonInterpreterInspector(
   }
 
   private AsamanException interpreterError(String message) {
-    return new AsamanException(new Problem.BadInterpreter(pathOrName, message, HINT));
+    return interpreterError(message, "");
   }
 
   private AsamanException interpreterError(String summary, String cause) {
-    return cause.isEmpty()
-        ? interpreterError(summary)
-        : new AsamanException(
-            new Problem.BadInterpreter(pathOrName, Message.of(summary, HINT).withCause(cause)));
+    Message message = Message.of(summary, HINT);
+    if (!programRunner.isHost()) {
+      message = message.withDetail("asaman looks for it inside the build's root file system");
+    }
+    return new AsamanException(
+        new Problem.BadInterpreter(
+            pathOrName, cause.isEmpty() ? message : message.withCause(cause)));
   }
 }
