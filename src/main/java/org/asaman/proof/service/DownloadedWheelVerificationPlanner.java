@@ -128,7 +128,9 @@ record DownloadedWheelVerificationPlanner(WheelsFromAsamanSync.OnlyBinaryWheel w
             Message.of("cannot verify " + wheel.file())
                 .withCause(reason)
                 .withHints(
-                    Hint.of("check your lock file and index"), SyncedProjectHints.THEN_SYNC)));
+                    Hint.of(
+                        "compare the package's hashes in your lock file with those on your index"),
+                    SyncedProjectHints.THEN_SYNC)));
   }
 
   private ReleaseVerificationPlan createPlanWithResult(WheelVerificationResult result) {

@@ -239,15 +239,17 @@ record LocallyBuiltWheelVerifier(
                 Collectors.toMap(
                     WheelWithBuildRecord::release,
                     wheel -> wheel,
-                    (_, duplicateWheel) -> {
+                    (firstWheel, duplicateWheel) -> {
                       throw AsamanException.badFile(
                           duplicateWheel.wheel(),
-                          "another wheel in this run has the same name and version",
-                          Hint.command(
-                              "to verify this one separately, run",
-                              "asaman",
-                              "verify",
-                              duplicateWheel.wheel()));
+                          Message.of("another wheel in this run has the same name and version")
+                              .withDetail("the other wheel: " + firstWheel.wheel())
+                              .withHints(
+                                  Hint.command(
+                                      "to verify this one separately, run",
+                                      "asaman",
+                                      "verify",
+                                      duplicateWheel.wheel())));
                     }));
     boolean usesSandbox = batch.getFirst().request().sandbox() != SandboxKind.NONE;
     return buildService.rebuild(
@@ -313,8 +315,9 @@ record LocallyBuiltWheelVerifier(
       return WheelVerificationResult.ofSyncOutputMismatch(
           DistributionFileId.of(request.wheel().name(), rebuildResult.sha256()),
           Message.of(
-              "the wheel's build record (.build.json) lists the wrong hash",
-              Hint.command("to write it again, run", "asaman", "sync")));
+                  "the wheel's build record (.build.json) lists the wrong hash",
+                  Hint.command("to write it again, run", "asaman", "sync"))
+              .withDetail("the wheel itself matches its rebuild from source"));
     }
     return createResult(
         request,
@@ -372,7 +375,9 @@ record LocallyBuiltWheelVerifier(
             .withDetails(
                 TamperedWheelDetector.describeAddedContent(request.wheel(), rebuildResult).stream()
                     .toList())
-            .withHints(Hint.of("find out why the builds differ before you install the wheel"));
+            .withHints(
+                Hint.of("find out why the builds differ before you install the wheel"),
+                Hint.of("to see if the build varies, run `asaman stress` on the package"));
     return WheelToSdistComparisonResult.ofFailure(
         WheelMatchLevel.DIFFERS,
         message,

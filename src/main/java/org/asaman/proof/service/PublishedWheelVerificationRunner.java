@@ -1,7 +1,5 @@
 package org.asaman.proof.service;
 
-import static org.asaman.formats.problem.AsamanException.throwUsageIf;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +17,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.RiskyPackageUpdateDetector;
@@ -274,12 +273,18 @@ final class PublishedWheelVerificationRunner {
       return interpreters.getFirst();
     }
     VirtualEnvironment firstEnvironment = environments.getFirst();
-    throwUsageIf(
-        environments.stream()
-            .anyMatch(environment ->
-                !environment.pythonVersion().equals(firstEnvironment.pythonVersion())),
-        "the virtual environments use different Python versions",
-        Hint.of("verify them one by one"));
+    if (environments.stream()
+        .anyMatch(
+            environment -> !environment.pythonVersion().equals(firstEnvironment.pythonVersion()))) {
+      throw AsamanException.usage(
+          Message.of("the virtual environments use different Python versions")
+              .withDetails(
+                  environments.stream()
+                      .map(environment ->
+                          environment.root() + ": Python " + environment.pythonVersion())
+                      .toList())
+              .withHints(Hint.of("verify them one by one")));
+    }
     return interpreters.stream()
         .filter(interpreter -> interpreter.name().minor().equals(firstEnvironment.pythonVersion()))
         .findFirst()

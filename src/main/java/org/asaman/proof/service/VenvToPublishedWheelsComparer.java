@@ -220,7 +220,9 @@ record VenvToPublishedWheelsComparer(
             wheelResult.artifact(),
             Message.of("was not installed from the published wheel")
                 .withCause("these files differ: " + changedFileList)
-                .withHints(Hint.of("if you built it, pass the wheel's directory with `--wheels`")))
+                .withHints(
+                    Hint.of("if you built it, pass the wheel's directory with `--wheels`"),
+                    Hint.of("otherwise, find out who changed these files, then reinstall it")))
         .withPublicationStatus(WheelPublicationInfo.Status.ALTERED);
   }
 

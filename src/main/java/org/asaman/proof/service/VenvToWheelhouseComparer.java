@@ -66,7 +66,7 @@ final class VenvToWheelhouseComparer {
       throw AsamanException.badFile(
           environment.root(),
           "the virtual environment has none of your packages, so there is nothing to compare",
-          Hint.of("install the wheels first"));
+          Hint.of("install the wheels first, for example with `asaman sync`"));
     }
     reportWheelhouseWarnings();
     VenvFileVerifier fileVerifier =

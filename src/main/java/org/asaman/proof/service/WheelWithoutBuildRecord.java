@@ -6,6 +6,8 @@ import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ShellQuoter;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.input.WheelToVerify;
@@ -19,7 +21,6 @@ import org.asaman.proof.result.recipe.BuildInputOrigin;
 /// A wheel in the user's wheelhouse that has no `.build.json` file. asaman writes that file for
 /// every wheel it builds, so this wheel is assumed to come from the index.
 record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs expectedInputs) {
-  private static final Hint REBUILD_HINT = Hint.of("delete the wheel, and build it again");
 
   Optional<WheelVerificationResult> findLockViolation() {
     // The lock file must allow the published wheel. Otherwise, an attacker could delete a build
@@ -33,7 +34,7 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
           Message.of("the wheel has no build record (.build.json)")
               .withCause(expectedInputs.authoritativeFile() + " requires a build from source")
               .withHints(
-                  REBUILD_HINT,
+                  rebuildHint(),
                   expectedInputs
                       .installer()
                       .config()
@@ -42,7 +43,9 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
                           "to use the index's wheel instead",
                           "only-binary",
                           List.of(wheel.name().name().value())),
-                  Hint.of("after changing that setting, update the build lock")));
+                  SyncedProjectHints.syncOrLock(
+                      "after changing that setting, run",
+                      ShellQuoter.quote(expectedInputs.file().toString()))));
     }
     return allowedHashes.isEmpty() || FileHasher.matchesAny(wheel.path(), allowedHashes)
         ? Optional.empty()
@@ -51,7 +54,11 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
                 .withCause(
                     "it has no build record (.build.json), and its hash is not in "
                         + expectedInputs.file())
-                .withHints(REBUILD_HINT));
+                .withHints(rebuildHint()));
+  }
+
+  private Hint rebuildHint() {
+    return Hint.of("delete " + wheel.path() + ", then rerun `asaman sync` or `asaman build`");
   }
 
   private Optional<WheelVerificationResult> rejectWithReason(Message reason) {

@@ -301,7 +301,10 @@ record EnvironmentInstaller(
       throw new AsamanException(
           new Problem.BadTool(
               program.toString(),
-              Message.of("failed to run this program", Hint.of("reinstall it"))
+              Message.of("failed to run this program")
+                  .withDetail("asaman uses it to find or set up your virtual environment")
+                  .withHints(
+                      Hint.of("check that it runs in your shell, and reinstall it if it does not"))
                   .withCause(String.valueOf(e.getMessage()))),
           e);
     }

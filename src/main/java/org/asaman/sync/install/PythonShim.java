@@ -40,7 +40,7 @@ final class PythonShim {
     } catch (IOException e) {
       throw AsamanException.badFile(
           script,
-          "failed to write the file",
+          "failed to write this temporary script for the installer",
           e,
           Hint.of("pass a writable directory to `--cache-dir`"));
     }

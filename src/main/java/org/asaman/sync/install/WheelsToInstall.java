@@ -84,11 +84,14 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
       }
       Release release = match.get().release();
       Entry previous = byName.put(release.name(), new Entry(line, match.get(), release));
-      throwUsageIf(
-          previous != null && !previous.release().equals(release),
-          "the selected groups and extras need two versions of " + release.name(),
-          Hint.of("to install only some, pass `--locked` with `--group` or `--extra`"),
-          Hint.of("or pass `--no-dev`, `--package` or `--no-install`"));
+      if (previous != null && !previous.release().equals(release)) {
+        throw AsamanException.usage(
+            Message.of("the selected groups and extras need two versions of " + release.name())
+                .withDetail(previous.release().displayName() + " and " + release.displayName())
+                .withHints(
+                    Hint.of("to install only some, pass `--locked` with `--group` or `--extra`"),
+                    Hint.of("or pass `--no-dev`, `--package` or `--no-install`")));
+      }
     }
     if (!missing.isEmpty()) {
       throw AsamanException.usage(

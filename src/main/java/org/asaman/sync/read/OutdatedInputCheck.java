@@ -129,7 +129,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
       throw AsamanException.outdated(
           update.file(),
           "a requested group or extra is not in the saved settings",
-          List.of(),
+          List.of("requested: " + String.join(" ", named.toOptions())),
           request.syncHint(
               "to add it, run",
               Stream.concat(Stream.of("--no-install"), stored.union(named).toOptions().stream())

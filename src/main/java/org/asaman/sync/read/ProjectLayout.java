@@ -13,6 +13,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -194,8 +195,10 @@ public record ProjectLayout(
               || isSame(OutputFormat.REQUIREMENTS.beside(other), verifiedFile()))) {
         throw AsamanException.badFile(
             input,
-            "this file would share its generated files with " + other,
-            Hint.of("rename one of them"));
+            Message.of("this file would share its generated files with " + other)
+                .withDetail(
+                    "asaman would write " + BuildLockFile.pathFor(input) + " and " + verifiedFile())
+                .withHints(Hint.of("rename " + input + " or " + other)));
       }
     }
   }

@@ -155,7 +155,7 @@ public record VerifiedFileGenerator(
           wheel.file(),
           "the origin of this wheel is unknown",
           List.of("it has neither a build record (.build.json) nor a hash from " + line.origin()),
-          Hint.of("delete the wheel, and build it again"));
+          Hint.of("delete the wheel, then rerun `asaman sync` or `asaman build`"));
     }
     return published || wheel.foreign();
   }

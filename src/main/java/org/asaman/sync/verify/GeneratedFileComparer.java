@@ -161,7 +161,8 @@ record GeneratedFileComparer(
               "the file permits wheels that are not in " + wheelFolder,
               folder.isSynced()
                   ? REGENERATE_HINT
-                  : Hint.of("find out why, then write the file again with `asaman-generate`")));
+                  : Hint.of(
+                      "check who changed the file or the wheels, then run `asaman-generate`")));
     }
     if (folder.isSynced() || !sameFolder) {
       for (WheelFile wheel : wheels) {

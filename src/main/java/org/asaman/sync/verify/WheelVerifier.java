@@ -165,7 +165,7 @@ final class WheelVerifier {
           errors.add(
               release,
               Message.of(
-                  "its wheel is missing from " + project.request().output(),
+                  "its wheel is missing from the directory " + project.request().output(),
                   Hint.command("to restore it, run", "asaman", "sync", "--locked")));
         } else if (planned.published().isPresent()) {
           published(planned).ifPresent(published::add);

@@ -69,9 +69,11 @@ record WheelFolderUpdate(
     }
     List<Path> committed = project.request().locked() ? tracked.among(changed) : List.of();
     if (!committed.isEmpty()) {
-      throw project
-          .request()
-          .wouldChange(output(), committed.stream().map(file -> file + " would change").toList());
+      throw AsamanException.outdated(
+          output(),
+          "the directory is not up to date",
+          committed.stream().map(file -> file + " would change").toList(),
+          project.request().updateHint());
     }
     // This comes first, so that the next sync knows these wheels if this one is killed.
     ownership.remember(Stream.concat(plan.files().stream(), outdated.stream()));
@@ -126,7 +128,8 @@ record WheelFolderUpdate(
       if (isRecoverable) {
         log.verbose(message);
       } else {
-        log.note(message);
+        log.note(
+            message.withDetail("this sync replaces or removes it, and it may be the only copy"));
       }
     }
   }
