@@ -27,6 +27,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SyncedProjectHints;
 
 /// Chooses which compiler and Python versions to get from conda-forge. Uses the versions pinned in
@@ -101,12 +102,18 @@ record ToolchainPlanner(
               .toList()
           : List.of();
     }
-    throwUsageIf(
-        !options.hermetic()
-            && bundleLock.isEmpty()
-            && hermeticLocks.size() < locks.size() + request.sdists().size(),
-        "only some of the inputs have a build lock that was created with `--hermetic`",
-        Hint.of("pass `--hermetic`, or build the other inputs separately"));
+    if (!options.hermetic()
+        && bundleLock.isEmpty()
+        && hermeticLocks.size() < locks.size() + request.sdists().size()) {
+      throw AsamanException.usage(
+          Message.of(
+                  "only some of the inputs have a build lock that was created with `--hermetic`",
+                  Hint.of("pass `--hermetic`, or build the other inputs separately"))
+              .withDetails(
+                  hermeticLocks.stream()
+                      .map(lock -> lock.file().path() + " locks Python and the compilers")
+                      .toList()));
+    }
     List<String> lockedPythons =
         lockedToolchains.stream().map(toolchain -> toolchain.spec().python()).distinct().toList();
     List<String> requestedPythons =

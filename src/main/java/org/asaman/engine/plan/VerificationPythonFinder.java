@@ -15,6 +15,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
@@ -148,8 +149,14 @@ public record VerificationPythonFinder(
         if (candidates.isEmpty()) {
           throw AsamanException.badFile(
               file,
-              "no interpreter found for the required Python " + requiresPython.get(),
-              Hint.of("install one, or pass its path with `--python`"));
+              Message.of(
+                      "no interpreter found for the required Python " + requiresPython.get(),
+                      Hint.of("install one, or pass its path with `--python`"))
+                  .withDetails(
+                      interpreters.stream()
+                          .map(python -> "found Python " + python.version())
+                          .distinct()
+                          .toList()));
         }
       }
     }

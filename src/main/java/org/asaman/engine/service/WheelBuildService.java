@@ -540,7 +540,9 @@ public final class WheelBuildService implements AutoCloseable {
 
   private static boolean hasWork(BuildPlan plan, String verb, ProgressListener listener) {
     if (plan.isEmpty()) {
-      listener.note("nothing to " + verb + ": no requirement applies to " + plan.python().binary());
+      listener.note(
+          "nothing to " + verb + ": no requirement applies to " + plan.python().binary(),
+          Hint.of("if you expected some, check their environment markers and `--python`"));
     }
     return !plan.isEmpty();
   }
@@ -586,6 +588,7 @@ public final class WheelBuildService implements AutoCloseable {
         listener.warn(
             Message.of("did not write the build lock " + lock.getKey())
                 .withCause("the build dependencies of a package could not be locked")
+                .withDetail("to see which package and why, run `asaman lock` on the same input")
                 .withHints(
                     Hint.of("fix that package and retry, so that others get the same wheels")));
         continue;

@@ -155,7 +155,7 @@ public record ExpectedBuildInputs(
                     : "the wheel was built with different settings than yours",
                 mismatches.stream().map(Object::toString).toList(),
                 isPinned()
-                    ? Hint.of("delete the wheel, and build it again")
+                    ? WheelWithBuildRecord.REBUILD_HINT
                     : Hint.of("run this command in the project that the wheel was built for")));
   }
 

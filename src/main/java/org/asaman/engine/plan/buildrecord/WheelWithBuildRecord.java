@@ -30,8 +30,10 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.GitLfsPointerDetector;
@@ -50,6 +52,11 @@ import org.asaman.formats.wheel.WheelName;
 /// @param explicitlyNamed true if the command line names this wheel file, rather than its folder
 public record WheelWithBuildRecord(
     Path wheel, Digest digest, BuildRecord record, boolean explicitlyNamed) {
+  static final Hint REBUILD_HINT =
+      new Hint.Advice(
+          "delete the wheel, and build it again with `asaman sync` or `asaman build`",
+          "delete the wheel, and build it again with `asaman sync`");
+
   public WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record) {
     this(wheel, digest, record, /* explicitlyNamed= */ false);
   }
@@ -83,7 +90,7 @@ public record WheelWithBuildRecord(
       throw AsamanException.badFile(
           wheel,
           "the wheel's build record (its .build.json file) is missing",
-          Hint.of("build the wheel again"),
+          REBUILD_HINT,
           Hint.of("or test whether its source builds reproducibly with `asaman stress`"));
     }
     BuildRecord record = BuildRecord.read(recordFile);
@@ -107,8 +114,12 @@ public record WheelWithBuildRecord(
       if (!result.name().release().isBuildOf(result.release())) {
         throw AsamanException.badFile(
             wheel,
-            "the wheel's .build.json file describes another package or version",
-            Hint.of("build the wheel again"));
+            Message.of("the wheel's .build.json file describes another package or version")
+                .withDetail(
+                    "it describes "
+                        + DisplayTextSanitizer.truncate(result.release().displayName(), 100))
+                .withDetail("the wheel or that file was renamed or edited after the build")
+                .withHints(Hint.of("do not install this wheel"), REBUILD_HINT));
       }
       // Called only for validation: planRebuild throws if a field of the build record is malformed.
       PackageBuildPlan _ =
@@ -125,7 +136,7 @@ public record WheelWithBuildRecord(
           new Problem.BadFile(
               recordFile.toString(),
               "the file is not a valid record of the wheel's build",
-              Hint.of("build the wheel again")),
+              REBUILD_HINT),
           e);
     }
   }

@@ -18,7 +18,9 @@ import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.RemoteExecutionConfig;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// Selects and configures the remote execution server.
 ///
@@ -117,10 +119,14 @@ public record RemoteServerOptions(
             : projectConfigs.stream()
                 .flatMap(projectConfig -> projectConfig.remote().stream())
                 .collect(Collectors.toSet());
-    throwUsageIf(
-        configs.size() > 1,
-        "more than one settings file configures a build server",
-        Hint.of("pass the URL of the one to use with `--remote`"));
+    if (configs.size() > 1) {
+      throw AsamanException.usage(
+          Message.of(
+                  "more than one settings file configures a build server",
+                  Hint.of("pass the URL of the one to use with `--remote`"))
+              .withDetails(
+                  configs.stream().map(config -> "set in " + config.origin()).sorted().toList()));
+    }
     if (configs.isEmpty()) {
       requireNoServerOptions();
       return List.of();
@@ -155,7 +161,8 @@ public record RemoteServerOptions(
     throwUsageIf(
         !commandLine.equals(RemoteExecutionConfig.NONE),
         "options for a build server were passed, but no server URL",
-        Hint.of("pass the server's URL with `--remote`"));
+        Hint.of("pass the server's URL with `--remote`"),
+        Hint.of("or remove the options whose names start with `--remote`"));
   }
 
   /// Throws if the user has set credentials in an environment variable such as
@@ -248,6 +255,7 @@ public record RemoteServerOptions(
         Hint.of("use only letters, digits, `_`, `.` and `-`, and do not end the name with `-bin`"));
     throwUsageIf(
         !value.chars().allMatch(c -> c >= 0x20 && c <= 0x7e),
-        "the value of the build server header '" + name + "' must be printable ASCII");
+        "the value of the build server header '" + name + "' must be printable ASCII",
+        Hint.of("remove line breaks, tabs and non-ASCII characters from the value"));
   }
 }

@@ -8,6 +8,7 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Creates a copy of an untrusted source tree that is safe for `cargo fetch`.
@@ -144,7 +145,11 @@ record CargoWorkspaceSanitizer(DiskCacheStore store) {
   /// manifests out there, because asaman has not removed their unsafe settings.
   private static void requireInsideSource(String key, TomlTableReader table, int depth) {
     if (table.stringOrStrings(key).stream().anyMatch(folder -> escapesSource(folder, depth))) {
-      throw table.error(key, "'" + key + "' leads out of the source");
+      throw table.error(
+          key,
+          "'" + key + "' leads out of the source",
+          Hint.of("ask the package's maintainers to include that Rust crate in the sdist"),
+          Hint.of("until then, use another version of the package"));
     }
   }
 

@@ -29,6 +29,7 @@ import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.toml.TomlTableReader;
@@ -139,9 +140,15 @@ public record CrateVendorer(
     if (!request.generatedLocks().isEmpty() && !valid) {
       throw AsamanException.badFile(
           request.displayName(),
-          "the build lock adds an unexpected Cargo.lock to this package",
-          Hint.of("check who changed the build lock"),
-          SyncedProjectHints.syncOrLock("then recreate it with", "--upgrade"));
+          Message.of(
+                  "the build lock adds an unexpected Cargo.lock to this package",
+                  Hint.of("check who changed the build lock"),
+                  SyncedProjectHints.syncOrLock("then recreate it with", "--upgrade"))
+              .withDetail(
+                  request.cargoFiles().locks().isEmpty()
+                      ? "its path matches no Cargo.toml of the package"
+                      : "the package already has its own Cargo.lock")
+              .withDetail("the entry could change what is built, so it may be tampering"));
     }
   }
 

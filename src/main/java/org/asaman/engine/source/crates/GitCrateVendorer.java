@@ -25,6 +25,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlValueFormatter;
 
@@ -107,7 +108,12 @@ record GitCrateVendorer(
           Message.of(
                   "the repository does not have the Rust crates that Cargo.lock lists",
                   Hint.of("report this to the package's maintainers"))
-              .withDetail("commit: " + firstCrate.commit()));
+              .withDetail("commit: " + firstCrate.commit())
+              .withDetail(
+                  missingNames.isEmpty()
+                      ? "it contains the path .asaman, which asaman reserves for the crates"
+                      : "missing: "
+                          + ProblemFormatter.abbreviateList(List.copyOf(missingNames), 5)));
     }
     return treeStore.merge(commitTree, overlay.store(store));
   }

@@ -32,10 +32,12 @@ import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SentenceFragments;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
@@ -241,11 +243,7 @@ public record SourceFetcher(
       case RequirementTarget.Git _ -> throw new IllegalArgumentException("a commit is no sdist");
       case RequirementTarget.Named(Requirement requirement) ->
           fetchFromIndex(requirement.name(), requirement.specifier(), line.hashes());
-      case RequirementTarget.Unbuildable target ->
-          throw AsamanException.notFound(
-              "an sdist or a pinned git commit of " + target,
-              "in this file",
-              Hint.of("change the requirement to an sdist or to a git URL with a commit hash"));
+      case RequirementTarget.Unbuildable target -> throw unbuildableError(target);
       case RequirementTarget.ArchivePath path -> importLocalFile(path.path(), line.hashes());
       case RequirementTarget.Url url -> {
         DistributionFile file = DistributionFile.of(url.uri());
@@ -424,8 +422,32 @@ public record SourceFetcher(
             Optional.of(explanation)));
   }
 
+  private static AsamanException unbuildableError(RequirementTarget.Unbuildable target) {
+    String currentSource =
+        target instanceof RequirementTarget.NonIndexDependency dependency
+                && !dependency.source().text().isEmpty()
+            ? "'" + DisplayTextSanitizer.truncate(dependency.source().text(), 200) + "'"
+            : "its source";
+    return AsamanException.notFound(
+        "an sdist or a pinned git commit of " + target,
+        "in this file",
+        Hint.of(
+            "where you declare it (such as pyproject.toml), replace "
+                + currentSource
+                + " with an index version, an sdist or a git URL with a commit hash"),
+        Hint.of("then update your lock file, for example with `uv lock`"));
+  }
+
   private static AsamanException invalidSdist(SdistFile file, String member, String message) {
-    return AsamanException.badArchive(file.fileName(), member, message);
+    Message explanation =
+        Message.of("cannot use " + file.fileName())
+            .withCause(SentenceFragments.aboutMember(member, message))
+            .withDetail("this is a packaging mistake, or the file was renamed or replaced")
+            .withHints(
+                Hint.of("if you named the file or its URL, check the package name and version"),
+                Hint.of("otherwise, do not install it, and report this to its maintainers"));
+    return new AsamanException(
+        new Problem.BadArchive(file.fileName(), member, message, Optional.of(explanation)));
   }
 
   /// Returns every way to parse a file name as `NAME-VERSION`, trying each dash as the separator.

@@ -196,7 +196,7 @@ public final class CachedGitClone implements AutoCloseable {
   /// Parses a `.gitmodules` blob with git, and returns each submodule's URL by its path.
   Map<String, String> readSubmoduleUrls(String blobId) {
     if (readObject(blobId, "blob", 1 << 20).isEmpty()) {
-      throw error("has a .gitmodules of more than 1 MiB");
+      throw contentError("has a .gitmodules of more than 1 MiB");
     }
     Map<String, String> config = new LinkedHashMap<>();
     Stream.of(
@@ -233,6 +233,13 @@ public final class CachedGitClone implements AutoCloseable {
     return remote.error(
         message,
         Hint.of("check the URL and the commit, or report this to the repository's maintainers"));
+  }
+
+  /// Returns an error for a commit that exists, but whose content cannot be used.
+  AsamanException contentError(String message) {
+    return remote.error(
+        message,
+        Hint.of("use another commit or a published sdist, or tell the repository's maintainers"));
   }
 
   @Override

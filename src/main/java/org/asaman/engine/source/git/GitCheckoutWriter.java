@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.formats.archive.ZlibWriter;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Version;
 
 /// Checks out a commit with a minimal `.git` directory, because many build backends run git to get
@@ -93,7 +94,7 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
   private void requireSubmodules(LazyGitCommitTree files) {
     for (GitCommitTree.Submodule submodule : files.visitedSubmodules()) {
       if (submodule.unavailableReason().isPresent()) {
-        throw repository.error(
+        throw repository.contentError(
             "its submodule "
                 + submodule.path()
                 + " cannot be fetched ("
@@ -125,7 +126,11 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
 
   private void writeGitFolder() throws IOException {
     if (Files.exists(target.resolve(".git"), LinkOption.NOFOLLOW_LINKS)) {
-      throw repository.error("has a file named .git");
+      throw repository
+          .remote()
+          .error(
+              "has a file named .git",
+              Hint.of("do not use this commit, since such a file can make git run commands"));
     }
 
     StringBuilder indexInfo = new StringBuilder();

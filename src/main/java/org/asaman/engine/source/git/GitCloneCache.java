@@ -87,13 +87,15 @@ public record GitCloneCache(
 
   /// Explains in the terminal that a file error is about a cached clone. Reports keep their text.
   static AsamanException asCacheError(AsamanException error) {
+    return withTerminalSummary(error, "failed to access a git clone in asaman's cache");
+  }
+
+  /// Replaces the summary that the terminal shows for a file error. Its report text is unchanged.
+  static AsamanException withTerminalSummary(AsamanException error, String summary) {
     return error.problem()
             instanceof Problem.BadFile(String path, Message message, Message reportMessage)
         ? new AsamanException(
-            new Problem.BadFile(
-                path,
-                message.withSummary("failed to access a git clone in asaman's cache"),
-                reportMessage),
+            new Problem.BadFile(path, message.withSummary(summary), reportMessage),
             Objects.requireNonNullElse(error.getCause(), error))
         : error;
   }

@@ -64,9 +64,13 @@ final class GitCommitExporter {
       try {
         write(entry);
       } catch (IOException e) {
-        throw AsamanException.badFile(entry.path(), "cannot be exported", e);
+        throw GitCloneCache.withTerminalSummary(
+            AsamanException.badFile(entry.path(), "cannot be exported", e),
+            "failed to check out this file from git into " + target);
       } catch (InvalidPathException _) {
-        throw cloneForEntry.apply(entry).error("has an invalid name or link at " + entry.path());
+        throw cloneForEntry
+            .apply(entry)
+            .contentError("has an invalid name or link at " + entry.path());
       }
     }
     batch.clear();

@@ -229,7 +229,22 @@ public record GitRunner(
           .run(
               output -> reader.read(new SizeLimitedInputStream(output, maxOutputBytes)),
               this::exceedsLimits);
-    } catch (IOException | TimeoutException e) {
+    } catch (IOException e) {
+      String reason = String.valueOf(e.getMessage());
+      Message message = Message.of("git failed").withCause(reason);
+      throw new AsamanException(
+          new Problem.BadFile(
+              subject.toString(),
+              message
+                  .withDetail(
+                      "asaman limits git's output, its downloads and its number of processes")
+                  .withHints(
+                      Hint.of("check that `git` runs, and that no wrapper or helper of it loops"),
+                      Hint.of(
+                          "if the repository is very large, use an sdist of the package instead")),
+              message),
+          e);
+    } catch (TimeoutException e) {
       throw new AsamanException(toProblem(subject, String.valueOf(e.getMessage())), e);
     } finally {
       boolean _ = completion.complete(true);

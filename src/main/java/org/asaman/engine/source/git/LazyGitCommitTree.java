@@ -135,7 +135,7 @@ final class LazyGitCommitTree implements GitCommitTree {
   private RepositoryRoot fetchSubmodule(RepositoryRoot parent, Entry gitlink) {
     CachedGitClone repository = parent.repository();
     if (submodules.size() >= MAX_SUBMODULES) {
-      throw repository.error("has more than " + MAX_SUBMODULES + " submodules");
+      throw repository.contentError("has more than " + MAX_SUBMODULES + " submodules");
     }
     Entry gitmodules = repository.readTree(parent.treeId()).get(".gitmodules");
     String path =
@@ -147,7 +147,11 @@ final class LazyGitCommitTree implements GitCommitTree {
             ? ""
             : repository.readSubmoduleUrls(gitmodules.id()).getOrDefault(path, "");
     if (url.isEmpty()) {
-      throw repository.error("names no address for the submodule " + path);
+      throw repository
+          .remote()
+          .error(
+              "names no address for the submodule " + path,
+              Hint.of("ask its maintainers to add the submodule's `url` to .gitmodules"));
     }
     CachedGitClone submoduleClone =
         repository.openSubmodule(

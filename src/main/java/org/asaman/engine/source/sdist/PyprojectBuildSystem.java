@@ -9,8 +9,10 @@ import java.util.Optional;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SentenceFragments;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
@@ -60,7 +62,7 @@ public record PyprojectBuildSystem(
       return read(file.get(), store, archiveName);
     }
     if (tree.findFile("setup.py").isEmpty() && tree.findFile("setup.cfg").isEmpty()) {
-      throw AsamanException.badArchive(
+      throw invalidProject(
           archiveName, "", "holds neither pyproject.toml nor setup.py: not a Python source");
     }
     return LEGACY;
@@ -80,8 +82,8 @@ public record PyprojectBuildSystem(
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(_, String location, String message, _)
           ? new AsamanException(
-              new Problem.BadArchive(
-                  displayPath.resolve(location).normalize().toString(), "", message),
+              invalidProject(displayPath.resolve(location).normalize().toString(), "", message)
+                  .problem(),
               e)
           : e;
     }
@@ -89,7 +91,7 @@ public record PyprojectBuildSystem(
 
   private static PyprojectBuildSystem read(Digest file, DiskCacheStore store, String archiveName) {
     if (file.size() > MAX_FILE_BYTES) {
-      throw AsamanException.badArchive(
+      throw invalidProject(
           archiveName, PYPROJECT, "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
     }
     try {
@@ -97,11 +99,11 @@ public record PyprojectBuildSystem(
       String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
       return parse(TomlTableReader.parse(PYPROJECT, text));
     } catch (CharacterCodingException _) {
-      throw AsamanException.badArchive(archiveName, PYPROJECT, "is not UTF-8");
+      throw invalidProject(archiveName, PYPROJECT, "is not UTF-8");
     } catch (AsamanException e) {
       throw e.problem()
               instanceof Problem.InvalidInput(var _, int line, int column, Message message)
-          ? AsamanException.badArchive(
+          ? invalidProject(
               archiveName, PYPROJECT + ":" + line + ":" + column, message.withoutHints().oneLine())
           : e;
     }
@@ -175,5 +177,17 @@ public record PyprojectBuildSystem(
       }
     }
     return paths;
+  }
+
+  private static AsamanException invalidProject(String source, String member, String defect) {
+    Message explanation =
+        Message.of("cannot use " + source)
+            .withCause(SentenceFragments.aboutMember(member, defect))
+            .withDetail("asaman reads pyproject.toml for the build backend and its dependencies")
+            .withHints(
+                Hint.of("if this is your project, give it a valid pyproject.toml"),
+                Hint.of("otherwise, try another version and report this to its maintainers"));
+    return new AsamanException(
+        new Problem.BadArchive(source, member, defect, Optional.of(explanation)));
   }
 }
