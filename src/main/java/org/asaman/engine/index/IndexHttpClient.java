@@ -296,7 +296,7 @@ public final class IndexHttpClient {
         return request.read(response);
       }
     }
-    throw responseError(
+    throw NetworkErrorClassifier.responseError(
         originalUrl,
         Message.of("the server redirects more than " + MAX_REDIRECTS + " times")
             .withDetail(describeRedirect(url.toString())));
@@ -342,19 +342,19 @@ public final class IndexHttpClient {
     try {
       to = from.resolve(Urls.parse(location));
     } catch (IllegalArgumentException e) {
-      throw responseError(
+      throw NetworkErrorClassifier.responseError(
           from,
           Message.of("the server redirects to an invalid URL")
               .withDetail(describeRedirect(location)));
     }
     if (!Urls.isValidHttpUrl(to)) {
-      throw responseError(
+      throw NetworkErrorClassifier.responseError(
           from,
           Message.of("the server's redirect is not a valid http or https URL")
               .withDetail(describeRedirect(location)));
     }
     if (!Urls.isLinkAllowed(from, to)) {
-      throw responseError(
+      throw NetworkErrorClassifier.responseError(
           from,
           Message.of("refusing to follow a remote server's redirect to this machine")
               .withDetail(describeRedirect(location))
@@ -375,14 +375,6 @@ public final class IndexHttpClient {
 
   private static String describeRedirect(String target) {
     return "redirect target: " + DisplayTextSanitizer.truncate(Urls.redact(target), 200);
-  }
-
-  /// Like [NetworkErrorClassifier#responseError], for a message with details. Findings hash the
-  /// hint, so `DownloadErrorMessageNormalizer` must match its wording.
-  static AsamanException responseError(URI url, Message message) {
-    return NetworkErrorClassifier.requestError(
-        url,
-        message.withHints(Hint.of("check the URL, or report this to the server's administrator")));
   }
 
   /// Throws if the response has an HTTP error status. A temporary error such as 503 is thrown as an

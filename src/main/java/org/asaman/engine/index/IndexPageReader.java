@@ -117,7 +117,7 @@ record IndexPageReader(
     }
     byte[] body = decompressBody(response).readNBytes(maxBytes + 1);
     if (body.length > maxBytes) {
-      throw IndexHttpClient.responseError(
+      throw NetworkErrorClassifier.responseError(
           response.url(),
           Message.of("the page is larger than " + (maxBytes >> 20) + " MiB")
               .withDetail("that is asaman's limit for one page of a package index"));
@@ -168,7 +168,7 @@ record IndexPageReader(
       case "gzip", "x-gzip" -> new GZIPInputStream(response.body());
       case "identity", "" -> response.body();
       default ->
-          throw IndexHttpClient.responseError(
+          throw NetworkErrorClassifier.responseError(
               response.url(),
               Message.of("the response has an unsupported content encoding '" + encoding + "'")
                   .withDetail("expected a gzip or uncompressed page from the package index"));

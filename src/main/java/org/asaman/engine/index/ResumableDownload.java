@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.function.IORunnable;
 import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -164,7 +165,7 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     for (int count; (count = response.body().read(buffer)) >= 0; ) {
       if (bytesWritten + count > sizeLimit) {
         tooLarge = true;
-        throw IndexHttpClient.responseError(
+        throw NetworkErrorClassifier.responseError(
             response.url(),
             Message.of("the download is larger than the expected " + sizeLimit + " bytes")
                 .withDetails(

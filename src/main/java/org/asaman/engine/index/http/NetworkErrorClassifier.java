@@ -74,8 +74,14 @@ public final class NetworkErrorClassifier {
 
   /// Returns the error for a response that only the server's administrator can correct.
   public static AsamanException responseError(URI url, String message) {
+    return responseError(url, Message.of(message));
+  }
+
+  public static AsamanException responseError(URI url, Message message) {
+    // Findings hash this hint, so `DownloadErrorMessageNormalizer` must match its wording.
     return requestError(
-        url, message, Hint.of("check the URL, or report this to the server's administrator"));
+        url,
+        message.withHints(Hint.of("check the URL, or report this to the server's administrator")));
   }
 
   public static AsamanException requestError(URI url, String message, Hint... hints) {
