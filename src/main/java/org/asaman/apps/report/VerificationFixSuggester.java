@@ -112,7 +112,8 @@ public final class VerificationFixSuggester {
     Message reason =
         wheel.hasCause(VerificationResultCause.NOT_IN_INDEX)
             ? Message.of(
-                "no index has its file", Hint.of("configure its index, or update your lock file"))
+                "no index has its file",
+                Hint.of("configure its index with `--extra-index-url`, or update your lock file"))
             : wheel.hasCause(VerificationResultCause.OLD_PYTHON)
                 ? Message.of(
                     "its build needs an older Python",

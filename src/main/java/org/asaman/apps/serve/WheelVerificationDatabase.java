@@ -123,6 +123,8 @@ public final class WheelVerificationDatabase implements AutoCloseable {
           new Problem.Usage(
               Message.of("failed to open the server's database")
                   .withCause(reason)
+                  // A JDBC URL may contain a password.
+                  .withDetails(isPostgres ? List.of() : List.of("SQLite file: " + location))
                   .withHints(
                       isPostgres
                           ? Hint.of("check the `--database` URL, and that PostgreSQL is running")

@@ -81,10 +81,15 @@ public final class AffectedCommand extends AbstractCliCommand {
             console.environment(),
             event -> ProgressDisplay.print(event, console));
     List<WheelBuildInputInventory> builds = inventory.all();
-    throwUsageIf(
-        builds.isEmpty() && inventory.outdated().isEmpty(),
-        "found no build record (*" + BuildRecord.SUFFIX + ") or signed result to search",
-        Hint.of("pass a directory of wheels that asaman built, or of signed results"));
+    if (builds.isEmpty() && inventory.outdated().isEmpty()) {
+      throw AsamanException.usage(
+          Message.of(
+                  "found no build record (*" + BuildRecord.SUFFIX + ") or signed result to search")
+              .withDetails(searchDirectories.stream().map(path -> "searched: " + path).toList())
+              .withDetail("asaman writes a build record, which lists the inputs, beside each wheel")
+              .withHints(
+                  Hint.of("pass a directory of wheels that asaman built, or of signed results")));
+    }
     SortedSet<String> lines = new TreeSet<>();
     for (WheelBuildInputInventory build : builds) {
       String wheelLabel = build.wheelFileName() + "  sha256:" + build.sha256();

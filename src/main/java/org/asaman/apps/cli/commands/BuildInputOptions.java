@@ -238,7 +238,8 @@ public final class BuildInputOptions {
     throwUsageIf(
         !projectDirectories.isEmpty()
             && (bundle.isPresent() || buildDeps == BuildDepsInstallMode.SOURCE),
-        "`--bundle` and `--build-deps=source` cannot be used with a project directory",
+        (bundle.isPresent() ? "`--bundle`" : "`--build-deps=source`")
+            + " cannot be used with a project directory",
         Hint.of("pass a lock or requirements file instead, or remove the option"));
     throwUsageIf(
         needsLock && noIsolation,

@@ -12,7 +12,7 @@ final class ExcludeNewerOptionConverter implements ITypeConverter<ExcludeNewerCu
     ExcludeNewerCutoff cutoff =
         CommonCommandOptions.parseOptionValue(() -> ExcludeNewerCutoff.parse(text, Instant.now()));
     if (cutoff.instant().isAfter(Instant.now())) {
-      throw new TypeConversionException("'" + text + "' is in the future");
+      throw new TypeConversionException("'" + text + "' is in the future, expected a past date");
     }
     return cutoff;
   }

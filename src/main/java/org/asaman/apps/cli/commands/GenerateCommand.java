@@ -158,14 +158,16 @@ public final class GenerateCommand extends AbstractCliCommand {
         wheelDirectory.isEmpty()
             && format == OutputFormat.REQUIREMENTS
             && Files.notExists(defaultWheelDirectory);
+    Hint missingWheelsHint =
+        Hint.of("build the wheels with `asaman build`, or pass their directory with `--wheels`");
     throwUsageIf(
         skipHashCheck && quorum.isPresent(),
         "`--quorum` requires the wheels, but there are none in " + defaultWheelDirectory,
-        Hint.of("build the wheels first, or pass their directory with `--wheels`"));
+        missingWheelsHint);
     if (skipHashCheck) {
       listener.warn(
           "hashes are not checked: there are no wheels in " + defaultWheelDirectory,
-          Hint.of("build the wheels first, or pass their directory with `--wheels`"));
+          missingWheelsHint);
     }
     List<Problem> problems = new ArrayList<>();
     for (Path input : inputs) {

@@ -339,8 +339,12 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
               .orElseGet(() -> server.enqueue(requirement, STARTUP_QUEUE_PRIORITY));
       if (queuedHashes.isEmpty()) {
         listener.warn(
-            line.origin() + ": " + requirement + " is not verified",
-            Hint.of("use `==` with a version that the index has for Python " + pythonVersion()));
+            Message.of(line.origin() + ": " + requirement + " is not verified")
+                .withCause("no matching file was found to verify at startup")
+                .withHints(
+                    Hint.of(
+                        "use `==` with a version that the index has for Python "
+                            + pythonVersion())));
       }
       return queuedHashes;
     } catch (AsamanException e) {

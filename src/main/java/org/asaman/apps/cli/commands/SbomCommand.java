@@ -137,7 +137,9 @@ public final class SbomCommand extends AbstractCliCommand {
               Hint.of("check their security advisories yourself")),
           sbom.findLibrariesWithoutCpe());
       printNoteIfAny(
-          Message.of("these wheels may contain statically linked code that the SBOM does not list"),
+          Message.of(
+              "these wheels may contain statically linked code that the SBOM does not list",
+              Hint.of("check the security advisories of these packages for the code they include")),
           sbom.findWheelsWithMachineCode().stream()
               .map(SbomPythonPackage::name)
               .distinct()

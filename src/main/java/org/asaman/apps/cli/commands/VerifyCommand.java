@@ -482,15 +482,21 @@ public class VerifyCommand extends AbstractCliCommand {
   }
 
   private void checkSamePolicy(VerifyTargets selectedTargets, ProjectConfig config) {
-    throwUsageIf(
+    List<String> conflicts =
         Stream.concat(
                 selectedTargets.dependencyFiles().stream(),
                 listSyncOutputDirectories().map(SyncOutputFolder::settings))
             .map(ProjectDependencyFiles::settingsLookupPath)
-            .map(UnixFileOwnership::readVerifyConfig)
-            .anyMatch(otherConfig -> !otherConfig.hasSameVerifyPolicy(config)),
-        "the targets belong to projects with different verification settings",
-        Hint.of("run the command once for each target"));
+            .filter(path -> !UnixFileOwnership.readVerifyConfig(path).hasSameVerifyPolicy(config))
+            .map(path -> "the settings differ for " + path)
+            .distinct()
+            .toList();
+    if (!conflicts.isEmpty()) {
+      throw AsamanException.usage(
+          Message.of("the targets belong to projects with different verification settings")
+              .withAbbreviatedDetails(conflicts)
+              .withHints(Hint.of("run the command once for each target")));
+    }
   }
 
   private WheelVerificationService.ResultWithTargets verify(

@@ -94,7 +94,7 @@ abstract class AbstractLegacyVerifyCommand extends AbstractCliCommand {
           Path.of(System.getProperty("java.io.tmpdir")),
           "failed to write a temporary file",
           e,
-          Hint.of("check the directory's permissions"));
+          Hint.of("check the directory's permissions and free space"));
     }
   }
 

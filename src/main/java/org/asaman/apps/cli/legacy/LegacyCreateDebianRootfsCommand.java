@@ -139,7 +139,10 @@ final class LegacyCreateDebianRootfsCommand extends AbstractCliCommand {
       console.error(
           Message.of("failed to create the root file system")
               .withCause(String.valueOf(e.getMessage()))
-              .withHints(Hint.of("check that python3 and mmdebstrap are installed")));
+              .withHints(
+                  e instanceof TimeoutException
+                      ? Hint.of("check your connection to the Debian mirror, and try again")
+                      : Hint.of("check that python3 and mmdebstrap are installed")));
       return ExitCode.FAILED;
     }
   }

@@ -17,6 +17,7 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
@@ -251,7 +252,11 @@ public final class AcceptFindingsPrompt {
       hasQuit |= line == null;
       return line == null ? "" : line.strip();
     } catch (IOException e) {
-      throw AsamanException.unreadable("the terminal", e);
+      throw AsamanException.badFile(
+          "standard input",
+          "failed to read your answer",
+          e,
+          Hint.of("run the command again in an interactive terminal"));
     }
   }
 }

@@ -111,7 +111,7 @@ public final class BuildActionRunner {
   public BuildActionResult execute(String subject, String phase, BuildAction action)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(subject, phase));
-    return executorFor(PackagePins.NONE).execute(action, progressObserver(subject, phase));
+    return executorFor(subject, PackagePins.NONE).execute(action, progressObserver(subject, phase));
   }
 
   private BuildActionExecutor.Observer progressObserver(String subject, String phase) {
@@ -164,10 +164,10 @@ public final class BuildActionRunner {
   /// machine instead. This fallback is allowed only with `--root` or `--hermetic`, because those
   /// options give local and remote builds the same root file system.
   public BuildActionExecutor executorFor(SourcePackage source) {
-    return executorFor(source.pins());
+    return executorFor(source.subject(), source.pins());
   }
 
-  private BuildActionExecutor executorFor(PackagePins pins) {
+  private BuildActionExecutor executorFor(String subject, PackagePins pins) {
     if (!executesRemotely()) {
       return localExecutor(pins);
     }
@@ -180,7 +180,7 @@ public final class BuildActionRunner {
       if (system.rootfs().isEmpty()) {
         throw new AsamanException(
             new Problem.SandboxUnavailable(
-                "the package has the `allow-network` setting, but remote builds have no network",
+                subject + " has the `allow-network` setting, but remote builds have no network",
                 Hint.of("to build all packages locally, remove `--remote`"),
                 Hint.of("to build only this one locally, pass a root file system with `--root`")));
       }

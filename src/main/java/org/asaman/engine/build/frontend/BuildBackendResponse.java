@@ -52,8 +52,13 @@ public sealed interface BuildBackendResponse {
       try {
         return WheelName.parse(fileName).release();
       } catch (IllegalArgumentException e) {
+        String summary = "the build produced an invalid wheel file name";
+        Message explanation =
+            Message.of(summary, BuildHints.REPORT_UPSTREAM)
+                .withDetail("expected: NAME-VERSION-PYTHON-ABI-PLATFORM.whl")
+                .withDetail("actual: " + abbreviate(fileName));
         throw new AsamanException(
-            new Problem.BadWheel(fileName, "", "the build produced an invalid wheel file name"), e);
+            new Problem.BadWheel(fileName, "", summary, Optional.of(explanation)), e);
       }
     }
 

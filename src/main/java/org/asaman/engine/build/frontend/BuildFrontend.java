@@ -260,7 +260,11 @@ public record BuildFrontend(
           return attempt;
         }
         throw backendError(
-            source, "its build backend requests dependencies that are already installed");
+            source,
+            "its build backend requests dependencies that are already installed"
+                + (response.requirements().isEmpty()
+                    ? ""
+                    : ": " + BuildBackendResponse.abbreviate(response.requirements())));
       }
       dynamicRequirements.addAll(newRequirements);
       if (provider instanceof BuildRequirementProvider.Locked locked) {

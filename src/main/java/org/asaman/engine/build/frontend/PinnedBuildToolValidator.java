@@ -84,15 +84,19 @@ public final class PinnedBuildToolValidator {
       }
     }
     if (graph.unsatisfiedRequirements().isEmpty() && !graph.unreachableTools().isEmpty()) {
-      throw provider
-          .pinFile()
-          .invalidPin(
-              source.subject()
-                  + " does not need its locked build dependency "
-                  + BuildBackendResponse.abbreviate(
-                      graph.unreachableTools().stream()
-                          .map(tool -> tool.toPin().release().displayName())
-                          .toList()));
+      List<String> extraTools =
+          graph.unreachableTools().stream()
+              .map(tool -> tool.toPin().release().displayName())
+              .toList();
+      throw new AsamanException(
+          new Problem.InvalidPin(
+              provider.pinFile(),
+              Message.of(
+                      source.subject()
+                          + " does not need its locked build dependency "
+                          + BuildBackendResponse.abbreviate(extraTools))
+                  .withDetail(
+                      "this may be tampering: an extra build dependency can alter the wheel")));
     }
     graph.addRequired(BuildFrontend.parseRequirements(source, provider.dynamicRequirements()));
     if (provider.pinFile().strict()) {
