@@ -269,7 +269,7 @@ public record ConfigReader(Path folder) {
           throw builderTable.error(
               "key",
               "the same key is listed twice among the trusted builders",
-              Hint.of("remove the duplicate key"));
+              Hint.of("remove the duplicate key from the builder '" + builder.name() + "'"));
         }
       }
       if (!revoked) {
@@ -353,7 +353,9 @@ public record ConfigReader(Path folder) {
     table.rejectUnknownKeys("address cache headers properties ca cert key jobs");
     if (table.has("address") == table.has("cache")) {
       throw table.error(
-          "address", "the `remote` table must set exactly one of `address` and `cache`");
+          "address",
+          "the `remote` table must set exactly one of `address` and `cache`",
+          Hint.of("set `address` to build on a server, or `cache` to only share build results"));
     }
     return new RemoteExecutionConfig(
         table.file() + ":" + table.line(),

@@ -72,12 +72,17 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   private PackageBuildConfig.Patch readPatch(String name) {
     Path file = reader.resolvePath(name);
     try {
-      if (!Files.isRegularFile(file) || Files.size(file) > MAX_PATCH_BYTES) {
+      if (!Files.isRegularFile(file)) {
         throw toml.error(
             "patches",
-            "the patch '%s' is missing, not a file, or larger than %d MiB"
-                .formatted(name, MAX_PATCH_BYTES >> 20),
+            "the patch '" + name + "' is " + (Files.exists(file) ? "not a file" : "missing"),
             Hint.of("check the path, which is relative to this settings file"));
+      }
+      if (Files.size(file) > MAX_PATCH_BYTES) {
+        throw toml.error(
+            "patches",
+            "the patch '%s' is larger than %d MiB".formatted(name, MAX_PATCH_BYTES >> 20),
+            Hint.of("split it into smaller patches"));
       }
       return new PackageBuildConfig.Patch(
           name, file, Digest.of(PackageBuildConfig.Patch.read(file)));
@@ -96,7 +101,10 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   private PackageBuildConfig.ExtraSource parseSource(TomlTableReader table) {
     table.rejectUnknownKeys("to url path hashes unpack");
     if (table.has("url") == table.has("path")) {
-      throw table.error("url", "each entry of `sources` must set exactly one of `url` and `path`");
+      throw table.error(
+          "url",
+          "each entry of `sources` must set exactly one of `url` and `path`",
+          Hint.of("set `url` for a file to download, or `path` for a local file"));
     }
     URI url =
         table.has("url")

@@ -138,8 +138,14 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
             "key file not found",
             Hint.command("check the path, or create a key with", "asaman", "key", "new", file));
       }
-      if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
-        throw AsamanException.badFile(file, "this is not a key file", SUPPORTED_KEYS_HINT);
+      if (!Files.isRegularFile(file)) {
+        throw AsamanException.badFile(
+            file,
+            "the path is not a regular file",
+            Hint.of("pass the path of the key file itself"));
+      }
+      if (Files.size(file) > MAX_FILE_BYTES) {
+        throw unusableKey(file, "it is larger than " + MAX_FILE_BYTES + " bytes");
       }
       return PemCodec.decode(new String(Files.readAllBytes(file), StandardCharsets.US_ASCII));
     } catch (IOException e) {

@@ -113,7 +113,8 @@ public final class ProblemFormatter {
               .withDetail("  " + p.actual())
               .withHints(
                   Hint.of("do not use this file, since it may have been tampered with"),
-                  Hint.of("find out whether the file or the expected hash was changed"));
+                  Hint.of("find out whether the file or the expected hash was changed"),
+                  Hint.of("compare both hashes with the one that the file's publisher lists"));
       case Problem.IndexFailed p -> p.message().at(p.url());
       case Problem.RemoteFailed p -> p.message().at(p.server());
       case Problem.NotFound p -> formatNotFound(p, Optional.empty());

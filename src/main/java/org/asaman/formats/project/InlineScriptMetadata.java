@@ -28,7 +28,9 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
   public static Optional<InlineScriptMetadata> read(Path file) {
     if (Files.isSymbolicLink(file) && Files.notExists(file)) {
       throw AsamanException.badFile(
-          file, "the script is a symbolic link to a missing file", Hint.of("restore the script"));
+          file,
+          "the script is a symbolic link to a missing file",
+          Hint.of("restore the link's target, which `ls -l` shows, or remove the link"));
     }
     List<String> lines = ProjectDependencyFiles.readPrefix(file, MAX_SCAN_BYTES).lines().toList();
     // Also find the metadata block in a UTF-16 script, so that the wrong encoding is reported

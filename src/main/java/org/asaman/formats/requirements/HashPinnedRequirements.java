@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// A requirements file with hashes, normalized for comparison. Two files are equal if they differ
@@ -42,8 +43,12 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
       if (!FileAccessTracker.isRegularFile(file) || Files.size(file) > PipedInputBuffer.MAX_BYTES) {
         throw AsamanException.badFile(
             file,
-            "expected a regular file of at most " + (PipedInputBuffer.MAX_BYTES >> 20) + " MiB",
-            hints);
+            Message.of(
+                    "expected a regular file of at most "
+                        + (PipedInputBuffer.MAX_BYTES >> 20)
+                        + " MiB",
+                    hints)
+                .withDetail("found: " + describeUnusablePath(file)));
       }
       return RequirementsFileDecoder.decode(
           FileAccessTracker.read(file, PipedInputBuffer.MAX_BYTES), _ -> UTF_8);
@@ -52,6 +57,13 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(file, String.valueOf(e.getMessage()), hints);
     }
+  }
+
+  private static String describeUnusablePath(Path path) throws IOException {
+    if (Files.isRegularFile(path)) {
+      return "a file of " + Files.size(path) + " bytes";
+    }
+    return Files.exists(path) ? "a directory or special file" : "no file at this path";
   }
 
   /// Parses the text of a requirements file. Returns empty if pip and uv could read it differently,

@@ -72,7 +72,7 @@ public final class PipedInputBuffer {
       throw AsamanException.badFile(
           path,
           "the piped input is larger than " + (MAX_BYTES >> 20) + " MiB",
-          Hint.of("save it to a file, and pass that file's path"));
+          Hint.of("check that the command before the pipe prints only a list of requirements"));
     }
     return Optional.ofNullable(content).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
   }

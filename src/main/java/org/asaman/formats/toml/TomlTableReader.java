@@ -100,22 +100,33 @@ public final class TomlTableReader {
   public static String readText(Path file, long maxBytes, Hint... hints) {
     try {
       if (!Files.isRegularFile(file)) {
-        throw AsamanException.badFile(
-            file, Files.exists(file) ? "the path is not a file" : "file not found", hints);
+        throw fileError(
+            file,
+            Message.of(Files.exists(file) ? "the path is not a file" : "file not found", hints),
+            Hint.of("check that this path is a TOML file, not a directory or a broken link"));
       }
       if (Files.size(file) > maxBytes) {
-        throw AsamanException.badFile(
-            file, "the file is larger than " + (maxBytes >> 20) + " MiB", hints);
+        throw fileError(
+            file,
+            Message.of("the file is larger than " + (maxBytes >> 20) + " MiB", hints),
+            Hint.of("check that it is the right file, and shorten it: the limit cannot be raised"));
       }
       return UTF_8
           .newDecoder()
           .decode(ByteBuffer.wrap(FileAccessTracker.read(file, (int) maxBytes)))
           .toString();
     } catch (CharacterCodingException _) {
-      throw AsamanException.badFile(file, "the file is not UTF-8", hints);
+      throw fileError(
+          file, Message.of("the file is not UTF-8", hints), Hint.of("save it as UTF-8"));
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be read", e, hints);
     }
+  }
+
+  /// Returns an error for which the terminal shows `defaultHint` if `message` has no hints.
+  private static AsamanException fileError(Path file, Message message, Hint defaultHint) {
+    return AsamanException.badFile(
+        file, message.hints().isEmpty() ? message.withHints(defaultHint) : message, message);
   }
 
   /// Parses a TOML settings file of at most `maxBytes`, and returns its root table.
@@ -146,7 +157,9 @@ public final class TomlTableReader {
       String cause = "a bracket or brace is not closed";
       throw AsamanException.badFile(
           file,
-          Message.of("the file is not valid TOML", hints).withCause(cause),
+          Message.of("the file is not valid TOML", hints)
+              .withCause(cause)
+              .withHints(Hint.onlyIf(hints.length == 0, "add the missing `]` or `}`")),
           Message.of("is not TOML", hints).withCause(cause));
     }
     TomlTableReader root = new TomlTableReader(file, collapser, result, FILE_START);

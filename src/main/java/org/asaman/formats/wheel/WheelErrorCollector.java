@@ -2,8 +2,12 @@ package org.asaman.formats.wheel;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 
 /// Collects the validation errors of one wheel, so that they are reported together.
 final class WheelErrorCollector {
@@ -34,7 +38,13 @@ final class WheelErrorCollector {
 
   void throwIfAny() {
     if (omittedCount > 0) {
-      problems.add(new Problem.BadWheel(wheel, "", "is wrong in " + omittedCount + " more places"));
+      Message explanation =
+          Message.of(
+              wheel + " has " + ProblemFormatter.pluralize(omittedCount, "more error"),
+              Hint.of("fix or report the " + MAX_ERRORS + " errors above first"));
+      problems.add(
+          new Problem.BadWheel(
+              wheel, "", "is wrong in " + omittedCount + " more places", Optional.of(explanation)));
     }
     AsamanException.throwIfAny(problems);
   }

@@ -12,6 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
@@ -39,13 +42,25 @@ final class ProjectFileReader {
   void consumeSteps(long count) {
     stepCount += count;
     if (stepCount > MAX_STEPS) {
-      throw createBadSourceException(
-          "", "has build settings that exceed the limit of work for their patterns");
+      throw createLimitException(
+          "",
+          "has build settings that exceed the limit of work for their patterns",
+          "matching the file patterns in its build settings (such as MANIFEST.in) takes too long");
     }
   }
 
   AsamanException createBadSourceException(String path, String message) {
     return AsamanException.badArchive("the source of " + release.displayName(), path, message);
+  }
+
+  private AsamanException createLimitException(String path, String reportText, String cause) {
+    String subject = "the source of " + release.displayName();
+    Message explanation =
+        Message.of("cannot analyze " + subject)
+            .withCause(cause)
+            .withHints(Hint.of("review this release by hand, or use another version"));
+    return new AsamanException(
+        new Problem.BadArchive(subject, path, reportText, Optional.of(explanation)));
   }
 
   boolean hasFile(String path) {
@@ -61,8 +76,10 @@ final class ProjectFileReader {
     String normalizedPath = ArchiveMemberPaths.normalize(path);
     requestedPaths.add(normalizedPath);
     if (tree.hasFile(normalizedPath) && tree.readBytes(normalizedPath).isEmpty()) {
-      throw createBadSourceException(
-          normalizedPath, "exceeds the limit of 4 MiB for build settings");
+      throw createLimitException(
+          normalizedPath,
+          "exceeds the limit of 4 MiB for build settings",
+          "its build reads '" + normalizedPath + "', which is over asaman's limit of 4 MiB");
     }
     String text = tree.readText(normalizedPath);
     consumeSteps(10_000 + 10L * text.length());

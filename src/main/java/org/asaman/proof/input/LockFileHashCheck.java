@@ -148,7 +148,8 @@ record LockFileHashCheck(
                     + " with the locked hash")
             .withDetail("locked: " + hash)
             .withHints(
-                Hint.of("do not install it until you know if your lock file or the index changed"));
+                Hint.of("do not install it until you know if your lock file or the index changed"),
+                Hint.of("to see who locked this hash, run `git blame` on your lock file"));
     return new AsamanException(
         new Problem.BadWheel(releaseName, "", message, Optional.of(explanation)));
   }

@@ -244,7 +244,7 @@ public final class VerifyCommandArgumentParser {
       throw AsamanException.badFile(
           path,
           "cannot verify two built wheels of " + wheel.release().displayName() + " in one run",
-          Hint.of("verify each of them separately"));
+          Hint.of("run `asaman verify` once for each wheel, with the path of its .whl file"));
     }
     asamanBuiltWheels.add(wheel);
   }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -63,7 +64,8 @@ record GeneratedSourceFileVerifier(
         recordBuildFailure(e);
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(workDirectory, "cannot be written", e);
+      throw AsamanException.badFile(
+          workDirectory, "failed to write temporary files to the cache", e, BuildHints.CHECK_CACHE);
     } finally {
       rebuilder.store().deleteTempFolder(workDirectory);
     }

@@ -3,6 +3,7 @@ package org.asaman.proof.check.commit;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,6 +21,8 @@ import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
@@ -126,7 +129,13 @@ public record WheelBuiltFromCommitCheck(
       if (WheelName.tryParse(builtWheel.fileName())
           .filter(name -> name.release().isBuildOf(release))
           .isEmpty()) {
-        throw AsamanException.badWheel(builtWheel.fileName(), "is not of this release");
+        Message explanation =
+            Message.of("cannot verify " + release.displayName() + " against its git commit")
+                .withCause("the commit builds another name or version: " + builtWheel.fileName())
+                .withHints(Hint.of("ask the maintainers which commit the release was built from"));
+        throw new AsamanException(
+            new Problem.BadWheel(
+                builtWheel.fileName(), "", "is not of this release", Optional.of(explanation)));
       }
       return new CommitBuild(builders.getFirst(), builtWheel);
     } catch (AsamanException e) {

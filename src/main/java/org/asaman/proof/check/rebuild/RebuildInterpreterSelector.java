@@ -59,8 +59,8 @@ public final class RebuildInterpreterSelector {
     if (compatibleTags.isEmpty()) {
       throw missingInterpreterError(
           wheel.fileName(),
-          "the wheel is for another platform",
-          Hint.of("verify it on a machine of that platform"));
+          "the wheel is for another platform than this Python's (" + hostPlatform + ")",
+          Hint.of("verify it on a machine of the platform in its file name"));
     }
     List<String> versions =
         compatibleTags.stream()

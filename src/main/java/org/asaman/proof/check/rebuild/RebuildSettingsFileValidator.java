@@ -12,7 +12,10 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.problem.Problem;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
@@ -46,7 +49,8 @@ record RebuildSettingsFileValidator(
         || !lockedSettings
             .map(HermeticRebuildSettings::switches)
             .equals(recipe.hermetic().map(HermeticRebuildSettings::switches))) {
-      throw recipeFile.invalidPin(
+      throw mismatchError(
+          recipeFile,
           "the file's compilers or build options differ from those locked in the sdist");
     }
     if (lockedSettings.isPresent()) {
@@ -63,24 +67,27 @@ record RebuildSettingsFileValidator(
     PublisherBuildSettings publisherSettings = recipe.imitation();
     for (String flag : publisherSettings.switches()) {
       if (!sourceScanner.findExtensionFlags().contains(flag)) {
-        throw recipeFile.invalidPin(
-            "the file sets " + flag + ", which is not a build option of the sdist");
+        throw mismatchError(
+            recipeFile, "the file sets " + flag + ", which is not a build option of the sdist");
       }
     }
     if (publisherSettings.frontEnd() == PublisherBuildSettings.FrontEnd.BDIST_WHEEL
         && !source.buildSystem().backend().startsWith("setuptools")) {
-      throw recipeFile.invalidPin(
+      throw mismatchError(
+          recipeFile,
           "the file builds with setup.py, but the sdist's build backend is "
               + source.buildSystem().backend());
     }
     if (!publisherSettings.mypyc().isEmpty() && !wheel.properties().hasMachineCode()) {
-      throw recipeFile.invalidPin("the file builds with mypyc, but the wheel has no machine code");
+      throw mismatchError(
+          recipeFile, "the file builds with mypyc, but the wheel has no machine code");
     }
     for (PinnedToolchain toolchain : recipe.toolchain().stream().toList()) {
       List<CondaPackage> unneededPackages =
           rebuilder.toolchainProvider().findUnneeded(toolchain, List.of(), CachePolicy.USE);
       if (!unneededPackages.isEmpty()) {
-        throw recipeFile.invalidPin(
+        throw mismatchError(
+            recipeFile,
             "the file lists a conda-forge package that its compilers do not need: "
                 + unneededPackages.getFirst().displayName());
       }
@@ -90,5 +97,15 @@ record RebuildSettingsFileValidator(
         source,
         sdistListing,
         recipe.pinBuildDependenciesByHash(request.file()));
+  }
+
+  private AsamanException mismatchError(PinnedBuildInputsFile recipeFile, String summary) {
+    return new AsamanException(
+        new Problem.InvalidPin(
+            recipeFile,
+            Message.of(summary)
+                .withDetail("this file describes how to rebuild " + wheel.name().fileName())
+                .withDetail(
+                    "it may have been altered to make a tampered wheel pass verification")));
   }
 }

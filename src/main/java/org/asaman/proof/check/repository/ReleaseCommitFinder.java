@@ -17,6 +17,7 @@ import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.proof.check.repository.CommitToReleaseSimilarityScorer.Score;
 import org.asaman.proof.check.repository.ReleaseGitTagMatcher.TagPrefixKind;
 
@@ -115,11 +116,15 @@ record ReleaseCommitFinder(
   private Optional<Ref> findBranchOfTag(CandidateCommit taggedCommit) {
     Optional<Ref> branch = findBranchContaining(taggedCommit.commit());
     if (branch.isEmpty() && gitClone.remote().fromUser() && gitClone.isShallow(refs.branches())) {
+      String defect =
+          "is a shallow clone, in which no branch reaches the tag "
+              + taggedCommit.tag().orElseThrow();
       throw AsamanException.badFile(
           gitClone.remote(),
-          "is a shallow clone, in which no branch reaches the tag "
-              + taggedCommit.tag().orElseThrow(),
-          Hint.of("run git fetch --unshallow there"));
+          Message.of(
+              "the repository " + defect,
+              Hint.of("run `git fetch --unshallow` in that repository")),
+          Message.of(defect, Hint.of("run git fetch --unshallow there")));
     }
     return branch;
   }

@@ -19,6 +19,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
@@ -85,8 +86,9 @@ public final class VirtualEnvironment {
     if (pythonDirectoryNames.size() > 1) {
       throw AsamanException.badFile(
           root,
-          "the virtual environment has several lib/python* directories",
-          Hint.of("remove those that its Python does not use"));
+          Message.of("the virtual environment has several lib/python* directories")
+              .withAbbreviatedDetails(pythonDirectoryNames.stream().map("lib/"::concat).toList())
+              .withHints(Hint.of("keep only the one for the Python version in its pyvenv.cfg")));
     }
     String pythonDirectoryName =
         pythonDirectoryNames.stream()

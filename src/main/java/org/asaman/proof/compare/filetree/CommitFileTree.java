@@ -21,6 +21,9 @@ import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitCommitTree.Entry;
 import org.asaman.engine.source.git.GitCommitTree.Mode;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 
 /// The files in a project's directory at one Git commit. Symlinks are followed within the
 /// repository.
@@ -195,6 +198,16 @@ public final class CommitFileTree implements FileTree {
     return !submodulePaths.isEmpty();
   }
 
+  private static AsamanException tooManyFilesError(String directory) {
+    String defect = "exceeds the limit of " + MAX_FILES + " files";
+    Message explanation =
+        Message.of("cannot compare the release with its git repository")
+            .withCause("the release's commit " + defect)
+            .withHints(Hint.of("compare them by hand, as this limit cannot be raised"));
+    return new AsamanException(
+        new Problem.BadArchive("the commit", directory, defect, Optional.of(explanation)));
+  }
+
   private void addDirectory(
       String repositoryDirectory, String destinationDirectory, boolean followDirectorySymlinks) {
     List<Entry> symlinks = new ArrayList<>();
@@ -202,8 +215,7 @@ public final class CommitFileTree implements FileTree {
         ArchiveMemberPaths.normalize(repositoryDirectory),
         entry -> {
           if (++visitedEntryCount > MAX_FILES) {
-            throw AsamanException.badArchive(
-                "the commit", destinationDirectory, "exceeds the limit of " + MAX_FILES + " files");
+            throw tooManyFilesError(destinationDirectory);
           }
           String treePath =
               destinationDirectory + entry.path().substring(repositoryDirectory.length());
