@@ -110,11 +110,11 @@ public record BuildToolAgeCheck(
     }
   }
 
-  /// Suggests the command that maintains this build lock, with the given options.
   private static String describeCutoff(Instant cutoff) {
     return "`exclude-newer` allows uploads until " + Instant.ofEpochSecond(cutoff.getEpochSecond());
   }
 
+  /// Suggests the command that maintains this build lock, with the given options.
   private Hint relockHint(String text, PinnedVersionsOrigin.Locked pins, String... options) {
     boolean isSynced = request.packages().isSynced();
     Stream<String> inputFile = isSynced ? Stream.empty() : Stream.of(pins.pinFile().inputPath());

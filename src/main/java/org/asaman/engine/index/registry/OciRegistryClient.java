@@ -21,6 +21,7 @@ import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
@@ -182,7 +183,9 @@ public record OciRegistryClient(
     throw NetworkErrorClassifier.requestError(
         registryUrl,
         Message.of(
-                "cannot use the registry's authentication URL '" + Urls.redact(url) + "'",
+                "cannot use the registry's authentication URL '"
+                    + DisplayTextSanitizer.truncate(Urls.redact(url), 200)
+                    + "'",
                 Hint.of("report this to the registry's administrator, or use another registry"))
             .withCause(reason));
   }

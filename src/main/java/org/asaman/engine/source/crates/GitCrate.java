@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 
 /// A Rust crate that a `Cargo.lock` pins to a git commit.
 ///
@@ -31,7 +32,10 @@ record GitCrate(String name, String url, String reference, String commit, GitRem
             .orElseThrow(() ->
                 new IllegalArgumentException(
                     "the crate %s is not on a known git host, such as GitHub: %s"
-                        .formatted(name, GitRemote.withoutCredentials(matcher.group(1)))));
+                        .formatted(
+                            name,
+                            DisplayTextSanitizer.truncate(
+                                GitRemote.withoutCredentials(matcher.group(1)), 200))));
     return new GitCrate(
         name,
         matcher.group(1),
