@@ -22,7 +22,7 @@ OWN_WHEELS = [f"docs/{name}.md" for name in ("first-sync", "ci", "deploy")]
 PUBLISHED = [f"docs/{name}.md" for name in ("check-published-wheels", "check-in-ci", "release")]
 ELLIPSIS = "…"
 RESULT = re.compile(
-    r"\b(match|matches|repacked|equivalent|compiled|differs?|unknown|traced|unexplained|verified|equal|reproducible|different|unbuildable|failed)"
+    r"\b(match|matches|matched|repacked|equivalent|compiled|differs?|unknown|traced|unexplained|verified|equal|reproducible|different|unbuildable|failed)"
     r"(?![\w-])|^(error|warning): | built(,|$)"
 )
 VARYING = {
