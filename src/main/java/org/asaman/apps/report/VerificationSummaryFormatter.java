@@ -361,7 +361,7 @@ record VerificationSummaryFormatter(
     addWheelCountLine(
         allResults().filter(wheel -> !wheel.notes().isEmpty()).count(),
         pluralize(filesWithNotes.size(), "note")
-            + " on %s: differences that look harmless, or a commit that was not built",
+            + " on %s: differences that look harmless, or checks that did not run",
         Hint.of("pass `-v` to list the notes, or `--strict` to fail on them"));
   }
 

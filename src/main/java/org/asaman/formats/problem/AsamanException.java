@@ -88,11 +88,6 @@ public final class AsamanException extends RuntimeException {
     return new AsamanException(new Problem.BadArchive(archive.toString(), member, message));
   }
 
-  /// Returns an error about a whole wheel, rather than one file in it.
-  public static AsamanException badWheel(Object wheel, String message) {
-    return new AsamanException(new Problem.BadWheel(wheel.toString(), "", message));
-  }
-
   /// Returns the error for a generated file or folder that is out of date.
   public static AsamanException outdated(
       Object file, String message, List<String> differences, Hint... hints) {

@@ -140,7 +140,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     });
     actual.forEach((name, lines) -> {
       if (!wanted.containsKey(name)) {
-        differences.add(pins(lines) + " is listed, but no longer required");
+        differences.add(pins(lines) + " is listed, but not required");
       }
     });
     return differences.isEmpty()

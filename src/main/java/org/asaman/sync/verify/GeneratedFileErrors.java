@@ -75,7 +75,7 @@ final class GeneratedFileErrors {
                 Message.of("hash mismatch in " + verifiedFile)
                     .withCause("a rebuild from source has a different hash than that file lists")
                     .withHints(
-                        Hint.of("do not install the package, and find out who changed that file"),
+                        Hint.of("before you install anything, find out who changed that file"),
                         Hint.of(
                             "delete the lines of " + rebuilt.name().name() + " in " + verifiedFile),
                         SyncedProjectHints.THEN_SYNC),

@@ -69,7 +69,7 @@ class VerifiedFileCheckTest {
             "  | foo==1.0 must be foo==2.0",
             "  | marked==1.0 has a different marker",
             "  | new==3.0 is missing",
-            "  | bar==1.0 is listed, but no longer required");
+            "  | bar==1.0 is listed, but not required");
   }
 
   @Test
@@ -135,7 +135,7 @@ class VerifiedFileCheckTest {
         .containsExactly(
             OUTDATED_MESSAGE,
             "  | foo==1.0 has a different marker",
-            "  | bar==1.0 is listed, but no longer required");
+            "  | bar==1.0 is listed, but not required");
   }
 
   @Test

@@ -131,7 +131,8 @@ public final class LocalProjectCheckout {
       listener.warn(
           Message.of("the build sees only the project directory, without its git repository")
               .withCause(ProblemFormatter.message(e.problem()))
-              .withHints(Hint.of("if the build needs git, check that `git status` works there")));
+              .withDetail("this matters only if the build takes its version or files from git")
+              .withHints(Hint.of("check that `git status` works in the project directory")));
       return Optional.empty();
     }
   }

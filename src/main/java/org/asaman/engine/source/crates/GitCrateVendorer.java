@@ -107,7 +107,8 @@ record GitCrateVendorer(
           firstCrate.remote(),
           Message.of(
                   "the repository does not have the Rust crates that Cargo.lock lists",
-                  Hint.of("report this to the package's maintainers"))
+                  Hint.of(
+                      "use another version of the package that needs them, and tell its maintainers"))
               .withDetail("commit: " + firstCrate.commit())
               .withDetail(
                   missingNames.isEmpty()

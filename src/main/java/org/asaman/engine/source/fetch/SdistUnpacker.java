@@ -168,7 +168,7 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
             Message.of(
                     "failed to apply " + description + " to " + sdist.fileName(),
                     Hint.of(
-                        "update it for this version of the package, or remove it from the settings"))
+                        "correct the part that the cause names, or remove it from the settings"))
                 .withCause(String.valueOf(cause.getMessage()))),
         cause);
   }
