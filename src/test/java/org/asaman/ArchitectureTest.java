@@ -362,6 +362,7 @@ class ArchitectureTest {
     Map<String, List<JavaClass>> classesByName =
         PRODUCTION_CLASSES.stream()
             .filter(JavaClass::isTopLevelClass)
+            .filter(javaClass -> !javaClass.getSimpleName().equals("package-info"))
             .collect(Collectors.groupingBy(JavaClass::getSimpleName));
     assertThat(
             classesByName.values().stream()

@@ -70,7 +70,7 @@ record RemoteWorkerProbe(
       throw server.retrier.serverError(
           Message.of("the server's workers run builds in the wrong directory")
               .withCause("expected /" + WORK_FOLDER + ", found " + printablePath)
-              .withDetail("the path can end up in a wheel, so it must be the same in every build")
+              .withCause("the path can end up in a wheel, so it must be the same in every build")
               .withHints(
                   Hint.of("use a server whose workers give each build its own file system")));
     }
