@@ -11,9 +11,7 @@ final class PinnedBuildInputsFileTest {
   @CsvSource({
     "pyproject.build.toml, PROJECT_LOCK, build lock, run `asaman lock .`",
     "lib/pyproject.build.toml, PROJECT_LOCK, build lock, run `asaman lock lib`",
-    "pyproject.build.toml, REQUIREMENTS_LOCK, build lock, 'run `asaman sync --upgrade a`;"
-        + " if the project does not use `asaman sync`,"
-        + " run instead `asaman lock --upgrade a pyproject.txt`'",
+    "pyproject.build.toml, REQUIREMENTS_LOCK, build lock, 'run `asaman lock --upgrade a pyproject.txt`'",
     "all.toml, BUNDLE, bundle's build lock,"
         + " run `asaman lock --upgrade a`; then run `asaman bundle`",
     "a.json, RECORD_OR_RECIPE, list of build inputs, generate this file again"

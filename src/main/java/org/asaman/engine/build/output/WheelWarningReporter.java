@@ -83,7 +83,7 @@ public record WheelWarningReporter(
                   "this build ignores the `include` and `system-libraries` settings",
                   BuildHints.hermeticUpgrade("to apply them"))
               .withDetail(
-                  "they need conda-forge's compilers (`--hermetic`) and a recent build lock"));
+                  "they need conda-forge's compilers (a hermetic build) and a recent build lock"));
     }
     WheelName name = WheelName.parse(wheel.fileName());
     if (settings.autoBuildTag()

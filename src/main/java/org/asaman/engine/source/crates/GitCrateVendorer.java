@@ -51,7 +51,7 @@ record GitCrateVendorer(
       throw AsamanException.badFile(
           displayName,
           "the package uses Rust crates from more than " + MAX_COMMITS + " git commits",
-          Hint.of("to use its published wheel, pass `--only-binary` with the package name"),
+          Hint.of("to use its published wheel, add the package to the `only-binary` setting"),
           Hint.of("or use a release with fewer git dependencies"));
     }
     Set<String> configTables = new LinkedHashSet<>();
