@@ -288,7 +288,7 @@ final class LockCommandTest {
     assertThat(missingSdistResult.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(missingSdistResult.err())
         .contains("cannot build lib 2.0", "no usable source distribution was found")
-        .contains("allow-binary = [\"tool\"]");
+        .contains("allow-binary = [\"lib\", \"tool\"]");
     assertThat(tempDir.resolve("requirements.build.toml")).doesNotExist();
     fixture.publishSdist("tool", "1.0", "lib");
     assertSucceeds(fixture.lock("--build-deps=source", "--allow-binary", "lib"));
@@ -582,7 +582,7 @@ final class LockCommandTest {
       assertThat(truncatedBundleResult.exitCode())
           .as("cut to %d", length)
           .isEqualTo(ExitCode.FAILED);
-      assertThat(truncatedBundleResult.err()).startsWith("error: cannot use " + bundle);
+      assertThat(truncatedBundleResult.err()).startsWith("error: cannot use the bundle " + bundle);
       assertOnlyErrors(1, truncatedBundleResult.err());
     }
   }

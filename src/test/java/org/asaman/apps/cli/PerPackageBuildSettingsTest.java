@@ -302,7 +302,7 @@ final class PerPackageBuildSettingsTest {
           [packages.demo]\\ntimeout = "3" | :2:1: 'timeout' must be a number
           [packages.demo]\\ntimeout = 0 | :2:1: `timeout` must be between
           [packages.demo]\\npatches = ["a", 3] | :2:17: 'patches' must hold strings
-          [packages.demo]\\npatches = ["nope"] | :2:1: the patch 'nope' is missing; check the path
+          [packages.demo]\\npatches = ["nope"] | :2:1: the patch 'nope' is missing\\nhint: check the path
           [packages.demo]\\nextra-build-requires = ["a =="] | :2:1: 'extra-build-requires':
           [packages.demo]\\nenvironment = { PATH = "/" } | :2:17: cannot set PATH, which asaman keeps the same in every build
           [packages.demo]\\nenvironment = { "a-b" = "/" } | :2:17: 'a-b' is not a valid environment variable name
