@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.testing.Commands;
@@ -36,6 +37,15 @@ final class PostBuildWheelChecksTest {
     String undefinedSymbolCode = "int nowhere(void); int use(void) { return nowhere(); }";
     Map<Path, String> expectedStatusBySdist = new LinkedHashMap<>();
     expectedStatusBySdist.put(writeExtensionSdist("user", "", "import good", "good"), "loads ");
+    // These three import packages that are built later, and that nobody declares.
+    expectedStatusBySdist.put(writeExtensionSdist("silent", "", "import quiet_py", ""), "loads ");
+    expectedStatusBySdist.put(
+        writeExtensionSdist(
+            "curious", "", "import importlib.metadata as m; m.version(\"good\")", ""),
+        "loads ");
+    expectedStatusBySdist.put(writeExtensionSdist("quiet", "", "import good", ""), "loads ");
+    expectedStatusBySdist.put(
+        writeExtensionSdist("lonely", "", "import nobody", ""), "not-tried .*the module nobody");
     expectedStatusBySdist.put(writeExtensionSdist("good", "", "", ""), "loads ");
     expectedStatusBySdist.put(
         writeExtensionSdist("crash", crashingCode, "", ""),
@@ -92,7 +102,10 @@ final class PostBuildWheelChecksTest {
               .map(Path::toString)
               .collect(Collectors.joining("\n")));
       fixture.writeFile(
-          "asaman.toml", "packages.chosen.imports = ['chosen_py']\npackages.skipped.imports = []");
+          "asaman.toml",
+          Stream.of("chosen", "silent", "curious", "quiet", "lonely")
+              .map(name -> "packages.%1$s.imports = ['%1$s_py']\n".formatted(name))
+              .collect(Collectors.joining("", "", "packages.skipped.imports = []")));
       for (String buildStatus : List.of("built", "cached")) {
         // These wheels are built with the host's compilers, for which asaman reports a failed
         // import only as a warning.

@@ -12,8 +12,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.regex.Pattern;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -21,7 +23,8 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadataReader;
 
 /// The wheels that the current command has built or downloaded so far. When a new wheel is
-/// test-imported, its dependencies are installed only from these.
+/// test-imported, its dependencies are installed only from these. So are the packages that it
+/// imports without declaring them.
 public final class DependencyWheelFinder {
   /// Maps a plug-in to the package that it extends. For example, `psycopg-c` can only be imported
   /// after `psycopg`, but does not declare that dependency.
@@ -40,7 +43,11 @@ public final class DependencyWheelFinder {
   /// The transitive dependencies of a wheel. A dependency is `available` if asaman has built or
   /// downloaded it, and `missing` otherwise.
   public record Dependencies(
-      SortedMap<ProjectName, Digest> available, SortedSet<ProjectName> missing) {}
+      SortedMap<ProjectName, Digest> available, SortedSet<ProjectName> missing) {
+    long totalBytes() {
+      return available.values().stream().mapToLong(Digest::size).sum();
+    }
+  }
 
   /// Returns the package that a known plug-in extends, such as `psycopg` for `psycopg-c`. That
   /// package must be imported before the plug-in. The result works as both a package name and an
@@ -58,10 +65,20 @@ public final class DependencyWheelFinder {
   }
 
   public Dependencies resolveDependencies(Release release, Digest wheel) {
+    return resolveDependencies(release, wheel, Set.of());
+  }
+
+  /// Returns a wheel's dependencies, including the packages that provide `undeclaredModules`.
+  Dependencies resolveDependencies(Release release, Digest wheel, Set<String> undeclaredModules) {
     Dependencies dependencies = new Dependencies(new TreeMap<>(), new TreeSet<>());
     Set<Requirement> visited = new HashSet<>();
     Deque<Requirement> queue = new ArrayDeque<>(readRequirements(wheel, Set.of()));
     pluginHost(release).map(Requirement::parse).ifPresent(queue::add);
+    wheels.forEach((other, file) -> {
+      if (undeclaredModules.stream().anyMatch(module -> provides(other, file, module))) {
+        queue.add(Requirement.parse(other.toString()));
+      }
+    });
     while (!queue.isEmpty()) {
       Requirement requirement = queue.remove();
       if (visited.add(requirement)) {
@@ -80,6 +97,19 @@ public final class DependencyWheelFinder {
     }
     dependencies.available().remove(release.name());
     return dependencies;
+  }
+
+  /// Returns true if a wheel has the module, or a part of that namespace package. The name of the
+  /// wheel's project counts too, as `importlib.metadata` reports that as a missing module.
+  private boolean provides(Release release, Digest wheel, String module) {
+    Pattern pathPattern =
+        Pattern.compile(
+            "([^/]+\\.data/(pure|plat)lib/)?"
+                + Pattern.quote(module.replace('.', '/'))
+                + "(/.+|\\.py|(\\.[^/.]+)?\\.so)");
+    return ProjectName.normalize(module).equals(release.name().value())
+        || ZipArchive.listFileNames(store.verifiedPath(wheel)).orElse(List.of()).stream()
+            .anyMatch(pathPattern.asMatchPredicate());
   }
 
   private List<Requirement> readRequirements(Digest wheel, Set<String> extras) {

@@ -1,8 +1,10 @@
 package org.asaman.engine.build.loadtest;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFailureHint;
@@ -68,23 +70,41 @@ public record WheelLoadChecker(
             || wheel.source().config().get(PackageSettings.IMPORTS).isPresent());
   }
 
-  public Verdict testBuilt(
-      BuiltWheel wheel,
-      DependencyWheelFinder.Dependencies dependencies,
-      PublishedWheelFileList publishedPaths)
+  /// Tests a built wheel while other packages are still being built. Returns empty, and reports
+  /// nothing, if the result may depend on them. Call [#testBuilt] after the builds in that case.
+  public Optional<Verdict> testBuiltEarly(
+      BuiltWheel wheel, DependencyWheelFinder wheels, PublishedWheelFileList publishedPaths)
       throws InterruptedException {
-    SourcePackage source = wheel.source();
-    Optional<List<String>> imports =
-        HermeticBuildRules.NEWEST
-            .defaults(LinuxTargetPlatform.BUILD_HOST)
-            .mergeWithUserConfig(source.config(), source.installer(), source.release())
-            .get(PackageSettings.IMPORTS);
-    WheelLoadActionFactory.WheelUnderTest wheelUnderTest =
-        WheelLoadActionFactory.WheelUnderTest.ofBuilt(wheel, system);
+    DependencyWheelFinder.Dependencies dependencies = wheels.resolveDependencies(wheel);
+    if (!dependencies.missing().isEmpty()) {
+      return Optional.empty();
+    }
     Response response =
         execute(
-            wheel.release(),
-            actionFactory.create(wheelUnderTest, dependencies, imports, runner.systemToolchain()));
+            WheelLoadActionFactory.WheelUnderTest.ofBuilt(wheel, system),
+            dependencies,
+            configuredImports(wheel.source()));
+    return response.missingModules().isEmpty()
+        ? Optional.of(evaluate(wheel, response, publishedPaths))
+        : Optional.empty();
+  }
+
+  /// Tests a built wheel. Call this once `wheels` has all packages of the run.
+  public Verdict testBuilt(
+      BuiltWheel wheel, DependencyWheelFinder wheels, PublishedWheelFileList publishedPaths)
+      throws InterruptedException {
+    Response response =
+        executeWithUndeclaredImports(
+            WheelLoadActionFactory.WheelUnderTest.ofBuilt(wheel, system),
+            wheels,
+            configuredImports(wheel.source()));
+    return evaluate(wheel, response, publishedPaths);
+  }
+
+  private Verdict evaluate(
+      BuiltWheel wheel, Response response, PublishedWheelFileList publishedPaths) {
+    SourcePackage source = wheel.source();
+    DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     if (response.skipReason().isPresent()) {
       return reportSkipped(
           source.release(),
@@ -99,7 +119,7 @@ public record WheelLoadChecker(
         dependencies.missing().isEmpty()
             && failures.stream()
                 .noneMatch(failure -> failure.kind() == WheelLoadFailure.Kind.SYSTEM_LIBRARY);
-    boolean isDisabled = imports.filter(List::isEmpty).isPresent();
+    boolean isDisabled = configuredImports(source).filter(List::isEmpty).isPresent();
     Optional<WheelLoadFailure> defect =
         failures.stream()
             .filter(failure -> isWheelDefect(failure, hasAllDependencies, source, publishedPaths))
@@ -175,9 +195,7 @@ public record WheelLoadChecker(
                     .hasMachineCode())) {
       return;
     }
-    DependencyWheelFinder.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
-    if (wheel.size() + dependencies.available().values().stream().mapToLong(Digest::size).sum()
-        > MAX_TOTAL_WHEEL_BYTES) {
+    if (isTooLarge(wheel, wheels.resolveDependencies(release, wheel))) {
       Verdict _ =
           reportSkipped(
               release,
@@ -188,12 +206,10 @@ public record WheelLoadChecker(
               Severity.NOTE);
       return;
     }
-    WheelLoadActionFactory.WheelUnderTest wheelUnderTest =
-        WheelLoadActionFactory.WheelUnderTest.ofPublished(release, wheel);
     Response response =
-        execute(
-            release,
-            actionFactory.create(wheelUnderTest, dependencies, imports, runner.systemToolchain()));
+        executeWithUndeclaredImports(
+            WheelLoadActionFactory.WheelUnderTest.ofPublished(release, wheel), wheels, imports);
+    DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     response
         .skipReason()
@@ -223,15 +239,10 @@ public record WheelLoadChecker(
     if (imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
-    DependencyWheelFinder.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
     Response response =
-        execute(
-            release,
-            actionFactory.create(
-                WheelLoadActionFactory.WheelUnderTest.ofPublished(release, wheel),
-                dependencies,
-                imports,
-                runner.systemToolchain()));
+        executeWithUndeclaredImports(
+            WheelLoadActionFactory.WheelUnderTest.ofPublished(release, wheel), wheels, imports);
+    DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     response
         .skipReason()
@@ -265,7 +276,18 @@ public record WheelLoadChecker(
             Optional.empty()));
   }
 
+  private static boolean isTooLarge(Digest wheel, DependencyWheelFinder.Dependencies dependencies) {
+    return wheel.size() + dependencies.totalBytes() > MAX_TOTAL_WHEEL_BYTES;
+  }
+
   /// Returns the package's `imports` setting, which lists the modules to test.
+  private static Optional<List<String>> configuredImports(SourcePackage source) {
+    return HermeticBuildRules.NEWEST
+        .defaults(LinuxTargetPlatform.BUILD_HOST)
+        .mergeWithUserConfig(source.config(), source.installer(), source.release())
+        .get(PackageSettings.IMPORTS);
+  }
+
   private Optional<List<String>> configuredImports(Release release) {
     return configs.stream()
         .map(config ->
@@ -281,19 +303,58 @@ public record WheelLoadChecker(
 
   /// The output of `load.py`, the script that imports the wheel in the sandbox.
   ///
+  /// @param dependencies the wheels that the script installed beside the tested one
   /// @param skipReason why the script produced no result
   /// @param logPath the script's log file, or an empty string
   private record Response(
+      DependencyWheelFinder.Dependencies dependencies,
       List<String> importedModules,
       List<WheelLoadFailure> failures,
       Optional<String> skipReason,
       String logPath) {
-    static Response skipped(String skipReason, String logPath) {
-      return new Response(List.of(), List.of(), Optional.of(skipReason), logPath);
+    static Response skipped(
+        DependencyWheelFinder.Dependencies dependencies, String skipReason, String logPath) {
+      return new Response(dependencies, List.of(), List.of(), Optional.of(skipReason), logPath);
+    }
+
+    List<String> missingModules() {
+      return failures.stream().flatMap(failure -> failure.missingModule().stream()).toList();
     }
   }
 
-  private Response execute(Release release, BuildAction action) throws InterruptedException {
+  /// Runs the test with the wheel's declared dependencies. If it misses a module that another
+  /// package of the run provides, runs it again with that package.
+  ///
+  /// Installing all packages at once would be slow, and any update would invalidate every cached
+  /// result.
+  private Response executeWithUndeclaredImports(
+      WheelLoadActionFactory.WheelUnderTest wheel,
+      DependencyWheelFinder wheels,
+      Optional<List<String>> imports)
+      throws InterruptedException {
+    Response response =
+        execute(wheel, wheels.resolveDependencies(wheel.release(), wheel.digest()), imports);
+    Set<String> modules = new HashSet<>();
+    while (modules.addAll(response.missingModules())) {
+      DependencyWheelFinder.Dependencies dependencies =
+          wheels.resolveDependencies(wheel.release(), wheel.digest(), modules);
+      if (dependencies.equals(response.dependencies())
+          || isTooLarge(wheel.digest(), dependencies)) {
+        break;
+      }
+      response = execute(wheel, dependencies, imports);
+    }
+    return response;
+  }
+
+  private Response execute(
+      WheelLoadActionFactory.WheelUnderTest wheel,
+      DependencyWheelFinder.Dependencies dependencies,
+      Optional<List<String>> imports)
+      throws InterruptedException {
+    Release release = wheel.release();
+    BuildAction action =
+        actionFactory.create(wheel, dependencies, imports, runner.systemToolchain());
     Optional<BuildActionResult> cachedResult = runner.cache().get(action);
     BuildActionResult result;
     try {
@@ -307,7 +368,7 @@ public record WheelLoadChecker(
       }
       // This machine has no sandbox. Skip the check instead of failing, so that wheels from a
       // remote cache can still be used here.
-      return Response.skipped("this machine has no sandbox", "");
+      return Response.skipped(dependencies, "this machine has no sandbox", "");
     }
     JsonNode json =
         BuildBackendResponse.readJson(result, WheelLoadActionFactory.RESPONSE_FILE, store)
@@ -316,6 +377,7 @@ public record WheelLoadChecker(
       listener.onEvent(new ProgressEvent.UncacheableRun());
       String logPath = logs.save(release, result).toString();
       return Response.skipped(
+          dependencies,
           "the import test exited with code " + result.exitCode() + " (log: " + logPath + ")",
           logPath);
     }
@@ -332,6 +394,7 @@ public record WheelLoadChecker(
       runner.cache().put(action, result);
     }
     return new Response(
+        dependencies,
         json.path("imported").valueStream().map(name -> name.asString("")).toList(),
         failures,
         Optional.empty(),

@@ -1,6 +1,8 @@
 package org.asaman.engine.build.loadtest;
 
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import tools.jackson.databind.JsonNode;
@@ -11,6 +13,10 @@ import tools.jackson.databind.JsonNode;
 /// @param location the file or module that failed to load
 /// @param detail text for the error message, such as the name of a missing library
 record WheelLoadFailure(Kind kind, String location, String detail) {
+  /// Python's own words for a missing module, from an `import` statement or from C code.
+  private static final Pattern MISSING_MODULE_PATTERN =
+      Pattern.compile("(?:No module named|could not import module) ['\"]([\\w.]+)");
+
   /// The type of failure, with its message template. Do not rename the constants: the script
   /// `load.py` reports failures by these names.
   enum Kind {
@@ -61,6 +67,18 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
             .orElse(Kind.ERROR),
         readField.apply("where"),
         readField.apply("what"));
+  }
+
+  /// Returns the module that the import lacked, if another package could provide it. The module
+  /// under test does not count, because the wheel itself must have that.
+  Optional<String> missingModule() {
+    return switch (kind) {
+      case DEPENDENCY, OWN_MODULE -> Optional.of(detail).filter(module -> !module.equals(location));
+      // If the import failed inside a dependency, the script passes on only Python's error.
+      case IMPORT_ERROR, ERROR ->
+          MISSING_MODULE_PATTERN.matcher(detail).results().map(match -> match.group(1)).findFirst();
+      default -> Optional.empty();
+    };
   }
 
   @Override

@@ -59,7 +59,7 @@ public record ValidatingWheelWriter(
     ProgressListener listener)
     implements BuildCompletionCallback<ValidatingWheelWriter.PendingOutcome> {
   /// A build result whose wheel may still need an import test. [#finish] runs that test, so call it
-  /// after the wheel's runtime dependencies are built.
+  /// after the other packages are built.
   public interface PendingOutcome {
     PackageBuildOutcome finish() throws InterruptedException;
   }
@@ -196,18 +196,30 @@ public record ValidatingWheelWriter(
     yankedCheck.check(builtWheel);
     WheelCheckResults checks = incompleteCheck.check(builtWheel);
     completedWheels.add(builtWheel.release(), builtWheel.digest());
-    boolean needsLoadTest =
-        WheelLoadChecker.needsTest(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()));
-    if (needsLoadTest && !completedWheels.resolveDependencies(builtWheel).missing().isEmpty()) {
-      long elapsedNanos = System.nanoTime() - builtWheel.startNanos();
-      listener.onEvent(new ProgressEvent.Waiting(builtWheel.subject()));
-      return () -> loadTestAndWrite(builtWheel, checks, System.nanoTime() - elapsedNanos);
+    Optional<PackageBuildOutcome> outcome =
+        WheelLoadChecker.needsTest(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()))
+            ? loadTestEarlyAndWrite(builtWheel, checks)
+            : Optional.of(writeWheel(builtWheel, checks, builtWheel.startNanos()));
+    if (outcome.isPresent()) {
+      return outcome::get;
     }
-    PackageBuildOutcome outcome =
-        needsLoadTest
-            ? loadTestAndWrite(builtWheel, checks, builtWheel.startNanos())
-            : writeWheel(builtWheel, checks, builtWheel.startNanos());
-    return () -> outcome;
+    long elapsedNanos = System.nanoTime() - builtWheel.startNanos();
+    listener.onEvent(new ProgressEvent.Waiting(builtWheel.subject()));
+    return () -> loadTestAndWrite(builtWheel, checks, System.nanoTime() - elapsedNanos);
+  }
+
+  /// Returns empty if the import test has to wait for the other packages.
+  private Optional<PackageBuildOutcome> loadTestEarlyAndWrite(
+      BuiltWheel builtWheel, WheelCheckResults checks) throws InterruptedException {
+    long startNanos = builtWheel.startNanos();
+    try {
+      return loadChecker
+          .testBuiltEarly(
+              builtWheel, completedWheels, incompleteCheck.publishedPaths(builtWheel.source()))
+          .map(verdict -> writeUnlessRejected(builtWheel, checks, verdict, startNanos));
+    } catch (AsamanException e) {
+      return Optional.of(reportFailure(builtWheel, e.problem(), startNanos, Optional.empty()));
+    }
   }
 
   private PackageBuildOutcome loadTestAndWrite(
@@ -216,18 +228,24 @@ public record ValidatingWheelWriter(
     try {
       WheelLoadChecker.Verdict verdict =
           loadChecker.testBuilt(
-              builtWheel,
-              completedWheels.resolveDependencies(builtWheel),
-              incompleteCheck.publishedPaths(builtWheel.source()));
-      return verdict
-          .rejection()
-          .map(problem ->
-              reportFailure(builtWheel, problem, startNanos, Optional.of(verdict.result())))
-          .orElseGet(
-              () -> writeWheel(builtWheel, checks.withLoadResult(verdict.result()), startNanos));
+              builtWheel, completedWheels, incompleteCheck.publishedPaths(builtWheel.source()));
+      return writeUnlessRejected(builtWheel, checks, verdict, startNanos);
     } catch (AsamanException e) {
       return reportFailure(builtWheel, e.problem(), startNanos, Optional.empty());
     }
+  }
+
+  private PackageBuildOutcome writeUnlessRejected(
+      BuiltWheel builtWheel,
+      WheelCheckResults checks,
+      WheelLoadChecker.Verdict verdict,
+      long startNanos) {
+    return verdict
+        .rejection()
+        .map(problem ->
+            reportFailure(builtWheel, problem, startNanos, Optional.of(verdict.result())))
+        .orElseGet(
+            () -> writeWheel(builtWheel, checks.withLoadResult(verdict.result()), startNanos));
   }
 
   private PackageBuildOutcome reportFailure(
