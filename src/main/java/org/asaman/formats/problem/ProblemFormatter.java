@@ -258,10 +258,7 @@ public final class ProblemFormatter {
       case REQUIREMENTS_LOCK ->
           List.of(SyncedProjectHints.syncOrLockCommand(advice, options, lock.inputPath()));
       case BUNDLE ->
-          List.of(
-              Hint.command(
-                  advice, Stream.concat(Stream.of("asaman", "lock"), options.stream()).toList()),
-              REBUNDLE_HINT);
+          List.of(SyncedProjectHints.relock(advice, /* isSynced= */ false, options), REBUNDLE_HINT);
       case RECORD_OR_RECIPE ->
           List.of(Hint.of("check what changed, then generate this file again"));
     };

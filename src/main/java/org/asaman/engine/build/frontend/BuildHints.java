@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.SyncedProjectHints;
 
 /// The hints that several steps of a build share.
 public final class BuildHints {
@@ -30,6 +31,6 @@ public final class BuildHints {
 
   /// Suggests locking again with conda-forge's toolchain and the newest build rules.
   public static Hint hermeticUpgrade(String purpose) {
-    return Hint.of(purpose + ", run `asaman sync` (or `lock`) with `--hermetic --upgrade`");
+    return SyncedProjectHints.syncOrLock(purpose + ", run", "--hermetic", "--upgrade");
   }
 }
