@@ -29,7 +29,11 @@ public final class MessageCodec {
 
   /// Returns empty if a line has an unknown tag or too few fields.
   public static Optional<Message> decode(String text) {
-    Message message = Message.of("");
+    String summary = "";
+    List<String> causes = new ArrayList<>();
+    List<String> output = new ArrayList<>();
+    List<String> details = new ArrayList<>();
+    List<Hint> hints = new ArrayList<>();
     for (String line : text.lines().toList()) {
       List<String> fields = decodeFields(line);
       if (fields.size() < 2) {
@@ -37,25 +41,23 @@ public final class MessageCodec {
       }
       String value = fields.get(1);
       switch (fields.getFirst()) {
-        case "summary" -> message = message.withSummary(value);
-        case "cause" -> message = message.withCause(value);
-        case "output" -> message = message.withOutput(List.of(value));
-        case "detail" -> message = message.withDetail(value);
+        case "summary" -> summary = value;
+        case "cause" -> causes.add(value);
+        case "output" -> output.add(value);
+        case "detail" -> details.add(value);
         case String tag when tag.equals("advice") && fields.size() == 3 ->
-            message = message.withHints(new Hint.Advice(value, fields.get(2)));
+            hints.add(new Hint.Advice(value, fields.get(2)));
         case String tag when tag.equals("command") && fields.size() == 4 ->
-            message =
-                message.withHints(
-                    new Hint.Command(
-                        value, decodeFields(fields.get(2)), decodeFields(fields.get(3))));
+            hints.add(
+                new Hint.Command(value, decodeFields(fields.get(2)), decodeFields(fields.get(3))));
         case String tag when tag.equals("snippet") && fields.size() == 3 ->
-            message = message.withHints(Hint.snippet(value, decodeFields(fields.get(2))));
+            hints.add(Hint.snippet(value, decodeFields(fields.get(2))));
         default -> {
           return Optional.empty();
         }
       }
     }
-    return Optional.of(message);
+    return Optional.of(new Message(summary, causes, output, details, hints));
   }
 
   private static List<String> toFields(Hint hint) {

@@ -59,7 +59,7 @@ public record MessagePrinter(
   }
 
   void hint(Hint hint) {
-    out.accept(formatHint(hint));
+    out.accept(withCurrentWidth().formatHint(hint));
   }
 
   /// Prints a line without a prefix such as `error:`. The line is word-wrapped if the output is a
@@ -98,12 +98,22 @@ public record MessagePrinter(
   }
 
   private void print(String label, String style, Message message) {
+    out.accept(withCurrentWidth().formatMessage(label, style, message));
+  }
+
+  /// Returns a printer for one message, which does not query the terminal again for each line.
+  private MessagePrinter withCurrentWidth() {
+    int width = terminalWidth.getAsInt();
+    return new MessagePrinter(out, () -> width, allowsColours);
+  }
+
+  private List<String> formatMessage(String label, String style, Message message) {
     List<String> lines = new ArrayList<>(formatLabeled(label, style, message.summary()));
     message.causes().forEach(cause -> lines.addAll(formatLabeled("  cause:", style, cause)));
     message.output().forEach(line -> lines.addAll(formatProse("  | " + line)));
     message.details().forEach(line -> lines.addAll(formatProse("  " + line)));
     message.hints().forEach(hint -> lines.addAll(formatHint(hint)));
-    out.accept(lines);
+    return lines;
   }
 
   private List<String> formatHint(Hint hint) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -98,5 +100,18 @@ final class MessagePrinterTest {
         assertThat(rows.lines().filter(row -> row.strip().startsWith("hint:"))).hasSize(1);
       }
     }
+  }
+
+  @Test
+  void queriesTerminalWidthOnceForEachMessage() {
+    AtomicInteger queries = new AtomicInteger();
+    IntSupplier width =
+        () -> {
+          queries.incrementAndGet();
+          return 80;
+        };
+    new MessagePrinter(lines::addAll, width, /* allowsColours= */ true)
+        .error(Message.of("failed", Hint.command("run", "uv", "lock")).withCause("why"));
+    assertThat(queries).hasValue(1);
   }
 }
