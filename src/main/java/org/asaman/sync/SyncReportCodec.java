@@ -1,24 +1,20 @@
 package org.asaman.sync;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.formats.problem.StringListCodec;
 import org.asaman.sync.install.EnvironmentReport;
 import org.asaman.sync.read.WheelFile;
 
 /// Serializes a [SyncReport] for the cache of the last run.
 ///
-/// Each line is a list of URL-encoded values, and each value ends with a comma. The format is not
-/// JSON, because loading Jackson would slow down a sync in which nothing has changed.
+/// Each line is a list, encoded by [StringListCodec]. The format is not JSON, because loading
+/// Jackson would slow down a sync in which nothing has changed.
 final class SyncReportCodec {
   /// The format's version. It is part of the cache key, so an entry in another format is a miss.
   static final String FORMAT = "sync report 1";
@@ -47,7 +43,7 @@ final class SyncReportCodec {
   /// Parses the output of [#serialize]. Returns empty if the text is malformed.
   static Optional<SyncReport> parse(String text) {
     try {
-      List<List<String>> lines = text.lines().map(SyncReportCodec::decodeLine).toList();
+      List<List<String>> lines = text.lines().map(StringListCodec::decode).toList();
       if (lines.size() < WHEEL_LINES) {
         return Optional.empty();
       }
@@ -88,19 +84,6 @@ final class SyncReportCodec {
   }
 
   private static String encodeLine(Collection<?> values) {
-    StringBuilder line = new StringBuilder();
-    for (Object value : values) {
-      line.append(URLEncoder.encode(value.toString(), UTF_8)).append(',');
-    }
-    return line.append('\n').toString();
-  }
-
-  private static List<String> decodeLine(String line) {
-    String[] fields = line.split(",", -1);
-    List<String> values = new ArrayList<>();
-    for (int i = 0; i < fields.length - 1; i++) {
-      values.add(URLDecoder.decode(fields[i], UTF_8));
-    }
-    return List.copyOf(values);
+    return StringListCodec.encode(values) + "\n";
   }
 }

@@ -1,19 +1,14 @@
 package org.asaman.formats.problem;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Converts a [Message] to text and back, for caches.
 ///
-/// Each part of a message is one line: a tag, followed by URL-encoded fields. This avoids loading a
-/// JSON library in a run that has nothing else to do.
+/// Each part of a message is one line: a tag and its fields, encoded by [StringListCodec]. This
+/// avoids loading a JSON library in a run that has nothing else to do.
 public final class MessageCodec {
   private MessageCodec() {}
 
@@ -24,7 +19,7 @@ public final class MessageCodec {
     message.output().forEach(line -> lines.add(List.of("output", line)));
     message.details().forEach(line -> lines.add(List.of("detail", line)));
     message.hints().forEach(hint -> lines.add(toFields(hint)));
-    return lines.stream().map(MessageCodec::encodeFields).collect(Collectors.joining("\n"));
+    return lines.stream().map(StringListCodec::encode).collect(Collectors.joining("\n"));
   }
 
   /// Returns empty if a line has an unknown tag or too few fields.
@@ -35,7 +30,7 @@ public final class MessageCodec {
     List<String> details = new ArrayList<>();
     List<Hint> hints = new ArrayList<>();
     for (String line : text.lines().toList()) {
-      List<String> fields = decodeFields(line);
+      List<String> fields = StringListCodec.decode(line);
       if (fields.size() < 2) {
         return Optional.empty();
       }
@@ -49,9 +44,12 @@ public final class MessageCodec {
             hints.add(new Hint.Advice(value, fields.get(2)));
         case String tag when tag.equals("command") && fields.size() == 4 ->
             hints.add(
-                new Hint.Command(value, decodeFields(fields.get(2)), decodeFields(fields.get(3))));
+                new Hint.Command(
+                    value,
+                    StringListCodec.decode(fields.get(2)),
+                    StringListCodec.decode(fields.get(3))));
         case String tag when tag.equals("snippet") && fields.size() == 3 ->
-            hints.add(Hint.snippet(value, decodeFields(fields.get(2))));
+            hints.add(Hint.snippet(value, StringListCodec.decode(fields.get(2))));
         default -> {
           return Optional.empty();
         }
@@ -64,21 +62,13 @@ public final class MessageCodec {
     return switch (hint) {
       case Hint.Advice(String text, String textForSync) -> List.of("advice", text, textForSync);
       case Hint.Command(String text, List<String> arguments, List<String> argumentsForSync) ->
-          List.of("command", text, encodeFields(arguments), encodeFields(argumentsForSync));
+          List.of(
+              "command",
+              text,
+              StringListCodec.encode(arguments),
+              StringListCodec.encode(argumentsForSync));
       case Hint.Snippet(String text, List<String> lines) ->
-          List.of("snippet", text, encodeFields(lines));
+          List.of("snippet", text, StringListCodec.encode(lines));
     };
-  }
-
-  private static String encodeFields(List<String> fields) {
-    return fields.stream()
-        .map(field -> URLEncoder.encode(field, UTF_8))
-        .collect(Collectors.joining(" "));
-  }
-
-  private static List<String> decodeFields(String text) {
-    return text.isEmpty()
-        ? List.of()
-        : Stream.of(text.split(" ", -1)).map(field -> URLDecoder.decode(field, UTF_8)).toList();
   }
 }

@@ -17,13 +17,15 @@ final class MessageCodecTest {
                 SyncedProjectHints.syncOrLock("run", "--upgrade"),
                 SyncedProjectHints.unlessSynced("build it"),
                 SyncedProjectHints.syncOrLockCommand("run", List.of("--upgrade"), "my app/uv.lock"),
-                Hint.snippet("add", List.of("[tool.asaman]", "", "a = 1")));
+                Hint.snippet("add", List.of("[tool.asaman]", "", "a = 1")),
+                Hint.snippet("no line", List.of()),
+                Hint.snippet("one empty line", List.of("")));
     assertThat(MessageCodec.decode(MessageCodec.encode(message))).contains(message);
   }
 
   @Test
   void rejectsUnknownTagsAndMissingFields() {
-    assertThat(MessageCodec.decode("unknown a")).isEmpty();
-    assertThat(MessageCodec.decode("command run")).isEmpty();
+    assertThat(MessageCodec.decode("unknown,a,")).isEmpty();
+    assertThat(MessageCodec.decode("command,run,")).isEmpty();
   }
 }

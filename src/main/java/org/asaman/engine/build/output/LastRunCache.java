@@ -1,9 +1,5 @@
 package org.asaman.engine.build.output;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -15,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
@@ -23,6 +18,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.StringListCodec;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.FileChangeProbe;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
@@ -64,9 +60,9 @@ public final class LastRunCache implements ProgressListener {
                   parts[0],
                   parts[1],
                   parts[2],
-                  decode(parts[3]),
-                  decode(parts[4]),
-                  decode(parts[5])))
+                  StringListCodec.decode(parts[3]),
+                  StringListCodec.decode(parts[4]),
+                  StringListCodec.decode(parts[5])))
           : Optional.empty();
     }
 
@@ -76,19 +72,9 @@ public final class LastRunCache implements ProgressListener {
           inputsHash,
           result,
           variablePattern,
-          encode(messages),
-          encode(files),
-          encode(queries));
-    }
-
-    private static String encode(List<String> values) {
-      return values.stream()
-          .map(text -> URLEncoder.encode(text, UTF_8))
-          .collect(Collectors.joining("\n"));
-    }
-
-    private static List<String> decode(String lines) {
-      return lines.lines().map(line -> URLDecoder.decode(line, UTF_8)).toList();
+          StringListCodec.encode(messages),
+          StringListCodec.encode(files),
+          StringListCodec.encode(queries));
     }
   }
 
@@ -99,7 +85,7 @@ public final class LastRunCache implements ProgressListener {
   public LastRunCache(SharedBuildResources resources, List<?> keyParts, ProgressListener listener) {
     this.store = resources.store();
     this.environment = TrackedEnvironmentVariables.of(resources.environment());
-    this.key = Digest.ofUtf8("run 10\n" + Path.of("").toAbsolutePath() + "\n" + keyParts);
+    this.key = Digest.ofUtf8("run 11\n" + Path.of("").toAbsolutePath() + "\n" + keyParts);
     this.listener = listener;
   }
 

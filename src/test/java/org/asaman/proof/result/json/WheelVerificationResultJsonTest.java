@@ -52,4 +52,14 @@ class WheelVerificationResultJsonTest {
                 WheelVerificationResultJson.serialize(legacyResult)))
         .isEqualTo(legacyResult);
   }
+
+  @Test
+  void keepsSummaryOfCachedResultWhoseExplanationHasAnOlderFormat() {
+    WheelVerificationResult result =
+        WheelVerificationResult.unknown(DistributionFileId.ofName("tool"), "failed: a, b");
+    String json =
+        WheelVerificationResultJson.serialize(result)
+            .replaceFirst("\\{", "{\"explanation\": \"cause a%2C+b\",");
+    assertThat(WheelVerificationResultJson.deserialize(json)).isEqualTo(result);
+  }
 }
