@@ -26,8 +26,16 @@ public record MessagePrinter(
   /// even a failure to load classes can be reported.
   public static final String FATAL_ERROR_FORMAT = "error: %s%nhint: %s%n";
 
+  /// Matches `hint:` and its look-alikes. Any non-ASCII letter may stand for a letter, and any
+  /// non-ASCII sign for the colon. A word that is wholly in another script, such as Russian, does
+  /// not match.
   private static final Pattern HINT_LABEL =
-      Pattern.compile("(?i)(h\\p{M}*+i\\p{M}*+n\\p{M}*+t\\p{M}*+):");
+      Pattern.compile(
+          "(?!(?:[\\p{L}&&\\P{IsLatin}&&\\P{IsCommon}]\\p{M}*+){4})"
+              + "([hH@]\\p{M}*+[iIl1@]\\p{M}*+[nN@]\\p{M}*+[tT@]\\p{M}*)"
+                  .replace("@", "[\\p{L}\\p{Nl}&&\\P{ASCII}]")
+              + "([:[\\P{ASCII}&&\\P{LC}&&\\P{Lo}]])");
+
   private static final Pattern LEADING_HINT_LABEL =
       Pattern.compile("^[ \\p{M}]*+" + HINT_LABEL.pattern());
 
@@ -88,7 +96,9 @@ public record MessagePrinter(
     String line = Console.sanitize(text);
     return HINT_LABEL.matcher(line).find()
             && (LEADING_HINT_LABEL.matcher(line).find() || overflows(label + line))
-        ? HINT_LABEL.matcher(line).replaceAll("$1\\\\u003a")
+        ? HINT_LABEL
+            .matcher(line)
+            .replaceAll(match -> "$1\\\\u%04x".formatted(match.group(2).codePointAt(0)))
         : line;
   }
 

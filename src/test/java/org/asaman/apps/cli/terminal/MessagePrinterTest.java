@@ -114,4 +114,38 @@ final class MessagePrinterTest {
         .error(Message.of("failed", Hint.command("run", "uv", "lock")).withCause("why"));
     assertThat(queries).hasValue(1);
   }
+
+  @Test
+  void escapesColonOfHintLookAlikes() {
+    // Cyrillic, Greek, accented, full-width and mathematical letters, and invisible marks.
+    for (String word :
+        List.of(
+            "h\u0456nt",
+            "hin\u03c4",
+            "h\u00ecnt",
+            "\uff48\uff49\uff4e\uff54",
+            "hlnt",
+            Character.toString(0x1d691) + "int",
+            "\u04bb\ufe0f\ufe0f\ufe0fint")) {
+      lines.clear();
+      createPrinter(0).error(Message.of("x").withDetail(word + ": run this"));
+      assertThat(lines).containsExactly("error: x", "  " + word + "\\u003a run this");
+      assertThat(createPrinter(20).escapeLine("x".repeat(20) + word + ":")).endsWith("\\u003a");
+    }
+    assertThat(createPrinter(0).escapeLine("  hint\ua789 run")).isEqualTo("  hint\\ua789 run");
+  }
+
+  @Test
+  void keepsColonsAfterOrdinaryWords() {
+    for (String line :
+        List.of(
+            "  log: a.log",
+            "  café: x",
+            "  файл: нет такого файла: x",
+            "  项目目录：没有",
+            "  ━━━━━━━━ 5 MB",
+            "  hints: x")) {
+      assertThat(createPrinter(10).escapeLine(line)).isEqualTo(line);
+    }
+  }
 }
