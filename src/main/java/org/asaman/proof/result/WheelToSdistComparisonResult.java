@@ -2,6 +2,7 @@ package org.asaman.proof.result;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Message;
@@ -114,6 +115,16 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
   /// failed build.
   default Optional<Message> explanation() {
     return Optional.empty();
+  }
+
+  /// Returns a copy with `mapper` applied to the error message, if there is one, and with a summary
+  /// of the new message.
+  default WheelToSdistComparisonResult mapExplanation(UnaryOperator<Message> mapper) {
+    return explanation()
+        .map(mapper)
+        .map(message ->
+            ofFailure(matchLevel(), message, causes(), remarks()).withFindings(findings()))
+        .orElse(this);
   }
 
   List<VerificationResultCause> causes();

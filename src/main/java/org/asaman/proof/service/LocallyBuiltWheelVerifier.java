@@ -169,7 +169,7 @@ record LocallyBuiltWheelVerifier(
                 .map(problem ->
                     WheelToSdistComparisonResult.ofFailure(
                         WheelMatchLevel.UNKNOWN,
-                        describe(request, problem),
+                        describe(problem),
                         VerificationResultCause.OTHER_INPUTS)));
   }
 
@@ -191,11 +191,9 @@ record LocallyBuiltWheelVerifier(
         || !request.expected().installer().config().syncConfigs().isEmpty();
   }
 
-  private Message describe(WheelRebuildRequest request, Problem problem) {
-    Message message =
-        ProblemFormatter.message(
-            problem instanceof Problem.AtLine locatedProblem ? locatedProblem.problem() : problem);
-    return isInSyncedProject(request) ? SyncedProjectHints.adapt(message) : message;
+  private static Message describe(Problem problem) {
+    return ProblemFormatter.message(
+        problem instanceof Problem.AtLine locatedProblem ? locatedProblem.problem() : problem);
   }
 
   /// Returns a result based on the attestations of trusted builders, or empty if the rebuild policy
@@ -352,7 +350,7 @@ record LocallyBuiltWheelVerifier(
               .flatMap(error -> error.withoutHints().lines().stream());
       return WheelToSdistComparisonResult.ofFailure(
           WheelMatchLevel.UNKNOWN,
-          describe(request, problem),
+          describe(problem),
           List.of(classifyFailure(problem)),
           Stream.concat(errorLines, rebuildResult.notes().stream()).toList());
     }

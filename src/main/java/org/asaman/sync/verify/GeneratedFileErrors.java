@@ -34,16 +34,15 @@ final class GeneratedFileErrors {
 
   /// Describes a problem for a report line that already names the outdated file.
   static Message describe(Problem problem) {
-    return SyncedProjectHints.adapt(
-        problem instanceof Problem.Outdated(_, Message message, List<String> differences)
-            ? differences.isEmpty()
-                ? message
-                : message.withCause(ProblemFormatter.abbreviateList(differences, 3))
-            : ProblemFormatter.message(problem));
+    return problem instanceof Problem.Outdated(_, Message message, List<String> differences)
+        ? differences.isEmpty()
+            ? message
+            : message.withCause(ProblemFormatter.abbreviateList(differences, 3))
+        : ProblemFormatter.message(problem);
   }
 
   void add(Release release, Problem problem) {
-    add(release, SyncedProjectHints.adapt(ProblemFormatter.message(problem)));
+    add(release, ProblemFormatter.message(problem));
   }
 
   void add(Release release, Message problem) {

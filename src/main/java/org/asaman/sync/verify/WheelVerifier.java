@@ -260,7 +260,6 @@ final class WheelVerifier {
         Optional.ofNullable(failedDownloads.get(release.name()))
             .or(() -> rebuilds.problem(release.name()))
             .map(ProblemFormatter::message)
-            .map(SyncedProjectHints::adapt)
             .orElse(
                 Message.of("cannot be verified without a rebuild")
                     .withCause("its wheel or the wheel's .build.json file is missing")

@@ -16,6 +16,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,5 +98,21 @@ class ConsoleTest {
     String text = "## Änderungen: a::b, 'c' \\ 漢字 é 🐍 #[x] # #";
     console.printLines(text + "\n\n" + text + "\n");
     assertThat(out.toString(UTF_8)).isEqualTo(text + "\n\n" + text + "\n");
+  }
+
+  @Test
+  void adaptsEveryKindOfMessageToSyncedProject() {
+    Hint hint = SyncedProjectHints.syncOrLock("run");
+    Message message = Message.of("x", hint, Hint.command("or run", "asaman", "build"));
+    console.suggestSyncCommandInHints();
+    console.error(message);
+    console.warning(message);
+    console.note(message);
+    ProgressDisplay.print(new ProgressEvent.Warning(message), console);
+    message.hints().forEach(console::hint);
+    message.hints().forEach(console.resultReportOutput().hint());
+    assertThat(out.toString(UTF_8).lines().filter(line -> line.startsWith("hint:")))
+        .hasSize(6)
+        .containsOnly("hint: run `asaman sync`");
   }
 }

@@ -119,4 +119,22 @@ final class FailureReportTest {
     assertThat(FindingTypeDocumentation.readRulesJson())
         .doesNotContainPattern("asaman[ -](build|lock|generate)\\b");
   }
+
+  @Test
+  void adaptsHintsOfFailedRebuildInEveryReportFormat(@TempDir Path directory) {
+    WheelVerificationResult failure =
+        WheelVerificationResult.unknown(
+            new DistributionFileId("a", "1", "", ""),
+            Message.of("cannot build a 1", SyncedProjectHints.syncOrLock("run", "--upgrade")));
+    VerificationReport report =
+        VerificationReport.of(
+            createReport(List.of(failure)).run().mapExplanations(SyncedProjectHints::adapt));
+    assertThat(
+            List.of(
+                VerificationJsonFormatter.format("asaman 1", report),
+                VerificationMarkdownFormatter.format(report),
+                VerificationSarifFormatter.format("asaman 1", report, directory)))
+        .allSatisfy(
+            output -> assertThat(output).contains("asaman sync").doesNotContain("asaman lock"));
+  }
 }

@@ -37,6 +37,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
@@ -303,6 +304,9 @@ public class VerifyCommand extends AbstractCliCommand {
       console.suggestSyncCommandInHints();
     }
     VerificationPlan plan = createPlan(parseTargets(), requiredResult);
+    if (!plan.config().syncConfigs().isEmpty()) {
+      console.suggestSyncCommandInHints();
+    }
     if (!quick) {
       machineCodeOption.checkEnabledIfRequired(plan.options().policy());
     }
@@ -513,8 +517,9 @@ public class VerifyCommand extends AbstractCliCommand {
             quick && acceptOptions.enabled ? progress::onEventQuietly : progress);
     if (plan.localWheels().isPresent()) {
       return new WheelVerificationService.ResultWithTargets(
-          verifier.compareVenvWithWheelhouse(
-              selectedTargets.environments().getFirst(), plan.localWheels().get()),
+          adaptHints(
+              verifier.compareVenvWithWheelhouse(
+                  selectedTargets.environments().getFirst(), plan.localWheels().get())),
           selectedTargets);
     }
     if (targets.isEmpty()) {
@@ -535,7 +540,7 @@ public class VerifyCommand extends AbstractCliCommand {
     VerificationRunResult finalResult =
         plan.acceptedFindings()
             .createProjectPolicies(resolvedTargets)
-            .evaluate(verifierResult.verification());
+            .evaluate(adaptHints(verifierResult.verification()));
     exportResults(
         service,
         progress,
@@ -546,6 +551,12 @@ public class VerifyCommand extends AbstractCliCommand {
             service.store()),
         plan.key());
     return new WheelVerificationService.ResultWithTargets(finalResult, resolvedTargets);
+  }
+
+  /// Adapts the hints to a synced project for the outputs that the console does not format, such as
+  /// JSON, Markdown and SARIF.
+  private VerificationRunResult adaptHints(VerificationRunResult run) {
+    return console.isSyncedProject() ? run.mapExplanations(SyncedProjectHints::adapt) : run;
   }
 
   private void writeRecipes(List<WheelVerificationResult> results) {

@@ -7,6 +7,8 @@ import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.asaman.apps.report.JsonReportFormatter;
@@ -17,7 +19,6 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import org.jline.terminal.impl.ffm.FfmTerminalProvider;
 import org.jline.terminal.spi.SystemStream;
@@ -199,14 +200,7 @@ public final class Console {
 
   /// Returns an output that prints a text report as the command's result.
   public TextReportSink resultReportOutput() {
-    TextReportSink output = resultPrinter().toReportOutput();
-    return isSyncedProject
-        ? new TextReportSink(
-            output.prose(),
-            output.verbatim(),
-            hint -> SyncedProjectHints.adaptHint(hint).ifPresent(output.hint()),
-            output.width())
-        : output;
+    return resultPrinter().toReportOutput();
   }
 
   /// Prints a `note:` line to the same stream as the command's result.
@@ -224,7 +218,7 @@ public final class Console {
     messagePrinter().status(text);
   }
 
-  boolean isSyncedProject() {
+  public boolean isSyncedProject() {
     return isSyncedProject;
   }
 
@@ -235,7 +229,7 @@ public final class Console {
   }
 
   public void error(Message message) {
-    messagePrinter().error(isSyncedProject ? SyncedProjectHints.adapt(message) : message);
+    messagePrinter().error(message);
   }
 
   public void warning(Message message) {
@@ -259,13 +253,17 @@ public final class Console {
   }
 
   private MessagePrinter createPrinter(PrintStream stream, SystemStream systemStream) {
-    return new MessagePrinter(
+    return createPrinter(
         lines -> {
           stream.println(String.join(System.lineSeparator(), lines));
           stream.flush();
         },
-        () -> queryTerminalWidth(systemStream),
-        allowsColours());
+        () -> queryTerminalWidth(systemStream));
+  }
+
+  /// Returns a printer that passes the lines of each message to `output`.
+  MessagePrinter createPrinter(Consumer<List<String>> output, IntSupplier terminalWidth) {
+    return new MessagePrinter(output, terminalWidth, allowsColours(), isSyncedProject);
   }
 
   /// Returns the terminal's width in columns, or 0 if `stream` is not a terminal or the terminal

@@ -29,6 +29,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
 
   private final Terminal terminal;
   private final Display display;
+  private final Console console;
   private final boolean useColours;
   private final boolean verbose;
   private final ScheduledExecutorService redrawScheduler =
@@ -43,10 +44,11 @@ final class LiveProgressDisplay implements ProgressDisplay {
   /// The outcome that labels the count of successful tasks, as in `3 built` or `3 locked`.
   private Outcome successOutcome = Outcome.BUILT;
 
-  LiveProgressDisplay(Terminal terminal, boolean useColours, boolean verbose) {
+  LiveProgressDisplay(Terminal terminal, Console console, boolean verbose) {
     this.terminal = terminal;
     this.display = new Display(terminal, false);
-    this.useColours = useColours;
+    this.console = console;
+    this.useColours = console.allowsColours();
     this.verbose = verbose;
     var _ = redrawScheduler.scheduleAtFixedRate(this::draw, 0, 100, TimeUnit.MILLISECONDS);
   }
@@ -123,7 +125,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
     if (shouldPrint && !(event instanceof ProgressEvent.Download)) {
       ProgressDisplay.print(
           event,
-          new MessagePrinter(this::printAboveProgress, this::queryTerminalWidth, useColours),
+          console.createPrinter(this::printAboveProgress, this::queryTerminalWidth),
           verbose);
     }
   }

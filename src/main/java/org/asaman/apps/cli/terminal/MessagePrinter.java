@@ -2,6 +2,7 @@ package org.asaman.apps.cli.terminal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
@@ -11,6 +12,7 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ShellQuoter;
+import org.asaman.formats.problem.SyncedProjectHints;
 import org.jline.utils.AttributedString;
 import picocli.CommandLine.Help.Ansi.Style;
 
@@ -20,8 +22,12 @@ import picocli.CommandLine.Help.Ansi.Style;
 /// @param out receives all lines of a message at once, so that messages do not interleave
 /// @param terminalWidth supplies the width in columns, or 0 for a file or pipe, which disables
 ///   wrapping and colours
+/// @param isSyncedProject true to suggest `asaman sync` instead of `asaman lock` or `asaman build`
 public record MessagePrinter(
-    Consumer<List<String>> out, IntSupplier terminalWidth, boolean allowsColours) {
+    Consumer<List<String>> out,
+    IntSupplier terminalWidth,
+    boolean allowsColours,
+    boolean isSyncedProject) {
   /// The format string for a fatal error and its hint. This is a compile-time constant, so that
   /// even a failure to load classes can be reported.
   public static final String FATAL_ERROR_FORMAT = "error: %s%nhint: %s%n";
@@ -49,7 +55,8 @@ public record MessagePrinter(
   TextReportSink toReportOutput() {
     int columns = terminalWidth.getAsInt();
     int width = columns > 0 ? Math.min(columns, MAX_REPORT_WIDTH) : MAX_REPORT_WIDTH;
-    MessagePrinter printer = new MessagePrinter(out, () -> width, allowsColours && columns > 0);
+    MessagePrinter printer =
+        new MessagePrinter(out, () -> width, allowsColours && columns > 0, isSyncedProject);
     return new TextReportSink(
         printer::status, line -> out.accept(List.of(escapeLine(line))), printer::hint, width);
   }
@@ -67,7 +74,9 @@ public record MessagePrinter(
   }
 
   void hint(Hint hint) {
-    out.accept(withCurrentWidth().formatHint(hint));
+    Optional<Hint> adaptedHint =
+        isSyncedProject ? SyncedProjectHints.adaptHint(hint) : Optional.of(hint);
+    adaptedHint.map(withCurrentWidth()::formatHint).ifPresent(out);
   }
 
   /// Prints a line without a prefix such as `error:`. The line is word-wrapped if the output is a
@@ -108,13 +117,14 @@ public record MessagePrinter(
   }
 
   private void print(String label, String style, Message message) {
-    out.accept(withCurrentWidth().formatMessage(label, style, message));
+    Message adaptedMessage = isSyncedProject ? SyncedProjectHints.adapt(message) : message;
+    out.accept(withCurrentWidth().formatMessage(label, style, adaptedMessage));
   }
 
   /// Returns a printer for one message, which does not query the terminal again for each line.
   private MessagePrinter withCurrentWidth() {
     int width = terminalWidth.getAsInt();
-    return new MessagePrinter(out, () -> width, allowsColours);
+    return new MessagePrinter(out, () -> width, allowsColours, isSyncedProject);
   }
 
   private List<String> formatMessage(String label, String style, Message message) {

@@ -26,12 +26,9 @@ public interface ProgressDisplay extends ProgressListener, AutoCloseable {
     if (quiet) {
       return _ -> {};
     }
-    ProgressDisplay display =
-        LiveProgressDisplay.openTerminal(console)
-            .<ProgressDisplay>map(
-                terminal -> new LiveProgressDisplay(terminal, console.allowsColours(), verbose))
-            .orElseGet(() -> createPlainText(console, verbose));
-    return console.isSyncedProject() ? new HintRewritingProgressDisplay(display) : display;
+    return LiveProgressDisplay.openTerminal(console)
+        .<ProgressDisplay>map(terminal -> new LiveProgressDisplay(terminal, console, verbose))
+        .orElseGet(() -> createPlainText(console, verbose));
   }
 
   /// Returns a display that prints plain lines, suitable for a file or pipe.

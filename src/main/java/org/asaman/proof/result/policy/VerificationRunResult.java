@@ -1,7 +1,10 @@
 package org.asaman.proof.result.policy;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.problem.Message;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
@@ -25,5 +28,19 @@ public record VerificationRunResult(
         .flatMap(decision -> decision.allowEntries().stream())
         .distinct()
         .toList();
+  }
+
+  /// Returns a copy with `mapper` applied to the error message of each wheel. The decisions stay.
+  public VerificationRunResult mapExplanations(UnaryOperator<Message> mapper) {
+    List<WheelVerificationVerdict> verdicts = new ArrayList<>();
+    for (WheelVerificationVerdict verdict : evaluatedWheels) {
+      WheelVerificationResult result = verdict.result();
+      verdicts.add(
+          new WheelVerificationVerdict(
+              result.withWheelComparison(result.wheelComparison().mapExplanation(mapper)),
+              verdict.wheelDecision(),
+              verdict.repositoryDecision()));
+    }
+    return new VerificationRunResult(List.copyOf(verdicts), coverage);
   }
 }

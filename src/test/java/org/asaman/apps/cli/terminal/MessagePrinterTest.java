@@ -18,7 +18,8 @@ final class MessagePrinterTest {
   private final List<String> lines = new ArrayList<>();
 
   private MessagePrinter createPrinter(int width) {
-    return new MessagePrinter(lines::addAll, () -> width, /* allowsColours= */ false);
+    return new MessagePrinter(
+        lines::addAll, () -> width, /* allowsColours= */ false, /* isSyncedProject= */ false);
   }
 
   @Test
@@ -60,8 +61,12 @@ final class MessagePrinterTest {
 
   @Test
   void usesColorsOnlyInTerminal() {
-    new MessagePrinter(lines::addAll, () -> 80, /* allowsColours= */ true).error(Message.of("x"));
-    new MessagePrinter(lines::addAll, () -> 0, /* allowsColours= */ true).error(Message.of("x"));
+    new MessagePrinter(
+            lines::addAll, () -> 80, /* allowsColours= */ true, /* isSyncedProject= */ false)
+        .error(Message.of("x"));
+    new MessagePrinter(
+            lines::addAll, () -> 0, /* allowsColours= */ true, /* isSyncedProject= */ false)
+        .error(Message.of("x"));
     assertThat(lines).containsExactly("\033[1m\033[31merror:\033[0m x", "error: x");
   }
 
@@ -110,7 +115,8 @@ final class MessagePrinterTest {
           queries.incrementAndGet();
           return 80;
         };
-    new MessagePrinter(lines::addAll, width, /* allowsColours= */ true)
+    new MessagePrinter(
+            lines::addAll, width, /* allowsColours= */ true, /* isSyncedProject= */ false)
         .error(Message.of("failed", Hint.command("run", "uv", "lock")).withCause("why"));
     assertThat(queries).hasValue(1);
   }

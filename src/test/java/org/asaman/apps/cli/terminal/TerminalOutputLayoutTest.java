@@ -37,9 +37,10 @@ class TerminalOutputLayoutTest {
 
   @Test
   void resetsProgressCounterBetweenLockingAndBuilding() throws IOException {
+    Console console = new Console(Map.of(), System.out, System.err);
     try (LiveProgressDisplay progress =
         new LiveProgressDisplay(
-            new DumbTerminal(InputStream.nullInputStream(), out), false, false)) {
+            new DumbTerminal(InputStream.nullInputStream(), out), console, false)) {
       progress.onEvent(new ProgressEvent.Download("a.tar.gz", 2_000_000, 9_000_000));
       progress.onEvent(new ProgressEvent.Note("draws the screen"));
       for (ProgressEvent.Outcome outcome :
