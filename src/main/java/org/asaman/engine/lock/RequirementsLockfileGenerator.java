@@ -166,7 +166,7 @@ public final class RequirementsLockfileGenerator {
             plan.config().allowBinary(),
             plan.config().settingsFile())
         .withToolchain(plan.unlockedPlan().system().toolchain())
-        .withPublishedWheels(publishedWheels);
+        .withPublishedWheels(publishedWheels, wheelDownloader.platform());
   }
 
   /// Returns build plans for the tools that must be built from source and are still missing from

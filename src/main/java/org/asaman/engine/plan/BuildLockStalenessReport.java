@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.ProjectConfig;
@@ -42,6 +44,7 @@ import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.wheel.WheelName;
 
 /// The result of checking whether the build lock file is up to date with the user's requirements
 /// and settings. The check covers one Python version, and needs no network or subprocess.
@@ -68,7 +71,7 @@ public record BuildLockStalenessReport(
     /// A package in the build lock file is still a dependency, but this run does not build it. For
     /// example, the user did not select its dependency group.
     UNSELECTED,
-    /// The build lock and the `only-binary` setting disagree on which wheels to download.
+    /// The build lock and the `only-binary` or `plat` setting disagree on which wheels to download.
     PUBLISHED_WHEELS,
     SETTINGS,
     INSTALLER_SETTINGS,
@@ -126,7 +129,8 @@ public record BuildLockStalenessReport(
     if (request.packages().isSynced() && request.settings().toolchain().spec().isEmpty()) {
       report.compareConfiguredToolchain(input.config());
     }
-    report.compareRequirements(input, request.packages(), python.target());
+    report.compareRequirements(
+        input, request.packages(), python.target(), request.settings().repair().platformTag());
     report.entries.forEach(
         (line, entry) -> report.compareEntry(entry, Optional.of(line), input, request.settings()));
     report.lock.packages().values().stream()
@@ -221,7 +225,9 @@ public record BuildLockStalenessReport(
   private void compareRequirements(
       InterpreterFilteredRequirements input,
       DependencySelectionOptions selection,
-      PythonBuildTarget target) {
+      PythonBuildTarget target,
+      Optional<LinuxPlatformTag> platform) {
+    Set<DistributionFile> selectedWheels = new HashSet<>();
     List<LockedPackage> requestedEntries = lock.requestedPackages();
     Set<LockedPackage> candidateEntries = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
@@ -229,7 +235,10 @@ public record BuildLockStalenessReport(
         lock.findPublishedWheel(line)
             .filter(wheel -> new PinnedWheelValidator(lock, line, wheel).isPlausible())
             .ifPresentOrElse(
-                wheel -> publishedWheels.put(line, wheel),
+                wheel -> {
+                  selectedWheels.add(wheel);
+                  comparePlatform(line, wheel, platform);
+                },
                 () ->
                     addDifference(
                         Reason.PUBLISHED_WHEELS,
@@ -260,13 +269,33 @@ public record BuildLockStalenessReport(
       }
     }
     lock.publishedWheels().stream()
-        .filter(wheel -> !publishedWheels.containsValue(wheel))
+        .filter(wheel -> !selectedWheels.contains(wheel))
         .forEach(wheel ->
             addDifference(
                 Reason.PUBLISHED_WHEELS,
                 "it locks the published "
                     + wheel.filename()
                     + ", which `only-binary` does not select"));
+  }
+
+  /// Keeps a pinned published wheel unless the current `--plat` may choose another.
+  ///
+  /// A wheel that was chosen without that option is still the best one wherever it fits. So a lock
+  /// that records no tag stays up to date until one of its wheels is too new.
+  private void comparePlatform(
+      RequirementLine line, DistributionFile wheel, Optional<LinuxPlatformTag> platform) {
+    if (platform.isPresent() && !platform.get().canInstall(WheelName.parse(wheel.filename()))) {
+      addDifference(
+          Reason.PUBLISHED_WHEELS,
+          "it locks " + wheel.filename() + ", which does not fit " + platform.get());
+    } else if (lock.publishedPlatform().isPresent() && !lock.publishedPlatform().equals(platform)) {
+      addDifference(
+          Reason.PUBLISHED_WHEELS,
+          "it locks the published wheel of %s for %s, but `plat` has changed"
+              .formatted(line.target(), lock.publishedPlatform().get()));
+    } else {
+      publishedWheels.put(line, wheel);
+    }
   }
 
   private static String describeMismatch(List<LockedPackage> candidates, RequirementLine line) {

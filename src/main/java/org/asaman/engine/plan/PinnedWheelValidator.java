@@ -23,7 +23,8 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 
 /// Checks that the build lock pins the right published wheel for an `only-binary` package. The
-/// right wheel is the one that best matches the locked Python version and platform.
+/// right wheel is the one that best matches the locked Python version and platform, among those
+/// that fit `--plat`. [BuildLockStalenessReport] compares the lock's `plat` with the settings.
 ///
 /// Finding the wheel's hash in `uv.lock` is not enough, because `uv.lock` lists the wheels of all
 /// platforms.
@@ -54,7 +55,9 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
       Supplier<PackageIndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
     List<BestWheelSelector> selectors =
-        candidateTagSets(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
+        candidateTagSets(pythons)
+            .map(tags -> BestWheelSelector.forPlatform(tags, lock.publishedPlatform()))
+            .toList();
     if (selectors.stream().noneMatch(selector -> selector.isCompatible(wheel))) {
       throw file.invalidPin(
           "the locked wheel " + wheel.filename() + " is incompatible with Python " + lock.target(),

@@ -30,6 +30,7 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.wheel.WheelName;
 
 /// Plans the builds for one requirements file, using the versions pinned in its build lock file.
 ///
@@ -71,7 +72,7 @@ record RequirementsFileBuildPlanner(
     List<RequirementLine> linesToBuild = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<DistributionFile> wheel =
-          lock.flatMap(buildLock -> buildLock.findPublishedWheel(line));
+          lock.flatMap(buildLock -> buildLock.findPublishedWheel(line)).filter(this::fitsPlatform);
       if (input.usesPublishedWheel(line, selection, interpreter.target())) {
         publishedWheels.add(new WheelDownloadPlan(line, wheel, Optional.of(pinFile())));
       } else {
@@ -132,6 +133,12 @@ record RequirementsFileBuildPlanner(
               pinFile(), lock.get(), Objects.requireNonNull(staleness.entries().get(line)));
       packages.add(PackageBuildPlan.of(line, input.config(), Optional.of(pins), input.installer()));
     }
+  }
+
+  /// Returns false for a pinned wheel that `--plat` rules out. The build then chooses another.
+  private boolean fitsPlatform(DistributionFile wheel) {
+    return request.settings().repair().platformTag().stream()
+        .allMatch(tag -> WheelName.tryParse(wheel.filename()).map(tag::canInstall).orElse(true));
   }
 
   private AsamanException toolchainMismatchError(Path lockPath, BuildLock lock) {

@@ -151,7 +151,8 @@ final class BuildComponentFactory {
             ? sdistVerifier
             : new LockedDistributionVerifier(store, indexes.toolIndex(), listener);
     wheelDownloader =
-        new PublishedWheelDownloader(sourceFetcher, sdistVerifier, plan.python(), listener);
+        new PublishedWheelDownloader(
+            sourceFetcher, sdistVerifier, plan.python(), settings.repair().platformTag(), listener);
 
     BuildEnvironmentFactory environmentFactory = new BuildEnvironmentFactory(indexes.uv(), python);
     actionRunner =

@@ -1,6 +1,7 @@
 package org.asaman.engine.toolchain;
 
 import java.util.Optional;
+import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 
 /// The settings for running `auditwheel repair` on a wheel with native code.
 ///
@@ -19,6 +20,11 @@ public record WheelRepairSettings(Optional<String> platform, boolean strip) {
   /// a platform tag, which defaults to [#AUTO].
   public WheelRepairSettings withLibraryBundling() {
     return new WheelRepairSettings(platform.or(() -> Optional.of(AUTO)), strip);
+  }
+
+  /// Returns the tag of `--plat`, which published wheels must fit too. Empty for [#AUTO].
+  public Optional<LinuxPlatformTag> platformTag() {
+    return platform.flatMap(LinuxPlatformTag::tryParse);
   }
 
   public boolean isNone() {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.SdistFinder;
@@ -14,6 +15,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -61,7 +63,7 @@ final class PublishedWheelFinder {
         && wheelsOf(name).stream()
             .allMatch(planned ->
                 !planned.target().input().isPatched(planned.line())
-                    && publishedFor(planned.line()).orElse(List.of()).stream()
+                    && fittingPlatform(planned.line()).orElse(List.of()).stream()
                         .anyMatch(planned.target().python()::canInstall));
   }
 
@@ -71,7 +73,7 @@ final class PublishedWheelFinder {
     List<WheelName> fitting =
         wheelsOf(name).stream()
             .flatMap(planned ->
-                publishedFor(planned.line()).orElse(List.of()).stream()
+                fittingPlatform(planned.line()).orElse(List.of()).stream()
                     .filter(planned.target().python()::canInstall))
             .toList();
     Predicate<WheelName> fitsOthers =
@@ -103,7 +105,7 @@ final class PublishedWheelFinder {
   boolean lacksWheel(OnlyBinaryOptionValue name) {
     return wheelsOf(name).stream()
         .anyMatch(planned ->
-            publishedFor(planned.line())
+            fittingPlatform(planned.line())
                 .filter(all -> all.stream().noneMatch(planned.target().python()::canInstall))
                 .isPresent());
   }
@@ -124,17 +126,30 @@ final class PublishedWheelFinder {
               "to use the published wheel everywhere, pass `--only-binary " + name.name() + "`"));
       for (PlannedWheel planned : wheelsOf(name)) {
         if (planned.action() == PlannedWheel.Action.DOWNLOAD
-            && publishedFor(planned.line())
+            && fittingPlatform(planned.line())
                 .filter(
                     all -> all.stream().noneMatch(planned.target().python()::matchesAbiAndPlatform))
                 .isPresent()) {
-          throw AsamanException.notFound(
-              "a published wheel of " + planned.subject() + " for Python " + planned.target().key(),
-              "among the files that " + plan.request().input() + " allows",
-              Hint.of("to build it from source, remove " + name + " from `--only-binary`"));
+          throw noWheelError(planned, name);
         }
       }
     }
+  }
+
+  private AsamanException noWheelError(PlannedWheel planned, OnlyBinaryOptionValue name) {
+    Optional<LinuxPlatformTag> platform = plan.request().repair().platformTag();
+    return AsamanException.notFound(
+        "a published wheel of "
+            + planned.subject()
+            + " for Python "
+            + planned.target().key()
+            + platform.map(tag -> " that fits " + tag).orElse(""),
+        "among the files that " + plan.request().input() + " allows",
+        Stream.concat(
+                Stream.of(
+                    Hint.of("to build it from source, remove " + name + " from `--only-binary`")),
+                platform.map(tag -> tag.noWheelHint(planned.target().python().platform())).stream())
+            .toArray(Hint[]::new));
   }
 
   /// Returns true if every file or hash that the application's lock lists belongs to a wheel.
@@ -157,6 +172,14 @@ final class PublishedWheelFinder {
     }
     return publishedFor(wheel.line()).orElse(List.of()).stream()
         .anyMatch(name -> !name.isForAnyPlatform());
+  }
+
+  /// Like [#publishedFor], but leaves out the wheels that do not fit `--plat`.
+  private Optional<List<WheelName>> fittingPlatform(RequirementLine line) {
+    Optional<LinuxPlatformTag> platform = plan.request().repair().platformTag();
+    return publishedFor(line)
+        .map(names ->
+            platform.map(tag -> names.stream().filter(tag::canInstall).toList()).orElse(names));
   }
 
   /// Lists a requirement's published wheels; empty if the index does not answer. After one failure,

@@ -152,7 +152,10 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
       set("no-hash", request.build().noHash(), config.option("--no-hash").isPresent());
     }
     set("source-date-epoch", Long.toString(wanted.epoch()), Long.toString(stated.epoch()));
-    set("repair", wanted.repair().platform().isPresent(), stated.repair().platform().isPresent());
+    // A hermetic build always repairs its wheels, so there `plat` needs no `repair`.
+    if (!request.kind().hermetic() || wanted.repair().platformTag().isEmpty()) {
+      set("repair", wanted.repair().platform().isPresent(), config.option("--repair").isPresent());
+    }
     set(
         "plat",
         wanted.repair().platform().orElse(WheelRepairSettings.AUTO),

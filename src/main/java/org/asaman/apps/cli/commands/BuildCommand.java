@@ -15,6 +15,7 @@ import org.asaman.apps.cli.terminal.ReproducibilityReportPrinter;
 import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -116,6 +117,7 @@ public final class BuildCommand extends AbstractCliCommand {
         Hint.of("remove `--raw` and `--no-isolation`, so that others can reproduce the release"));
     repairOptions.checkUsage(keepRawWheels);
     BuildRequest request = createRequest();
+    repairOptions.requireRepairForPlat(request, BuildLockOptions.DEFAULT);
     adaptHintsToProject(request);
     Optional<SigningKey> key = signingOptions.readKey(console);
     throwUsageIf(

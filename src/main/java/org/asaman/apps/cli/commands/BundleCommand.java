@@ -9,7 +9,6 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ProblemFormatter;
 import picocli.CommandLine.Command;
@@ -64,7 +63,9 @@ public final class BundleCommand extends AbstractCliCommand {
     inputOptions.commandRequiringLock = Optional.of("asaman bundle");
     BuildRequest request =
         commonOptions.createRequest(
-            inputOptions, WheelRepairSettings.NONE, RemoteServerOptions.NONE);
+            inputOptions,
+            WheelRepairOptions.readPlatSetting(inputOptions.requirementsFiles.getFirst()),
+            RemoteServerOptions.NONE);
     adaptHintsToProject(request);
     SortedMap<String, Digest> digestsByPath =
         runWithBuildService(

@@ -128,7 +128,9 @@ public final class LockCommand extends AbstractCliCommand {
     BuildRequest request =
         commonOptions.createRequest(
             inputOptions,
-            WheelRepairSettings.NONE,
+            isProjectDirectory
+                ? WheelRepairSettings.NONE
+                : WheelRepairOptions.readPlatSetting(inputPath),
             remoteOptions.toServerOptions(console.environment()));
     adaptHintsToProject(request);
     LockUpdateOptions updateOptions =

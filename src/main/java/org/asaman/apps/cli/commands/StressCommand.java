@@ -15,6 +15,7 @@ import org.asaman.apps.cli.terminal.ReproducibilityReportPrinter;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
@@ -107,6 +108,7 @@ public final class StressCommand extends AbstractCliCommand {
         "`--remote` cannot be combined with `--vary` or `--without-asaman`",
         Hint.of("remove `--remote` to rebuild on this machine"));
     BuildRequest request = createRequest();
+    repairOptions.requireRepairForPlat(request, BuildLockOptions.DEFAULT);
     adaptHintsToProject(request);
     ReproducibilityCheckRunner checkRunner =
         new ReproducibilityCheckRunner(

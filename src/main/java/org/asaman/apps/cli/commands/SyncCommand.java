@@ -275,6 +275,8 @@ public final class SyncCommand extends AbstractCliCommand {
                                 List.of(layout.input()), false))),
             new WheelSources(
                 wheelhouses.stream().map(SyncCommand::parseWheelhouseUrl).toList(), !noBuild));
+    repairOptions.requireRepairForPlat(
+        request.build(), BuildLockOptions.newHermetic(List.of(), List.of()));
     return locked ? request.withSelectionAsPart() : request;
   }
 

@@ -2,10 +2,19 @@ package org.asaman.apps.cli.commands;
 
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.BuildLockHeader;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
+import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Option;
 
@@ -25,8 +34,9 @@ final class WheelRepairOptions {
       paramLabel = "TAG",
       order = CommandHelpFormatter.ADVANCED_SECTION,
       description =
-          "The platform tag for `--repair`, such as manylinux_2_28 (default: the most"
-              + " compatible one).")
+          "The platform tag that built and published wheels must fit, such as manylinux_2_28"
+              + " (default: the most compatible one). Requires `--repair`, unless the build is"
+              + " hermetic.")
   Optional<String> platformTag = Optional.empty();
 
   @Option(
@@ -37,8 +47,49 @@ final class WheelRepairOptions {
 
   WheelRepairSettings toSettings() {
     return new WheelRepairSettings(
-        repair ? Optional.of(platformTag.orElse(WheelRepairSettings.AUTO)) : Optional.empty(),
+        platformTag.or(() -> repair ? Optional.of(WheelRepairSettings.AUTO) : Optional.empty()),
         strip);
+  }
+
+  /// Returns the project's `plat` setting, for commands that choose published wheels but have none
+  /// of these options.
+  static WheelRepairSettings readPlatSetting(Path input) {
+    return new WheelRepairSettings(
+        UnixFileOwnership.readConfigBeside(input).forInput(input).option("--plat"),
+        /* strip= */ false);
+  }
+
+  /// Rejects `--plat` without `--repair`, unless the build is hermetic and so repairs all wheels.
+  ///
+  /// @param defaultOptions the options that apply if neither the settings nor a lock have any
+  void requireRepairForPlat(BuildRequest request, BuildLockOptions defaultOptions) {
+    throwUsageIf(
+        platformTag.isPresent() && !repair && !mayBeHermetic(request, defaultOptions),
+        "`--plat` requires `--repair`, unless the build is hermetic",
+        Hint.of("pass `--repair` to bundle shared libraries and set the tag, as auditwheel does"));
+  }
+
+  private static boolean mayBeHermetic(BuildRequest request, BuildLockOptions defaultOptions) {
+    Stream<BuildLockHeader> headers =
+        Stream.concat(
+            request.requirements().stream()
+                .map(file ->
+                    BuildLockFile.readHeader(
+                        BuildLockFile.pathFor(file), () -> BuildLockFile.read(file))),
+            request.projects().stream()
+                .map(folder ->
+                    BuildLockFile.readHeader(
+                        BuildLockFile.pathForProject(folder),
+                        () -> BuildLockFile.readProject(folder))));
+    return request.settings().toolchain().hermetic()
+        || request.bundle().isPresent()
+        || request
+            .packages()
+            .syncSettings()
+            .map(DependencySelectionOptions.SyncSettings::lockOptions)
+            .or(() -> headers.flatMap(header -> header.options().stream()).findFirst())
+            .orElse(defaultOptions)
+            .hermetic();
   }
 
   void checkUsage(boolean keepRawWheels) {
@@ -46,11 +97,7 @@ final class WheelRepairOptions {
     OperatingSystem system = OperatingSystem.current();
     boolean isDisabled = toSettings().equals(WheelRepairSettings.NONE);
     throwUsageIf(
-        platformTag.isPresent() && !repair,
-        "`--plat` requires `--repair`",
-        Hint.of("pass `--repair` to bundle shared libraries and set the tag, as auditwheel does"));
-    throwUsageIf(
-        platformTag.isPresent() && !tag.matches("(many|musl)linux[a-z0-9_]+"),
+        platformTag.isPresent() && LinuxPlatformTag.tryParse(tag).isEmpty(),
         "invalid value '" + tag + "' for `--plat`",
         Hint.of("pass a manylinux or musllinux tag, such as manylinux_2_28"));
     throwUsageIf(
@@ -59,7 +106,9 @@ final class WheelRepairOptions {
         Hint.of("remove these options on " + system));
     throwUsageIf(
         !isDisabled && keepRawWheels,
-        "`--raw` and `" + (repair ? "--repair" : "--strip") + "` cannot be combined",
+        "`--raw` and `"
+            + (repair ? "--repair" : strip ? "--strip" : "--plat")
+            + "` cannot be combined",
         Hint.of("remove `--raw`, which keeps wheels exactly as the build backend wrote them"));
   }
 }

@@ -127,8 +127,15 @@ public record ValidatingWheelWriter(
   private PackageBuildOutcome loadTestPublished(PackageBuildOutcome outcome)
       throws InterruptedException {
     if (outcome instanceof PackageBuildOutcome.Published wheel) {
+      WheelName name = WheelName.of(wheel.file());
+      if (name.tags().stream().noneMatch(supportedTags.get()::contains)) {
+        listener.note(
+            WheelLoadChecker.untestedMessage(wheel.subject())
+                .withCause("its wheel needs another C library than the build has"));
+        return outcome;
+      }
       try {
-        loadChecker.testPublished(WheelName.of(wheel.file()), wheel.digest(), completedWheels);
+        loadChecker.testPublished(name, wheel.digest(), completedWheels);
       } catch (AsamanException e) {
         listener.warn(
             WheelLoadChecker.untestedMessage(wheel.subject())

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
-import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
@@ -23,7 +22,6 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import tools.jackson.databind.JsonNode;
 
@@ -189,12 +187,11 @@ public record WheelRepairer(
                       + (platform.equals(WheelRepairSettings.AUTO) ? "" : " to " + platform))
               .withCause(json.path("refused").asString(""))
               .withHints(
-                  json.path("hint")
-                      .asString("")
-                      .lines()
-                      .findFirst()
-                      .map(Hint::of)
-                      .orElse(BuildHints.REPORT_UPSTREAM)));
+                  new RepairRefusalHints(
+                          source,
+                          system.toolchain().filter(toolchain -> toolchain.spec().isHermetic()),
+                          settings.platformTag())
+                      .forRefusal(json.path("hint").asString(""))));
     }
     List<Library> libraries = new ArrayList<>();
     for (JsonNode library : json.path("libraries")) {

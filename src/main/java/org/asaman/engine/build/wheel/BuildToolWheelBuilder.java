@@ -430,7 +430,12 @@ public final class BuildToolWheelBuilder {
 
   private BuildToolWheel downloadWheel(WheelDownloadPlan plan) {
     DistributionFile file =
-        new PublishedWheelDownloader(sourceFetcher, sdistIndexCheck, interpreter, listener)
+        new PublishedWheelDownloader(
+                sourceFetcher,
+                sdistIndexCheck,
+                interpreter,
+                /* platform= */ Optional.empty(),
+                listener)
             .fetch(plan);
     WheelName name = WheelName.parse(file.filename());
     BuildToolWheel tool =

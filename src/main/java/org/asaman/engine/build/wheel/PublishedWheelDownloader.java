@@ -14,7 +14,9 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.toolchain.python.SupportedWheelTags;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -30,10 +32,13 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Downloads the published wheels of `only-binary` packages, and verifies them against the hashes
 /// that the user pinned.
+///
+/// @param platform the `--plat` tag that the wheels must fit, if any
 public record PublishedWheelDownloader(
     SourceFetcher sourceFetcher,
     LockedDistributionVerifier distributionVerifier,
     PythonInterpreter interpreter,
+    Optional<LinuxPlatformTag> platform,
     ProgressListener listener) {
 
   /// Downloads wheels into the cache, and throws if any download fails. Returns each wheel's name,
@@ -124,7 +129,8 @@ public record PublishedWheelDownloader(
 
   private DistributionFile selectWheel(RequirementLine line, List<DistributionFile> files) {
     ProjectName name = line.project().orElseThrow();
-    BestWheelSelector selector = new BestWheelSelector(interpreter::tags);
+    BestWheelSelector selector =
+        BestWheelSelector.forPlatform(SupportedWheelTags.of(interpreter), platform);
     List<DistributionFile> candidates =
         files.stream()
             .filter(selector::isCompatible)
@@ -138,14 +144,20 @@ public record PublishedWheelDownloader(
     return VersionSpecifierSet.ANY
         .selectNewest(versions, sourceFetcher.prereleases().apply(name))
         .flatMap(version -> selector.select(new Release(name, version), candidates))
-        .orElseThrow(() ->
-            AsamanException.notFound(
-                "a wheel of "
-                    + line.target()
-                    + " for this Python"
-                    + (line.hashes().isEmpty() ? "" : " with a listed hash"),
-                sourceFetcher.index().describeLocations(),
-                Hint.of("check the version and the hashes of the requirement"),
-                Hint.of("to build it from source, remove " + name + " from `only-binary`")));
+        .orElseThrow(() -> noWheelError(line, name));
+  }
+
+  private AsamanException noWheelError(RequirementLine line, ProjectName name) {
+    return AsamanException.notFound(
+        "a wheel of "
+            + line.target()
+            + " for this Python"
+            + platform.map(tag -> " on " + tag).orElse("")
+            + (line.hashes().isEmpty() ? "" : " with a listed hash"),
+        sourceFetcher.index().describeLocations(),
+        platform
+            .map(tag -> tag.noWheelHint(interpreter.platform()))
+            .orElse(Hint.of("check the version and the hashes of the requirement")),
+        Hint.of("to build it from source, remove " + name + " from `only-binary`"));
   }
 }

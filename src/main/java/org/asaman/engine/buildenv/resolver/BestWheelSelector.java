@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.python.LinuxPlatformTag;
+import org.asaman.engine.toolchain.python.SupportedWheelTags;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.WheelName;
@@ -28,13 +30,33 @@ public final class BestWheelSelector {
           .thenComparing(candidate -> candidate.name().fileName());
 
   private final Lazy<Map<WheelTag, Integer>> tagRanks;
+  private final Optional<LinuxPlatformTag> platform;
 
   /// Creates a selector for one interpreter.
   ///
   /// @param tags the wheel tags that the interpreter supports, most preferred first; evaluated
   ///   lazily
   public BestWheelSelector(Supplier<List<WheelTag>> tags) {
+    this(tags, Optional.empty());
+  }
+
+  private BestWheelSelector(Supplier<List<WheelTag>> tags, Optional<LinuxPlatformTag> platform) {
     this.tagRanks = new Lazy<>(() -> rankTags(tags.get()));
+    this.platform = platform;
+  }
+
+  /// Creates a selector that takes only wheels which the systems of `--plat` can install.
+  ///
+  /// A wheel that is too new for the build's own system comes last, because asaman cannot test it
+  /// there. So `--plat` changes the choice only if the usual wheel does not fit.
+  public static BestWheelSelector forPlatform(
+      SupportedWheelTags system, Optional<LinuxPlatformTag> platform) {
+    return new BestWheelSelector(
+        () ->
+            Stream.concat(Stream.of(system), platform.map(system::withLibcOf).stream())
+                .flatMap(tags -> tags.all().stream())
+                .toList(),
+        platform);
   }
 
   private record Candidate(DistributionFile file, WheelName name, int rank) {
@@ -74,6 +96,9 @@ public final class BestWheelSelector {
   }
 
   private Optional<Integer> bestTagRank(WheelName name) {
+    if (platform.isPresent() && !platform.get().canInstall(name)) {
+      return Optional.empty();
+    }
     return name.tags().stream()
         .flatMap(tag -> Optional.ofNullable(tagRanks.get().get(tag)).stream())
         .min(Comparator.naturalOrder());

@@ -24,6 +24,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.problem.Hint;
@@ -44,28 +45,44 @@ import org.asaman.formats.wheel.WheelName;
 /// @param requirements the build requirements (such as setuptools) of all packages
 /// @param publishedWheels the prebuilt wheels to download for packages that the user marked as
 ///   `only-binary`
+/// @param publishedPlatform the `--plat` tag that those wheels were chosen for, if any
 public record BuildLock(
     LockedInterpreter interpreter,
     boolean fromSource,
     SortedMap<Release, LockedPackage> packages,
     SortedMap<Release, LockedBuildRequirement> requirements,
     Optional<PinnedToolchain> toolchain,
-    List<DistributionFile> publishedWheels) {
+    List<DistributionFile> publishedWheels,
+    Optional<LinuxPlatformTag> publishedPlatform) {
   /// Creates a `BuildLock` that pins no toolchain. Builds then use the system's compilers.
   public BuildLock(
       LockedInterpreter interpreter,
       boolean fromSource,
       SortedMap<Release, LockedPackage> packages,
       SortedMap<Release, LockedBuildRequirement> requirements) {
-    this(interpreter, fromSource, packages, requirements, Optional.empty(), List.of());
+    this(
+        interpreter,
+        fromSource,
+        packages,
+        requirements,
+        Optional.empty(),
+        List.of(),
+        Optional.empty());
   }
 
   public BuildLock withToolchain(Optional<PinnedToolchain> newToolchain) {
     return new BuildLock(
-        interpreter, fromSource, packages, requirements, newToolchain, publishedWheels);
+        interpreter,
+        fromSource,
+        packages,
+        requirements,
+        newToolchain,
+        publishedWheels,
+        publishedPlatform);
   }
 
-  public BuildLock withPublishedWheels(List<DistributionFile> wheels) {
+  public BuildLock withPublishedWheels(
+      List<DistributionFile> wheels, Optional<LinuxPlatformTag> platform) {
     return new BuildLock(
         interpreter,
         fromSource,
@@ -75,7 +92,8 @@ public record BuildLock(
         wheels.stream()
             .distinct()
             .sorted(Comparator.comparing(DistributionFile::filename))
-            .toList());
+            .toList(),
+        platform.filter(_ -> !wheels.isEmpty()));
   }
 
   /// Returns a copy that keeps only the packages in `releases`. Build tools that must be built from
@@ -89,7 +107,13 @@ public record BuildLock(
                 && !(requirements.containsKey(release)
                     && (fromSource || requirement(release).isSourceOnly())));
     return new BuildLock(
-        interpreter, fromSource, retainedPackages, requirements, toolchain, publishedWheels);
+        interpreter,
+        fromSource,
+        retainedPackages,
+        requirements,
+        toolchain,
+        publishedWheels,
+        publishedPlatform);
   }
 
   /// Returns the published wheel that the build lock file pins for a requirement, if any. Such pins

@@ -28,6 +28,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -224,7 +225,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
             packages,
             requirements,
             toolchain,
-            targetTable.tables("only-binary").stream().map(this::readWheel).toList());
+            targetTable.tables("only-binary").stream().map(this::readWheel).toList(),
+            targetTable.parseOptional("plat", LinuxPlatformTag::parse));
     if (fromSource && !isMergeSide) {
       requireBuildableFromSource(targetTable, lock);
     }

@@ -13,7 +13,7 @@ enum BuildLockTomlSchema {
   TOP("lock-version created-by build-deps"),
   TOP_WITH_TARGETS("build-rules options targets"),
   TOP_WITHOUT_TARGETS("build-requirements"),
-  TARGET("interpreter toolchain packages only-binary"),
+  TARGET("interpreter toolchain packages only-binary plat"),
   PROJECT_TARGET("interpreter toolchain project"),
   INTERPRETER("implementation version platform free-threaded"),
   TOOLCHAIN("spec packages"),

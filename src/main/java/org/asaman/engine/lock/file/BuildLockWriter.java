@@ -104,6 +104,7 @@ public final class BuildLockWriter {
     if (hasTargets) {
       text.append("\n[[targets]]\n");
     }
+    lock.publishedPlatform().ifPresent(platform -> writeString("plat", platform));
     writeMultilineIfAny("only-binary", lock.publishedWheels(), this::formatFile);
     writeTableHeader("[%s]", "interpreter");
     writeString("implementation", lock.interpreter().implementation());

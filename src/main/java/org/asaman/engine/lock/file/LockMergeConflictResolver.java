@@ -1,11 +1,15 @@
 package org.asaman.engine.lock.file;
 
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -54,11 +58,16 @@ final class LockMergeConflictResolver {
         .removeIf(entry ->
             conflictingNames.contains(entry.release().name())
                 || !tools.keySet().containsAll(entry.buildRequirements()));
+    // Published wheels that the other branch chose for another `--plat` are chosen again.
+    Optional<LinuxPlatformTag> platform = ours.publishedPlatform().or(theirs::publishedPlatform);
+    List<DistributionFile> publishedWheels =
+        Stream.of(ours, theirs)
+            .filter(side -> side.publishedPlatform().or(() -> platform).equals(platform))
+            .flatMap(side -> side.publishedWheels().stream())
+            .toList();
     return new BuildLock(ours.interpreter(), ours.fromSource(), packages, tools)
         .withToolchain(ours.toolchain())
-        .withPublishedWheels(
-            Stream.concat(ours.publishedWheels().stream(), theirs.publishedWheels().stream())
-                .toList());
+        .withPublishedWheels(publishedWheels, platform);
   }
 
   private static Set<ProjectName> changedPackages(BuildLock side, BuildLock other) {

@@ -90,8 +90,8 @@ public record BuildSettings(
         buildDeps,
         new WheelRepairSettings(
             config
-                .option("--repair")
-                .map(_ -> config.option("--plat").orElse(WheelRepairSettings.AUTO)),
+                .option("--plat")
+                .or(() -> config.option("--repair").map(_ -> WheelRepairSettings.AUTO)),
             config.option("--strip").isPresent()));
   }
 

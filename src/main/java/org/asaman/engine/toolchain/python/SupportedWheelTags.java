@@ -25,8 +25,6 @@ public record SupportedWheelTags(
     Map<String, String> configVars,
     Map<String, String> markers) {
   private static final Pattern GLIBC_PATTERN = Pattern.compile("glibc 2\\.(\\d{1,3})\\b.*");
-  private static final Map<Integer, String> LEGACY_MANYLINUX_PREFIXES =
-      Map.of(17, "manylinux2014_", 12, "manylinux2010_", 5, "manylinux1_");
 
   /// The oldest OS release to compute wheel tags for. On Linux, 17 means glibc 2.17, the oldest
   /// that asaman supports. On macOS, it means Darwin kernel version 17.
@@ -60,6 +58,18 @@ public record SupportedWheelTags(
         libc,
         PackageBuildConfig.mergeMaps(
             configVars, Map.of("Py_GIL_DISABLED", python.freeThreaded() ? "1" : "0")),
+        markers);
+  }
+
+  /// Returns the tags of the same Python on a system with the C library of `platform`.
+  public SupportedWheelTags withLibcOf(LinuxPlatformTag platform) {
+    String name = platform.family() == LinuxPlatformTag.Family.MANYLINUX ? "glibc " : "musl ";
+    return new SupportedWheelTags(
+        implementation,
+        minorVersion,
+        sysconfigPlatform,
+        name + platform.libcVersion(),
+        configVars,
         markers);
   }
 
@@ -150,8 +160,8 @@ public record SupportedWheelTags(
               Integer.parseInt(glibc.group(1)), architecture.matches("x86_64|i686") ? 5 : 17)
           .forEach(minor -> {
             platforms.add("manylinux_2_" + minor + "_" + architecture);
-            if (LEGACY_MANYLINUX_PREFIXES.containsKey(minor)) {
-              platforms.add(LEGACY_MANYLINUX_PREFIXES.get(minor) + architecture);
+            if (LinuxPlatformTag.LEGACY_NAMES.containsKey(minor)) {
+              platforms.add(LinuxPlatformTag.LEGACY_NAMES.get(minor) + "_" + architecture);
             }
           });
     } else {
