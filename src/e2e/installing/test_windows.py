@@ -118,7 +118,7 @@ def test_all_platforms_checks_the_wheels_of_all_systems(windows):
 
 
 def test_repository_asks_for_git(windows):
-    windows.run("asaman verify --quick --repository six==1.17.0", "git: not found", code=2)
+    windows.run("asaman verify --quick --repository six==1.17.0", wrapped("git: the program is required"), code=2)
 
 
 def test_a_build_without_a_sandbox_must_be_asked_for(windows):
