@@ -133,7 +133,10 @@ public record Sync(
   private static void watchLocalTools(SyncPlan plan, SyncLog log) {
     for (SyncTarget target : plan.project().targets()) {
       target.status().stream()
-          .flatMap(status -> status.lock().requirements().keySet().stream())
+          .flatMap(status ->
+              Stream.concat(Stream.of(status.lock()), status.lock().builders().values().stream()))
+          .flatMap(lock -> lock.requirements().keySet().stream())
+          .distinct()
           .flatMap(tool ->
               Stream.ofNullable(target.input().installer().nonIndexSources().get(tool.name())))
           .forEach(source -> source.folder().ifPresent(log.memory()::watch));

@@ -18,12 +18,12 @@ public record LockField(
   }
 
   private static LockField parse(String line) {
-    assertThat(line).matches("\\S+ \\| (free|derived) \\| (plain|hermetic) \\| .+ \\| .+");
+    assertThat(line).matches("\\S+ \\| (free|derived) \\| (plain|hermetic|pythons) \\| .+ \\| .+");
     String[] columns = line.split(" \\| ", -1);
     return new LockField(
         columns[0],
         columns[1].equals("free"),
-        columns[2].equals("hermetic"),
+        !columns[2].equals("plain"),
         columns[3],
         columns[4].replace("\\n", "\n").replace('\\', '$'));
   }

@@ -190,8 +190,8 @@ public final class BuildRequirementPinner {
               OnMissingWheel.BUILD);
       if (builds.includes(plan)) {
         WheelRepairSettings repair = builds.buildPlan().request().settings().repair();
-        outcomes.put(
-            task, builds.output().onBuilt(build(task, source, requirementProvider, repair)));
+        BuiltWheel wheel = build(task, source, requirementProvider, repair);
+        outcomes.put(task, builds.output().onBuilt(builder.requireFitsTargets(plan, wheel)));
       } else {
         addEntry(task, source, builder.frontend().queryRequirements(source, requirementProvider));
         listener.onEvent(

@@ -22,7 +22,6 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -72,12 +71,44 @@ public final class OfflineBundleDownloader {
 
   /// Downloads all files needed to build the locked packages, and stores them in the cache. Returns
   /// the digest of each file, keyed by its path in the offline bundle.
-  public SortedMap<String, Digest> fetchAll(BuildLock lock) throws InterruptedException {
-    List<PackageBuildPlan> requestedPackages = plan.packages();
-    List<WheelDownloadPlan> publishedWheels = plan.publishedWheels();
+  ///
+  /// @param targetLock the bundle's lock. If another Python builds the plan's packages, their pins
+  ///   come from the locks that it refers to
+  public SortedMap<String, Digest> fetchAll(BuildLock targetLock, PinnedBuildInputsFile pinFile)
+      throws InterruptedException {
+    List<BuildLock> locks =
+        plan.packages().stream()
+            .map(packagePlan -> targetLock.builderOf(lockEntry(packagePlan).release()))
+            .distinct()
+            .toList();
+    for (BuildLock lock : locks) {
+      addPackages(lock, pinFile);
+    }
+    addPublishedWheels(pinFile);
+    addToolchain(locks);
+    return files;
+  }
+
+  private void addPublishedWheels(PinnedBuildInputsFile pinFile) throws InterruptedException {
+    for (WheelDownloadPlan wheel : plan.publishedWheels()) {
+      if (wheel.lockedWheel().isEmpty()) {
+        throw AsamanException.staleLock(
+            pinFile, "the published wheel of " + wheel.subject() + " is not locked");
+      }
+    }
+    wheelDownloader
+        .fetchAll(plan.publishedWheels())
+        .forEach(wheel -> add("wheels", wheel.filename(), wheel.digest().orElseThrow()));
+  }
+
+  /// Adds the sources, build tools and crates of the packages that `lock` builds.
+  private void addPackages(BuildLock lock, PinnedBuildInputsFile pinFile)
+      throws InterruptedException {
+    List<PackageBuildPlan> requestedPackages =
+        plan.packages().stream()
+            .filter(packagePlan -> lock.packages().containsKey(lockEntry(packagePlan).release()))
+            .toList();
     BuildSettings settings = plan.request().settings();
-    PinnedVersionsOrigin.Locked lockedPins =
-        requestedPackages.getFirst().lockedPins().orElseThrow();
 
     List<PackageBuildPlan> packages = new ArrayList<>(requestedPackages);
     Set<PinnedBuildRequirement> pins = new LinkedHashSet<>();
@@ -94,15 +125,7 @@ public final class OfflineBundleDownloader {
     }
     List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
     packages.forEach(packagePlan -> queueSourceFetches(packagePlan, fetches));
-    for (WheelDownloadPlan wheel : publishedWheels) {
-      if (wheel.lockedWheel().isEmpty()) {
-        throw AsamanException.staleLock(
-            lockedPins.pinFile(), "the published wheel of " + wheel.subject() + " is not locked");
-      }
-    }
-    wheelDownloader
-        .fetchAll(publishedWheels)
-        .forEach(wheel -> add("wheels", wheel.filename(), wheel.digest().orElseThrow()));
+
     BuildToolWheelProvider wheelProvider =
         toolSelector.wheelProviderFor(requestedPackages.getFirst());
     for (PinnedBuildRequirement pin : pins) {
@@ -112,20 +135,20 @@ public final class OfflineBundleDownloader {
     listener.onEvent(new ProgressEvent.WorkPlanned(fetches.size()));
     ValueOrProblem.throwIfAnyFailed(
         ParallelTasks.mapIo(fetches, ValueOrProblem.Step::run).stream());
-    addToolchain(lock);
     packages.removeIf(packagePlan -> lockEntry(packagePlan).crates().crates().isEmpty());
     ValueOrProblem.throwIfAnyFailed(
-        ParallelTasks.map(
-            settings.jobs(), packages, packagePlan -> addCrates(packagePlan, lockedPins.pinFile()))
+        ParallelTasks.map(settings.jobs(), packages, packagePlan -> addCrates(packagePlan, pinFile))
             .stream());
-    return files;
   }
 
   /// Adds the pinned conda packages, such as compilers, to the offline bundle. If the builds copy
   /// shared libraries into their wheels, also adds the tools for that, such as auditwheel.
-  private void addToolchain(BuildLock lock) {
+  private void addToolchain(List<BuildLock> locks) {
     Stream.concat(
-            Stream.of(PackagePins.NONE), lock.packages().values().stream().map(LockedPackage::pins))
+            Stream.of(PackagePins.NONE),
+            locks.stream()
+                .flatMap(lock -> lock.packages().values().stream())
+                .map(LockedPackage::pins))
         .distinct()
         .forEach(pins ->
             plan.system()

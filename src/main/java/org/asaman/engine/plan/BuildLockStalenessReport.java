@@ -27,6 +27,7 @@ import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.ToolchainOptions;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.LinuxPlatformTag;
@@ -131,12 +132,68 @@ public record BuildLockStalenessReport(
     }
     report.compareRequirements(
         input, request.packages(), python.target(), request.settings().repair().platformTag());
-    report.entries.forEach(
-        (line, entry) -> report.compareEntry(entry, Optional.of(line), input, request.settings()));
-    report.lock.packages().values().stream()
-        .filter(entry -> !entry.requested())
-        .forEach(tool -> report.compareEntry(tool, Optional.empty(), input, request.settings()));
+    report.entries.forEach((line, entry) -> {
+      report
+          .inLock(report.lock.builderOf(entry.release()))
+          .compareEntry(entry, Optional.of(line), input, request.settings());
+      report.compareBuildPython(entry, multiTargetLock, input.config(), request);
+    });
+    for (BuildLock builder :
+        Stream.concat(Stream.of(report.lock), multiTargetLock.buildPythons().stream()).toList()) {
+      builder.packages().values().stream()
+          .filter(entry -> !entry.requested())
+          .forEach(tool ->
+              report
+                  .inLock(builder)
+                  .compareEntry(tool, Optional.empty(), input, request.settings()));
+    }
     return report;
+  }
+
+  /// Returns true if an entry of `lock` has the settings that `input` gives this requirement.
+  static boolean hasCurrentSettings(
+      BuildLock lock,
+      LockedPackage entry,
+      RequirementLine line,
+      InterpreterFilteredRequirements input,
+      BuildSettings settings) {
+    BuildLockStalenessReport report =
+        new BuildLockStalenessReport(lock, Map.of(line, entry), Map.of(), new ArrayList<>());
+    report.compareEntry(entry, Optional.of(line), input, settings);
+    return report.differences.isEmpty();
+  }
+
+  /// Returns a view that looks up build tools in another lock, and adds its differences to this
+  /// report.
+  private BuildLockStalenessReport inLock(BuildLock other) {
+    return new BuildLockStalenessReport(other, entries, publishedWheels, differences);
+  }
+
+  /// Checks that the settings choose the Python that builds a package. Only without `build-python`
+  /// may that be the Python of a target.
+  private void compareBuildPython(
+      LockedPackage entry, MultiTargetBuildLock file, ProjectConfig config, BuildRequest request) {
+    Release release = entry.release();
+    BuildLock builder = lock.builderOf(release);
+    Optional<String> python = config.forPackage(release.name(), release.version()).buildPython();
+    // A bundle has only one target, and lists the builders of its shared wheels separately.
+    boolean isExpected =
+        python.isEmpty() || !lock.rules().supportsMultiTargetLock()
+            ? file.locks().contains(builder) || request.bundle().isPresent()
+            : builder
+                .toolchain()
+                .map(PinnedToolchain::spec)
+                .equals(
+                    lock.toolchain()
+                        .map(toolchain -> toolchain.spec().forBuildPython(python.get())));
+    if (!isExpected) {
+      addDifference(
+          Reason.SETTINGS,
+          entry,
+          "the Python or compilers of "
+              + release.displayName()
+              + " do not match its `build-python` setting");
+    }
   }
 
   /// Checks whether a local project's build lock file still matches the current Python and

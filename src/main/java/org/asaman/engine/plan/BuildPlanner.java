@@ -143,6 +143,8 @@ public record BuildPlanner(
 
   /// Plans `asaman lock`, with one plan for each Python and platform. The request must name a
   /// single requirements file or project folder.
+  ///
+  /// Before these comes a plan for each Python that a `build-python` setting names.
   public List<LockfileUpdatePlan> planLock(BuildRequest request, LockUpdateOptions updateOptions) {
     List<ToolchainRequest> toolchains = toolchainPlanner(request).selectForLock(updateOptions);
     List<BuildPlan> plans =
@@ -160,7 +162,55 @@ public record BuildPlanner(
                     request.projects().isEmpty()
                         ? updateOptions.cachePolicy()
                         : CachePolicy.REFRESH));
-    return plans.stream().map(plan -> createLockPlan(plan, updateOptions)).toList();
+    List<LockfileUpdatePlan> lockPlans = new ArrayList<>();
+    BuildPythonPackages.of(plans)
+        .forEach(packages -> lockPlans.add(planBuildPython(packages, plans, updateOptions)));
+    plans.forEach(plan -> lockPlans.add(createLockPlan(plan, updateOptions)));
+    return lockPlans;
+  }
+
+  private LockfileUpdatePlan planBuildPython(
+      BuildPythonPackages packages, List<BuildPlan> targets, LockUpdateOptions updateOptions) {
+    BuildRequest request = targets.getFirst().request();
+    ToolchainRequest toolchain =
+        toolchainPlanner(request)
+            .selectForBuildPython(
+                packages.python(),
+                targets.stream().flatMap(plan -> plan.system().toolchain().stream()).toList(),
+                updateOptions);
+    return LockfileUpdatePlan.ofBuildPython(
+        targets
+            .getFirst()
+            .withSystem(openHermeticSystem(request, toolchain, updateOptions.cachePolicy())),
+        packages,
+        inputFiles.locks(request).getFirst(),
+        updateOptions,
+        resolveLockOptions(request, updateOptions).fromSource());
+  }
+
+  /// Splits a plan into one plan for each Python that runs its builds. The last one has the plan's
+  /// own Python, and its published wheels and projects.
+  public List<BuildPlan> splitByPython(BuildPlan plan) {
+    Map<PinnedToolchain, List<PackageBuildPlan>> packagesByToolchain = new LinkedHashMap<>();
+    List<PackageBuildPlan> ownPackages = new ArrayList<>();
+    for (PackageBuildPlan packagePlan : plan.packages()) {
+      if (packagePlan.usesOtherPython()) {
+        packagesByToolchain
+            .computeIfAbsent(packagePlan.toolchain().orElseThrow(), _ -> new ArrayList<>())
+            .add(packagePlan);
+      } else {
+        ownPackages.add(packagePlan);
+      }
+    }
+    List<BuildPlan> parts = new ArrayList<>();
+    packagesByToolchain.forEach((toolchain, packages) ->
+        parts.add(
+            plan.withSystem(
+                    openHermeticSystem(
+                        plan.request(), ToolchainRequest.exactly(toolchain), CachePolicy.USE))
+                .withPackages(packages, List.of(), List.of())));
+    parts.add(plan.withPackages(ownPackages, plan.publishedWheels(), plan.projects()));
+    return parts;
   }
 
   private LockfileUpdatePlan createLockPlan(BuildPlan plan, LockUpdateOptions updateOptions) {
@@ -331,7 +381,7 @@ public record BuildPlanner(
     for (Path file : request.requirements()) {
       ProjectConfig config = inputFiles.readConfig(file);
       Set<Release> lockedReleases = new HashSet<>();
-      lock.locks().forEach(target -> lockedReleases.addAll(target.packages().keySet()));
+      lock.allLocks().forEach(target -> lockedReleases.addAll(target.packages().keySet()));
       lock.locks().forEach(target -> lockedReleases.addAll(target.releases()));
       Set<ProjectName> lockedNames =
           lockedReleases.stream().map(Release::name).collect(Collectors.toSet());

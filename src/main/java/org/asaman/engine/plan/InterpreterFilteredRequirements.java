@@ -3,12 +3,14 @@ package org.asaman.engine.plan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.SkippedDependencyReport;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -67,15 +69,32 @@ public record InterpreterFilteredRequirements(
 
   /// Returns true if the settings have a patch that may apply to this requirement.
   public boolean isPatched(RequirementLine line) {
+    return possibleSettings(line).anyMatch(settings -> !settings.patches().isEmpty());
+  }
+
+  /// Returns the `build-python` setting of this requirement.
+  public Optional<String> buildPython(RequirementLine line) {
+    return possibleSettings(line)
+        .flatMap(settings -> settings.buildPython().stream())
+        .reduce((_, later) -> later);
+  }
+
+  /// Returns the package's tables in the settings. For a requirement without an exact version,
+  /// these include the tables of single versions.
+  private Stream<PackageBuildConfig> possibleSettings(RequirementLine line) {
     Optional<Version> version =
         line.target() instanceof RequirementTarget.Named(Requirement requirement)
             ? requirement.specifier().pinnedVersion()
             : Optional.empty();
     return config.packageEntries().stream()
-        .anyMatch(entry ->
+        .filter(entry ->
             line.project().equals(Optional.of(entry.name()))
-                && !entry.settings().patches().isEmpty()
-                && version.map(entry.versions()::contains).orElse(true));
+                && version.map(entry.versions()::contains).orElse(true))
+        .map(ProjectConfig.PackageEntry::settings);
+  }
+
+  InterpreterFilteredRequirements withLines(List<RequirementLine> newLines) {
+    return new InterpreterFilteredRequirements(path, file, newLines, config, omissions, installer);
   }
 
   InterpreterFilteredRequirements withSourcesOf(List<InterpreterFilteredRequirements> inputs) {

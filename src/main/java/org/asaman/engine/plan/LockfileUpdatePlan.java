@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -36,6 +37,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param retainedEntries the entries to keep from the old file
 /// @param upgradeScope selects the conda packages to upgrade. Present only when upgrading a lock
 ///   file for `--hermetic` builds
+/// @param isTarget false if this Python only builds the packages whose `build-python` names it
 public record LockfileUpdatePlan(
     BuildPlan unlockedPlan,
     PinnedBuildInputsFile file,
@@ -45,7 +47,31 @@ public record LockfileUpdatePlan(
     SortedMap<Release, LockedPackage> retainedEntries,
     SortedMap<Release, LockedBuildRequirement> oldBuildRequirements,
     CachePolicy cachePolicy,
-    Optional<CondaPackageUpgradeFilter> upgradeScope) {
+    Optional<CondaPackageUpgradeFilter> upgradeScope,
+    boolean isTarget) {
+
+  /// Returns a copy that leaves these requirements to another Python.
+  LockfileUpdatePlan without(Set<RequirementLine> lines) {
+    return new LockfileUpdatePlan(
+        unlockedPlan.withPackages(
+            unlockedPlan.packages().stream()
+                .filter(plan ->
+                    !(plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement source
+                        && lines.contains(source.line())))
+                .toList(),
+            unlockedPlan.publishedWheels(),
+            unlockedPlan.projects()),
+        file,
+        fromSource,
+        config,
+        lockedPackages,
+        retainedEntries,
+        oldBuildRequirements,
+        cachePolicy,
+        upgradeScope,
+        isTarget);
+  }
+
   /// Returns a plan for the packages that can be built while the build lock file is still being
   /// updated.
   ///
@@ -101,7 +127,8 @@ public record LockfileUpdatePlan(
         /* retainedEntries= */ new TreeMap<>(),
         /* oldBuildRequirements= */ new TreeMap<>(),
         CachePolicy.REFRESH,
-        /* upgradeScope= */ Optional.empty());
+        /* upgradeScope= */ Optional.empty(),
+        /* isTarget= */ true);
   }
 
   static LockfileUpdatePlan ofRequirements(
@@ -109,14 +136,55 @@ public record LockfileUpdatePlan(
       ParsedProjectFileCache.LazyLock lockFile,
       LockUpdateOptions updateOptions,
       boolean fromSource) {
-    InterpreterFilteredRequirements input = plan.inputs().getFirst();
+    return of(
+        plan,
+        plan.inputs().getFirst(),
+        Optional.empty(),
+        oldContent(lockFile, updateOptions),
+        lockFile,
+        updateOptions,
+        fromSource);
+  }
+
+  /// Plans the lock of a Python that only builds these packages.
+  static LockfileUpdatePlan ofBuildPython(
+      BuildPlan plan,
+      BuildPythonPackages packages,
+      ParsedProjectFileCache.LazyLock lockFile,
+      LockUpdateOptions updateOptions,
+      boolean fromSource) {
+    Optional<MultiTargetBuildLock> oldContent =
+        oldContent(lockFile, updateOptions)
+            .map(MultiTargetBuildLock::buildPythons)
+            .filter(locks -> !locks.isEmpty())
+            .map(MultiTargetBuildLock::new);
+    return of(
+        plan,
+        plan.inputs().getFirst().withLines(packages.lines()),
+        Optional.of(packages),
+        oldContent,
+        lockFile,
+        updateOptions,
+        fromSource);
+  }
+
+  private static Optional<MultiTargetBuildLock> oldContent(
+      ParsedProjectFileCache.LazyLock lockFile, LockUpdateOptions updateOptions) {
+    return updateOptions.upgradeAll() ? Optional.empty() : lockFile.contentForUpdate().get();
+  }
+
+  private static LockfileUpdatePlan of(
+      BuildPlan plan,
+      InterpreterFilteredRequirements input,
+      Optional<BuildPythonPackages> buildPython,
+      Optional<MultiTargetBuildLock> oldContent,
+      ParsedProjectFileCache.LazyLock lockFile,
+      LockUpdateOptions updateOptions,
+      boolean fromSource) {
     Optional<BuildLockStalenessReport> staleness =
-        (updateOptions.upgradeAll()
-                ? Optional.<MultiTargetBuildLock>empty()
-                : lockFile.contentForUpdate().get())
-            .map(lock ->
-                BuildLockStalenessReport.of(
-                    lock, LockedInterpreter.of(plan.python()), input, plan.request()));
+        oldContent.map(lock ->
+            BuildLockStalenessReport.of(
+                lock, LockedInterpreter.of(plan.python()), input, plan.request()));
     Optional<BuildLock> oldLock = staleness.map(BuildLockStalenessReport::lock);
     Optional<BuildLockStalenessReport> stalenessIfReusable =
         staleness.filter(report ->
@@ -149,7 +217,8 @@ public record LockfileUpdatePlan(
           stalenessIfReusable
               .map(report -> report.entries().get(line))
               .map(entry -> retainedEntries.get(entry.release()));
-      if (input.usesPublishedWheel(line, plan.request().packages(), plan.python().target())) {
+      if (buildPython.isEmpty()
+          && input.usesPublishedWheel(line, plan.request().packages(), plan.python().target())) {
         boolean isUpgraded = updateOptions.upgrades().contains(line.project().orElseThrow());
         publishedWheels.add(
             new WheelDownloadPlan(
@@ -158,12 +227,18 @@ public record LockfileUpdatePlan(
                     ? Optional.empty()
                     : stalenessIfReusable.map(report -> report.publishedWheels().get(line)),
                 Optional.of(lockFile.file())));
-      } else {
+      } else if (buildPython.isPresent()
+          || BuildPythonPackages.pythonFor(plan, input, line).isEmpty()) {
         Optional<PinnedVersionsOrigin.Locked> pins =
             oldEntry.map(entry ->
                 new PinnedVersionsOrigin.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
         List<PackageBuildPlan> plans = pins.isPresent() ? lockedPackages : unlockedPackages;
-        plans.add(PackageBuildPlan.of(line, config, pins, input.installer()));
+        plans.add(
+            PackageBuildPlan.of(line, config, pins, input.installer())
+                .withWheelTargets(
+                    buildPython
+                        .map(packages -> packages.wheelTargets().get(line))
+                        .orElse(List.of())));
       }
     }
     return new LockfileUpdatePlan(
@@ -183,6 +258,7 @@ public record LockfileUpdatePlan(
             .filter(toolchain -> toolchain.spec().isHermetic() && updateOptions.isUpgrade())
             .map(toolchain ->
                 new CondaPackageUpgradeFilter(
-                    updateOptions.upgrades(), updateOptions.bundledLibraries(), toolchain)));
+                    updateOptions.upgrades(), updateOptions.bundledLibraries(), toolchain)),
+        /* isTarget= */ buildPython.isEmpty());
   }
 }

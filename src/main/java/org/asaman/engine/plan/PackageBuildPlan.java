@@ -3,6 +3,7 @@ package org.asaman.engine.plan;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
@@ -15,10 +16,21 @@ import org.asaman.formats.requirements.RequirementLine;
 
 /// Describes one package to build: where to get its sdist, and where the versions of its build
 /// tools come from.
+///
+/// @param wheelTargets the Pythons that will install the wheel, if another Python builds it for
+///   them
 public record PackageBuildPlan(
     SdistFetchRequest sdistRequest,
     PinnedVersionsOrigin pins,
-    PackageManagerBuildConfig installer) {
+    PackageManagerBuildConfig installer,
+    List<LockedInterpreter> wheelTargets) {
+  public PackageBuildPlan(
+      SdistFetchRequest sdistRequest,
+      PinnedVersionsOrigin pins,
+      PackageManagerBuildConfig installer) {
+    this(sdistRequest, pins, installer, List.of());
+  }
+
   public PackageBuildPlan(
       SdistFetchRequest sdistRequest,
       Optional<PinnedVersionsOrigin.Locked> lockedPins,
@@ -37,7 +49,23 @@ public record PackageBuildPlan(
     SdistFetchRequest sdistRequest =
         new SdistFetchRequest.FromRequirement(
             line, config, lockedPins.map(pins -> pins.entry().sdist()));
-    return new PackageBuildPlan(sdistRequest, lockedPins, installer);
+    return new PackageBuildPlan(
+            sdistRequest, lockedPins.map(PinnedVersionsOrigin.Locked::inBuilder), installer)
+        .withWheelTargets(
+            lockedPins
+                .filter(pins -> pins.lock().builders().containsKey(pins.entry().release()))
+                .map(pins -> pins.lock().interpreter())
+                .stream()
+                .toList());
+  }
+
+  PackageBuildPlan withWheelTargets(List<LockedInterpreter> targets) {
+    return new PackageBuildPlan(sdistRequest, pins, installer, targets);
+  }
+
+  /// Returns true if the wheel is built with another Python than the one that will install it.
+  boolean usesOtherPython() {
+    return !wheelTargets.isEmpty();
   }
 
   public Optional<PinnedVersionsOrigin.Locked> lockedPins() {

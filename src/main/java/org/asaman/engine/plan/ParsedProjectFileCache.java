@@ -80,7 +80,7 @@ public final class ParsedProjectFileCache {
       return ExceptionTranslator.tryFind(contentForUpdate);
     }
 
-    Optional<BuildLock> bestMatch(PythonInterpreter python) {
+    public Optional<BuildLock> bestMatch(PythonInterpreter python) {
       return content.get().map(lock -> lock.bestMatch(python.target()));
     }
   }

@@ -31,6 +31,12 @@ public sealed interface PinnedVersionsOrigin {
       return pinFile.path();
     }
 
+    /// Returns the same entry in the lock that pins its build. That is another lock if another
+    /// Python builds the wheel.
+    public Locked inBuilder() {
+      return new Locked(pinFile, lock.builderOf(entry.release()), entry);
+    }
+
     public boolean pinsPython() {
       return lock.hermeticToolchain().isPresent();
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
@@ -158,7 +159,7 @@ record RequirementsFileBuildPlanner(
     }
     if (localLock.isPresent()
         && !BuildLockWriter.renderPortable(
-                localLock.get().restrictTo(bundleLock.get().packages().keySet()))
+                localLock.get().restrictTo(builtReleases(bundleLock.get())))
             .equals(BuildLockWriter.renderPortable(bundleLock.get()))) {
       throw AsamanException.staleLock(pinFile(), "the bundle was created from a different " + file);
     }
@@ -168,7 +169,7 @@ record RequirementsFileBuildPlanner(
   /// Throws if a locked package has the `allow-network` setting, because a build with `--bundle`
   /// must stay offline.
   private void requireNoNetwork(BuildLock lock) {
-    for (Release release : lock.packages().keySet()) {
+    for (Release release : builtReleases(lock)) {
       if (input.config().forPackage(release.name(), release.version()).allowsNetwork()) {
         throw AsamanException.badFile(
             input.config().file(),
@@ -176,6 +177,11 @@ record RequirementsFileBuildPlanner(
             Hint.of("remove `allow-network`, or build without `--bundle`"));
       }
     }
+  }
+
+  private static List<Release> builtReleases(BuildLock lock) {
+    return Stream.concat(lock.packages().keySet().stream(), lock.builders().keySet().stream())
+        .toList();
   }
 
   /// Reports package settings that match no package, as the name may be misspelled.

@@ -188,7 +188,9 @@ record ToolchainPlanner(
             .or(() -> plan.request().settings().toolchain().spec().map(ToolchainRequest::of));
     List<Optional<PinnedToolchain>> pinnedToolchains =
         Stream.concat(
-                plan.packages().stream().map(PackageBuildPlan::toolchain),
+                plan.packages().stream()
+                    .filter(packagePlan -> !packagePlan.usesOtherPython())
+                    .map(PackageBuildPlan::toolchain),
                 plan.projects().stream()
                     .map(project -> project.lock().flatMap(BuildLock::toolchain)))
             .filter(toolchain -> toolchain.isPresent() || fallback.isEmpty())
@@ -258,6 +260,25 @@ record ToolchainPlanner(
               spec, oldToolchain.filter(toolchain -> toolchain.spec().equals(spec)));
         })
         .toList();
+  }
+
+  /// Chooses the toolchain of a `build-python` setting. It keeps the locked one unless that is
+  /// upgraded, and otherwise prefers that of a target with the same Python.
+  ///
+  /// @param targets the toolchains of the new lock's targets
+  ToolchainRequest selectForBuildPython(
+      String python, List<PinnedToolchain> targets, LockUpdateOptions updateOptions) {
+    ToolchainSpec spec = targets.getFirst().spec().forBuildPython(python);
+    return new ToolchainRequest(
+        spec,
+        Stream.concat(
+                locks.getFirst().tryRead().stream()
+                    .flatMap(lock -> lock.buildPythons().stream())
+                    .flatMap(
+                        lock -> updateOptions.findReusableToolchain(Optional.of(lock)).stream()),
+                targets.stream())
+            .filter(toolchain -> toolchain.spec().equals(spec))
+            .findFirst());
   }
 
   /// Returns the options for writing a build lock file, such as the Python versions and platforms.

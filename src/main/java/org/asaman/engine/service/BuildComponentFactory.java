@@ -33,6 +33,7 @@ import org.asaman.engine.build.repair.AuditwheelRunner;
 import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.ParallelBuildRunner;
 import org.asaman.engine.build.wheel.BuildRecordFactory;
 import org.asaman.engine.build.wheel.BuildToolAgeCheck;
@@ -78,6 +79,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
 
 /// Creates and wires the objects that execute one [BuildPlan], such as the source fetcher and the
 /// wheel builder. Pass each object its dependencies directly, never this factory.
@@ -164,7 +166,9 @@ final class BuildComponentFactory {
             new Lazy<>(system::distroPackageLookup),
             settings.isolation(),
             new Lazy<>(plan::specifiersByProject),
-            system.buildStrategy());
+            system.buildStrategy(),
+            Optional.of(system.python().name())
+                .filter(_ -> system.rules().supportsMultiTargetLock()));
     crateProvider =
         new RustCrateProvider(
             store, this::newCrateVendorer, plan.request().packages().isSynced(), listener);
@@ -327,7 +331,11 @@ final class BuildComponentFactory {
 
   /// Builds the wheels for one Python version and platform. Also creates a build lock if the plan
   /// asks for one.
-  LockAndBuildResult build(SingleTargetBuildPlan target, int jobs) throws InterruptedException {
+  ///
+  /// @param earlierWheels wheels that another Python has built for this target
+  LockAndBuildResult build(
+      SingleTargetBuildPlan target, List<PackageBuildOutcome.Wheel> earlierWheels, int jobs)
+      throws InterruptedException {
     List<LocalProjectSdist> projects = List.of();
     ValidatingWheelWriter wheelWriter;
     switch (target.destination()) {
@@ -352,6 +360,9 @@ final class BuildComponentFactory {
             Optional.empty(),
             newCacheWheelWriter(loadTest.existingWheels()).loadTestShared(loadTest.sharedWheels()));
       }
+    }
+    for (PackageBuildOutcome.Wheel wheel : earlierWheels) {
+      wheelWriter.completedWheels().add(WheelName.of(wheel.file()).release(), wheel.digest());
     }
     return target.lock().isPresent()
         ? lockAndBuild(

@@ -56,6 +56,17 @@ public record SingleTargetBuildPlan(
           callbackFactory)
       implements Destination {}
 
+  /// Returns a copy for a part of the packages. Only the part with the local projects gets their
+  /// sdists.
+  SingleTargetBuildPlan withPlan(BuildPlan part) {
+    return new SingleTargetBuildPlan(
+        part,
+        lock,
+        destination instanceof ToOutput output && part.projects().isEmpty()
+            ? new ToOutput(List.of(), output.reusableWheels())
+            : destination);
+  }
+
   /// Returns a plan that updates the build lock for all packages, and also builds wheels for the
   /// packages that match `shouldBuild`.
   public static SingleTargetBuildPlan forLock(

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +36,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.plan.BuildLockCollector;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
@@ -116,6 +118,22 @@ public final class WheelBuildService implements AutoCloseable {
   /// update asaman's lock file, also pins the packages' build tools.
   public LockAndBuildResult build(SingleTargetBuildPlan target, BuildPlanner planner)
       throws InterruptedException {
+    if (target.lock().isPresent()) {
+      return build(target, List.of(), planner);
+    }
+    List<PackageBuildOutcome> outcomes = new ArrayList<>();
+    for (BuildPlan part : planner.splitByPython(target.buildPlan())) {
+      outcomes.addAll(build(target.withPlan(part), outcomes, planner).outcomes());
+    }
+    return new LockAndBuildResult(Optional.empty(), outcomes);
+  }
+
+  /// Runs the builds of one Python.
+  ///
+  /// @param earlier what other Pythons have built for the same target. The load test may need it
+  private LockAndBuildResult build(
+      SingleTargetBuildPlan target, List<PackageBuildOutcome> earlier, BuildPlanner planner)
+      throws InterruptedException {
     ProgressListener listener = planner.listener();
     BuildPlan plan = target.lock().map(LockfileUpdatePlan::unlockedPlan).orElse(target.buildPlan());
     boolean mustBuildLocally =
@@ -144,7 +162,7 @@ public final class WheelBuildService implements AutoCloseable {
                   connections.firstClient(),
                   cachePolicy,
                   listener)
-              .build(target, jobs);
+              .build(target, PackageBuildOutcome.builtWheels(earlier), jobs);
       result
           .lock()
           .ifPresent(lock ->
@@ -289,34 +307,51 @@ public final class WheelBuildService implements AutoCloseable {
     }
     try (RemoteBuildConnections connections =
         RemoteBuildConnections.open(servers, CachePolicy.REFRESH, resources, listener)) {
-      List<LocalProjectSdist> sdists = buildSdists(plan, List.of(), listener);
       for (WheelDownloadPlan wheel : plan.publishedWheels()) {
         listener.note(wheel.subject() + " is not built or checked, because `only-binary` lists it");
       }
-      BuildComponentFactory components =
-          new BuildComponentFactory(
-              resources, plan, connections.firstClient().filter(_ -> servers.size() > 1), listener);
-      BuildCompletionCallback<T> callback =
-          callbackFactory.apply(
-              components.newReproducibilityTestRebuilder(sdists, cachePolicy),
-              connections.clients());
-      int jobs = request.settings().jobs();
-      if (!writeOutput) {
-        return components.buildAll(sdists, jobs, callback);
-      }
-      ValidatingWheelWriter wheelWriter = components.newWheelWriter(new CrossPythonWheelCache());
-      List<ValidatingWheelWriter.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
-      List<T> results =
-          new ArrayList<>(
-              components.buildAll(sdists, jobs, wheelWriter.andThen(callback, pendingWheels)));
-      for (PackageBuildOutcome outcome :
-          wheelWriter.finish(pendingWheels, plan.publishedWheels(), jobs)) {
-        if (outcome instanceof PackageBuildOutcome.Failed failure) {
-          results.add(callback.onFailure(failure));
-        }
+      List<T> results = new ArrayList<>();
+      for (BuildPlan part : planner.splitByPython(plan)) {
+        List<LocalProjectSdist> sdists = buildSdists(part, List.of(), listener);
+        BuildComponentFactory components =
+            new BuildComponentFactory(
+                resources,
+                part,
+                connections.firstClient().filter(_ -> servers.size() > 1),
+                listener);
+        BuildCompletionCallback<T> callback =
+            callbackFactory.apply(
+                components.newReproducibilityTestRebuilder(sdists, cachePolicy),
+                connections.clients());
+        results.addAll(
+            writeOutput
+                ? buildAndWrite(part, components, sdists, callback)
+                : components.buildAll(sdists, request.settings().jobs(), callback));
       }
       return results;
     }
+  }
+
+  /// Passes each wheel to `callback`, and also writes it to the output folder.
+  private static <T> List<T> buildAndWrite(
+      BuildPlan plan,
+      BuildComponentFactory components,
+      List<LocalProjectSdist> sdists,
+      BuildCompletionCallback<T> callback)
+      throws InterruptedException {
+    int jobs = plan.request().settings().jobs();
+    ValidatingWheelWriter wheelWriter = components.newWheelWriter(new CrossPythonWheelCache());
+    List<ValidatingWheelWriter.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
+    List<T> results =
+        new ArrayList<>(
+            components.buildAll(sdists, jobs, wheelWriter.andThen(callback, pendingWheels)));
+    for (PackageBuildOutcome outcome :
+        wheelWriter.finish(pendingWheels, plan.publishedWheels(), jobs)) {
+      if (outcome instanceof PackageBuildOutcome.Failed failure) {
+        results.add(callback.onFailure(failure));
+      }
+    }
+    return results;
   }
 
   /// Rebuilds existing wheels from the inputs recorded in their `*.build.json` files. All wheels in
@@ -365,12 +400,15 @@ public final class WheelBuildService implements AutoCloseable {
       BuildPlanner planner, BuildRequest request, LockUpdateOptions updateOptions)
       throws InterruptedException {
     ParsedProjectFileCache.LazyLock previousLock = planner.inputFiles().locks(request).getFirst();
-    List<BuildLock> targets = new ArrayList<>();
+    BuildLockCollector locks = new BuildLockCollector(previousLock.tryRead(), updateOptions);
     for (LockfileUpdatePlan plan : planner.planLock(request, updateOptions)) {
-      targets.add(
-          build(SingleTargetBuildPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
+      BuildLockCollector.Step step = locks.next(plan, Map.of());
+      step.finish(
+          Optional.of(
+              build(SingleTargetBuildPlan.forLock(step.plan(), _ -> false, Map.of()), planner)
+                  .lockOrThrow()));
     }
-    MultiTargetBuildLock lock = new MultiTargetBuildLock(targets);
+    MultiTargetBuildLock lock = locks.result().orElseThrow();
     planner.warnAboutUnusedNames(request, updateOptions, lock);
     return new LockResult(
         lock,
@@ -385,23 +423,27 @@ public final class WheelBuildService implements AutoCloseable {
   public SortedMap<String, Digest> bundle(
       BuildRequest request, Path output, ProgressListener progress) throws InterruptedException {
     ProgressListener listener = deduplicateMessages(progress);
-    BuildPlan plan = requireSinglePlan(newPlanner(request, listener), request);
-    List<PinnedVersionsOrigin.Locked> entries =
-        plan.packages().stream().flatMap(packagePlan -> packagePlan.lockedPins().stream()).toList();
-    List<Release> releases = entries.stream().map(pin -> pin.entry().release()).toList();
-    BuildLock lock =
-        entries.stream()
-            .findFirst()
-            .map(firstEntry -> firstEntry.lock().restrictTo(releases))
-            .orElseThrow(() ->
-                AsamanException.badFile(
-                    request.requirements().getFirst(),
-                    Message.of("there is nothing to bundle")
-                        .withCause(
-                            "no requirement is built from source for this Python and platform")
-                        .withHints(Hint.of("check the environment markers and `only-binary`"))));
-    SortedMap<String, Digest> files =
-        newLocalComponents(plan, listener).newBundleDownloader().fetchAll(lock);
+    BuildPlanner planner = newPlanner(request, listener);
+    BuildPlan plan = requireSinglePlan(planner, request);
+    List<Release> releases =
+        plan.packages().stream()
+            .flatMap(packagePlan -> packagePlan.lockedPins().stream())
+            .map(pins -> pins.entry().release())
+            .toList();
+    if (releases.isEmpty()) {
+      throw AsamanException.badFile(
+          request.requirements().getFirst(),
+          Message.of("there is nothing to bundle")
+              .withCause("no requirement is built from source for this Python and platform")
+              .withHints(Hint.of("check the environment markers and `only-binary`")));
+    }
+    ParsedProjectFileCache.LazyLock lockFile = planner.inputFiles().locks(request).getFirst();
+    BuildLock lock = lockFile.bestMatch(plan.python()).orElseThrow().restrictTo(releases);
+    SortedMap<String, Digest> files = new TreeMap<>();
+    for (BuildPlan part : planner.splitByPython(plan)) {
+      files.putAll(
+          newLocalComponents(part, listener).newBundleDownloader().fetchAll(lock, lockFile.file()));
+    }
     OfflineBundle.write(output, lock, files, request.settings().epoch(), resources.store());
     return files;
   }

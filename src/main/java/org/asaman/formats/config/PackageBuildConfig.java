@@ -120,6 +120,10 @@ public record PackageBuildConfig(
     return get(PackageSettings.LIBRARIES);
   }
 
+  public Optional<String> buildPython() {
+    return get(PackageSettings.BUILD_PYTHON);
+  }
+
   public SortedMap<String, String> includedPaths() {
     return get(PackageSettings.INCLUDE).orElseGet(TreeMap::new);
   }

@@ -193,6 +193,17 @@ public final class PackageSettings {
           PackageSettings::lastWins,
           new NotLocked<>("the load test only reads the finished wheel"));
 
+  /// The Python version, such as `3.11`, that builds the package for every target. It is for pure
+  /// packages whose build scripts use what a newer Python has removed.
+  public static final PackageSettingDefinition<Optional<String>> BUILD_PYTHON =
+      declare(
+          "build-python",
+          Stage.BUILD,
+          Optional.empty(),
+          optional(PackageSettingsParser::parseBuildPython),
+          PackageSettings::lastWins,
+          new Locked<>(value -> value.stream().map("build-python "::concat)));
+
   private PackageSettings() {}
 
   /// Returns all settings in declaration order.

@@ -47,6 +47,11 @@ public record PackageSettingsFile(String path, boolean hasTable) {
     if (!suggestion.environment().isEmpty()) {
       changes.put("environment", new TomlEdit.Change.SetKeys(suggestion.environment(), comment));
     }
+    suggestion
+        .buildPython()
+        .ifPresent(python ->
+            changes.put(
+                PackageSettings.BUILD_PYTHON.key(), new TomlEdit.Change.SetValue(python, comment)));
     return new TomlEdit(keyPath("packages", suggestion.packages()), changes);
   }
 
@@ -105,6 +110,9 @@ public record PackageSettingsFile(String path, boolean hasTable) {
     if (!suggestion.environment().isEmpty()) {
       settings.put("environment", suggestion.environment());
     }
+    suggestion
+        .buildPython()
+        .ifPresent(python -> settings.put(PackageSettings.BUILD_PYTHON.key(), python));
     return tableHint(purpose, List.of("packages", suggestion.packages()), settings);
   }
 }

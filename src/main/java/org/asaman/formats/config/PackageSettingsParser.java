@@ -183,6 +183,16 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
                             : ""))));
   }
 
+  String parseBuildPython(String key) {
+    return toml.parseRequired(
+        key,
+        text ->
+            requireMatch(
+                text,
+                "3\\.[1-9][0-9]",
+                "a minor version of Python from 3.10 on, such as \"3.11\""));
+  }
+
   List<String> parseModules(String key) {
     return toml.parseEach(
         key,

@@ -3,6 +3,7 @@ package org.asaman.formats.problem;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /// Settings that may fix a package's failed build.
 ///
@@ -13,11 +14,26 @@ import java.util.Map;
 /// @param reason why the build needs these settings, without a final period
 /// @param lists the entries to append to each list-valued setting, such as `libraries`
 /// @param environment the environment variables to set or overwrite
+/// @param buildPython the new value of `build-python`
 public record SuggestedBuildSettings(
     String packages,
     String reason,
     Map<Setting, List<String>> lists,
-    Map<String, String> environment) {
+    Map<String, String> environment,
+    Optional<String> buildPython) {
+
+  public SuggestedBuildSettings(
+      String packages,
+      String reason,
+      Map<Setting, List<String>> lists,
+      Map<String, String> environment) {
+    this(packages, reason, lists, environment, Optional.empty());
+  }
+
+  public boolean isEmpty() {
+    return lists.isEmpty() && environment.isEmpty() && buildPython.isEmpty();
+  }
+
   /// The settings that `asaman sync --fix` may append to. They are safe to change automatically:
   /// none enables network access or disables a check.
   public enum Setting {

@@ -33,14 +33,16 @@ import org.tomlj.internal.TomlLexer;
 public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
   private static final Pattern LEADING_COMMA_PATTERN = Pattern.compile("\n[ \t]*,");
 
-  /// An edit that adds entries to a TOML array or table, with a comment on the line above the
-  /// changed key.
+  /// An edit that sets a value or adds entries to an array or table, with a comment on the line
+  /// above the changed key.
   public sealed interface Change {
     String comment();
 
     record AppendElements(List<String> elements, String comment) implements Change {}
 
     record SetKeys(Map<String, String> entries, String comment) implements Change {}
+
+    record SetValue(String value, String comment) implements Change {}
   }
 
   public boolean isEmpty() {
@@ -127,6 +129,7 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
                   sortedEntries.forEach((entryKey, entryValue) ->
                       root.getOrCreateTable(keyPath).set(List.of(entryKey), entryValue));
                 }
+                case Change.SetValue(String newValue, _) -> root.set(keyPath, newValue);
                 case List<?> newElements when root.isArray(keyPath) ->
                     replaceElements(root.getOrCreateArray(keyPath), newElements);
                 default -> root.set(keyPath, value);

@@ -1,7 +1,6 @@
 package org.asaman.sync.build;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.lock.LockAndBuildResult;
-import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.plan.BuildLockCollector;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.LockfileUpdatePlan;
 import org.asaman.engine.service.SingleTargetBuildPlan;
@@ -25,12 +24,14 @@ import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectReader;
 import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 
 /// Pins the build tools of new and changed packages, and builds their wheels in the same pass. The
@@ -61,32 +62,62 @@ public record LockUpdater(WheelBuildService engine, BuildPlanner planner) {
     SyncRequest request =
         pythons.withFullVersions(
             plans.stream()
+                .filter(LockfileUpdatePlan::isTarget)
                 .map(plan -> LockedInterpreter.of(plan.unlockedPlan().python()))
                 .toList());
     beforeBuilds.accept(request);
 
     BuildResults results = before;
-    List<BuildLock> locks = new ArrayList<>();
+    BuildLockCollector locks = new BuildLockCollector(project.committedLock(), upgrade);
     for (LockfileUpdatePlan plan : plans) {
       LockedInterpreter python = LockedInterpreter.of(plan.unlockedPlan().python());
       log.onEvent(new ProgressEvent.Stage("building for Python " + python.target()));
+      BuildLockCollector.Step step = locks.next(plan, builtWheels(results));
       LockAndBuildResult result =
           engine.build(
               buildsWheels
-                  ? target(plan, python, results)
-                  : SingleTargetBuildPlan.forLock(plan, _ -> false, Map.of()),
+                  ? target(step.plan(), python, results)
+                  : SingleTargetBuildPlan.forLock(step.plan(), _ -> false, Map.of()),
               planner);
-      result.lock().ifPresent(locks::add);
-      results = results.with(python.target(), result.outcomes(), engine.store());
+      step.finish(result.lock());
+      // The wheels of a `build-python` count for the first target, and the others share them.
+      results =
+          results.with(
+              plan.isTarget() ? python.target() : project.targets().getFirst().key(),
+              result.outcomes(),
+              engine.store());
     }
-    if (locks.size() < plans.size()) {
+    if (locks.result().isEmpty()) {
       return results;
     }
-    MultiTargetBuildLock lock = new MultiTargetBuildLock(locks);
+    MultiTargetBuildLock lock = locks.result().get();
     planner.warnAboutUnusedNames(request.build(), upgrade, lock);
     SyncProject relocked =
         ProjectReader.withLock(project, new PythonFinder(request, planner), lock);
     return new BuildResults(results.plan().with(relocked), results.outcomes(), results.failedOn());
+  }
+
+  /// Returns the wheels that this run has built, and the current ones that earlier syncs have
+  /// built.
+  private static Map<Release, Path> builtWheels(BuildResults results) {
+    SyncPlan plan = results.plan();
+    VerifiedFileIndex listed = plan.project().listed();
+    Set<WheelFile> outdated =
+        plan.wheels(PlannedWheel.Action.BUILD).stream()
+            .flatMap(planned -> planned.wheel().stream())
+            .collect(Collectors.toSet());
+    Map<Release, Path> wheels = new HashMap<>();
+    Stream.concat(plan.project().allWheels().stream(), plan.fetched().stream())
+        .filter(wheel ->
+            listed.has(wheel)
+                && !outdated.contains(wheel)
+                && (wheel.record().isPresent()
+                    || listed.notesOf(wheel.release()).stream()
+                        .anyMatch(note -> note.fileName().equals(wheel.fileName()))))
+        .forEach(wheel -> wheels.put(wheel.release(), wheel.file()));
+    PackageBuildOutcome.builtWheels(results.outcomes())
+        .forEach(wheel -> wheels.put(WheelName.of(wheel.file()).release(), wheel.file()));
+    return wheels;
   }
 
   /// Decides what to lock and build for one Python. If a package already has a wheel that might be

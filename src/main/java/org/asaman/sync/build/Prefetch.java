@@ -168,7 +168,7 @@ final class Prefetch implements AutoCloseable {
       for (Release tool : entry.buildRequirements()) {
         // Only the Python itself can choose among several wheels.
         List<DistributionFile> files =
-            target.lock().requirement(tool).files().stream()
+            wheel.buildLock().requirement(tool).files().stream()
                 .filter(DistributionFile::isWheel)
                 .toList();
         if (files.size() == 1 && isOnIndex(tool.name())) {

@@ -32,7 +32,7 @@ public final class LockedBuilds {
                 .filter(file -> file.exists() && file.hash().equals(hash))
                 .map(WheelFile::file),
             Optional.empty());
-    BuildLock lock = planned.target().lock();
+    BuildLock lock = planned.buildLock();
     return planned
         .entry()
         .map(entry ->

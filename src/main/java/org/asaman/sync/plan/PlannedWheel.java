@@ -52,6 +52,12 @@ public record PlannedWheel(
     return target.status().map(status -> status.entries().get(line));
   }
 
+  /// Returns the part of asaman's lock that pins this build. It is not the target's own part if
+  /// another Python builds the wheel.
+  public BuildLock buildLock() {
+    return target.lock().builderOf(lockedRelease());
+  }
+
   /// Returns the published wheel that asaman's lock pins, if `only-binary` names the package.
   public Optional<DistributionFile> published() {
     return target.status().map(status -> status.publishedWheels().get(line));
@@ -140,7 +146,7 @@ public record PlannedWheel(
 
   /// Whether asaman's lock agrees with the current build settings of pip and uv for this package.
   public boolean hasInstallerSettings() {
-    BuildLock lock = target.lock();
+    BuildLock lock = buildLock();
     return entry().stream()
         .flatMap(entry -> lock.sourceBuildClosure(entry.release()).stream())
         .flatMap(release -> Stream.ofNullable(lock.packages().get(release)))
@@ -166,7 +172,7 @@ public record PlannedWheel(
         .flatMap(entry -> entry.buildRequirements().stream())
         .anyMatch(tool ->
             target.input().installer().nonIndexSources().containsKey(tool.name())
-                && target.lock().requirement(tool).isSourceOnly());
+                && buildLock().requirement(tool).isSourceOnly());
   }
 
   PlannedWheel with(Action newAction, Optional<WheelFile> newWheel) {

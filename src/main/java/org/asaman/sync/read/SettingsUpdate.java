@@ -84,7 +84,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
       MultiTargetBuildLock lock,
       BuildToolWheel.Origin origin) {
     Set<ProjectName> names = new HashSet<>(stated);
-    lock.locks().forEach(target -> names.addAll(target.binaryTools(origin)));
+    lock.allLocks().forEach(target -> names.addAll(target.binaryTools(origin)));
     if (!names.equals(stated)) {
       topLevel.values().put(key, sorted(names));
     }

@@ -29,6 +29,7 @@ final class PackageSettingsTest {
       system-libraries = ["libodbc"]
       build-tag = "1"
       imports = ["demo"]
+      build-python = "3.11"
       """;
   private static final String HASH = Digest.of(new byte[0]).hash();
 
@@ -67,6 +68,7 @@ final class PackageSettingsTest {
             "environment CC=gcc",
             "config-settings args = [\"-v\"]",
             "allow-network",
+            "build-python 3.11",
             "libraries [\"zlib\"]",
             "include \"share\" = \"demo/data\"",
             "system-libraries [\"libodbc\"]",

@@ -205,7 +205,8 @@ public final class LockCommand extends AbstractCliCommand {
 
   private String formatCounts(BuildLock lock) {
     int requestedCount = lock.requestedPackages().size();
-    int sourceBuiltDependencyCount = lock.packages().size() - requestedCount;
+    long sourceBuiltDependencyCount =
+        lock.packages().values().stream().filter(entry -> !entry.requested()).count();
     String sourceBuiltSuffix = " (" + sourceBuiltDependencyCount + " built from source)";
     return (inputFileOption.findProjectDirectory().isPresent()
             ? ""

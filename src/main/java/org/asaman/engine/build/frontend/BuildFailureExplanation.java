@@ -42,6 +42,9 @@ public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint)
               new BuildFailureExplanation(
                   excerpt(logLines, lineIndex),
                   pattern.createHint(matcher, logLines, lineIndex, advisor));
+          if (explanation.hint().equals(BuildFailureHint.UNKNOWN)) {
+            break;
+          }
           if (!explanation.hint().isAlreadyApplied()) {
             return explanation;
           }

@@ -65,6 +65,8 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
       case "requires" -> advisor.suggestBuildRequirement(expandedArgument);
       case "bound" -> advisor.suggestVersionBound(Requirement.parse(argument));
       case "older" -> advisor.suggestOlderProgram(argument);
+      case "removed" -> advisor.explainRemovedFeature(capturedText, argument);
+      case "exception" -> advisor.suggestOlderPython();
       case "link" -> advisor.suggestLinkerFlag(argument);
       case "folder" -> advisor.suggestIncludePath(capturedText, argument);
       case "fetch" ->

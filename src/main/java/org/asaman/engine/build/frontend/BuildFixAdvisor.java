@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SuggestedBuildSettings;
@@ -24,6 +25,7 @@ import org.asaman.formats.resource.ClasspathResources;
 /// @param environment the environment variables already configured for the build
 /// @param declaredRequirements the package's `build-system.requires`
 /// @param applicationPackages the application's dependencies, each with its allowed versions
+/// @param olderPythons the values of `build-python` that could build this package, oldest first
 record BuildFixAdvisor(
     Release release,
     PackageBuildConfig config,
@@ -31,12 +33,17 @@ record BuildFixAdvisor(
     List<String> declaredRequirements,
     BuildToolSource toolSource,
     DistroPackageLookup distro,
-    Map<ProjectName, VersionSpecifierSet> applicationPackages) {
+    Map<ProjectName, VersionSpecifierSet> applicationPackages,
+    List<String> olderPythons) {
   /// Python's default compiler flags. When asaman suggests a `CFLAGS` value to the user, it must
   /// include these flags, because setuptools drops them once `CFLAGS` is set.
   private static final String PYTHON_DEFAULT_CFLAGS = "-O3 -fwrapv -DNDEBUG";
 
   private static final String PRETEND_VERSION_VARIABLE = "SETUPTOOLS_SCM_PRETEND_VERSION";
+
+  /// The last Python with `distutils`, `imp` and `SafeConfigParser`. Nearly every old build script
+  /// runs on it, so most projects need to download only this one.
+  private static final String PREFERRED_BUILD_PYTHON = "3.11";
 
   /// Maps modules that build scripts often import to the projects that provide them.
   private static final Map<String, ProjectName> PROJECTS_BY_MODULE =
@@ -153,6 +160,52 @@ record BuildFixAdvisor(
             distro.equals(DistroPackageLookup.CONDA_FORGE)
                 ? checkSettingsHint("`libraries`")
                 : Hint.of("install a matching version so that it is first on PATH"));
+  }
+
+  /// Explains that the build uses something that Python has removed, and suggests `build-python`.
+  ///
+  /// @param name what the build uses. It comes from the log, and goes only into the message
+  /// @param lastPython the last minor version that has it
+  BuildFailureHint explainRemovedFeature(String name, String lastPython) {
+    String message = "the build script uses " + name + ", which Python removed after " + lastPython;
+    List<String> pythons =
+        olderPythons.stream()
+            .filter(python -> PythonVersionName.OLDEST_FIRST.compare(python, lastPython) <= 0)
+            .toList();
+    return preferredPython(pythons)
+        .or(() -> pythons.stream().findFirst())
+        .map(python -> suggestBuildPython(message, python))
+        .orElseGet(() ->
+            BuildFailureHint.of(
+                message,
+                Hint.of(
+                    "use a newer version of the package, or pass an older Python with `--python`")));
+  }
+
+  /// Suggests `build-python` for an exception in the build script that has no known cause.
+  BuildFailureHint suggestOlderPython() {
+    return preferredPython(olderPythons)
+        .map(
+            python -> suggestBuildPython("the build script may be too old for this Python", python))
+        .orElse(BuildFailureHint.UNKNOWN);
+  }
+
+  private static Optional<String> preferredPython(List<String> pythons) {
+    return pythons.stream()
+        .filter(
+            python -> PythonVersionName.OLDEST_FIRST.compare(python, PREFERRED_BUILD_PYTHON) >= 0)
+        .findFirst();
+  }
+
+  private BuildFailureHint suggestBuildPython(String message, String python) {
+    return toHint(
+        message,
+        new SuggestedBuildSettings(
+            release.toString(),
+            "the build script needs an older Python",
+            Map.of(),
+            Map.of(),
+            Optional.of(python)));
   }
 
   /// Suggests `LDFLAGS` for code that calls a library without linking against it.
@@ -453,7 +506,7 @@ record BuildFixAdvisor(
   /// and for the well-known packages in [#PROJECTS_BY_MODULE]. Otherwise a malicious sdist could
   /// change the user's settings by requiring a package whose build fails.
   private BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
-    return suggestion.lists().isEmpty() && suggestion.environment().isEmpty()
+    return suggestion.isEmpty()
         ? BuildFailureHint.alreadyApplied(
             message + " (your settings already have the usual fix)",
             checkSettingsHint("the settings"))

@@ -8,18 +8,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Saves build logs, and turns failed builds into errors with a log excerpt and a hint.
@@ -27,12 +31,17 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// @param isolation false if the user passed `--no-isolation`
 /// @param applicationPackages the application's dependencies and their allowed versions. If a build
 ///   lacks one of these packages, the hint suggests those versions
+/// @param replaceablePython the Python of the builds, if `build-python` can replace it
 public record BuildLogReporter(
     DiskCacheStore store,
     Supplier<DistroPackageLookup> distro,
     boolean isolation,
     Supplier<Map<ProjectName, VersionSpecifierSet>> applicationPackages,
-    NativeOrCrossBuildStrategy buildStrategy) {
+    NativeOrCrossBuildStrategy buildStrategy,
+    Optional<PythonVersionName> replaceablePython) {
+
+  /// Hermetic builds need Python 3.10 or later.
+  private static final int OLDEST_PYTHON_MINOR = 10;
 
   public String read(BuildActionResult result) {
     return store.readText(result.log());
@@ -59,7 +68,29 @@ public record BuildLogReporter(
                     ? BuildFixAdvisor.BuildToolSource.PROJECT
                     : BuildFixAdvisor.BuildToolSource.PACKAGE,
             distro.get(),
-            applicationPackages.get()));
+            applicationPackages.get(),
+            olderPythons(source)));
+  }
+
+  /// Returns the Pythons that `build-python` may name for this package, oldest first. A package
+  /// that has compilers gets none, as its wheel will not be pure.
+  private List<String> olderPythons(SourcePackage source) {
+    if (replaceablePython.isEmpty()
+        || source.isLocalProject()
+        || !source.pins().packages().isEmpty()) {
+      return List.of();
+    }
+    String current = replaceablePython.get().languageVersion();
+    return IntStream.iterate(OLDEST_PYTHON_MINOR, minor -> minor + 1)
+        .mapToObj(minor -> "3." + minor)
+        .takeWhile(python -> PythonVersionName.OLDEST_FIRST.compare(python, current) < 0)
+        .filter(python ->
+            source
+                .requiresPython()
+                .map(
+                    specifier -> SdistFinder.allowsPython(specifier, Version.parse(python + ".99")))
+                .orElse(true))
+        .toList();
   }
 
   /// Returns the wheel that a build produced, or throws if the build failed.

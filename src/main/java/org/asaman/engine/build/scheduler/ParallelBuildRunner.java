@@ -176,7 +176,10 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
     resultsByTask.put(
         task,
         new TaskResult.Built<>(
-            wheel, isBuildToolOnly ? Optional.empty() : Optional.of(callback.onBuilt(wheel))));
+            wheel,
+            isBuildToolOnly
+                ? Optional.empty()
+                : Optional.of(callback.onBuilt(builder.requireFitsTargets(plan, wheel)))));
   }
 
   @Override

@@ -2,6 +2,8 @@ package org.asaman.engine.build.wheel;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.LockedDistributionVerifier;
@@ -22,6 +24,7 @@ import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.SettingsListSorter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -59,7 +62,33 @@ public record SourceCodePreparer(
             || plan.lockedPins()
                 .filter(pins -> pins.pinFile().strict() && !pins.pinsPython())
                 .isPresent();
-    return skipPythonCheck ? fetch(plan) : requireCompatiblePython(fetch(plan));
+    SourcePackage source = fetch(plan);
+    if (!(plan.sdistRequest() instanceof SdistFetchRequest.BuildTool)
+        && !(plan.pins() instanceof PinnedVersionsOrigin.Recorded)) {
+      requireBuildPython(source);
+    }
+    return skipPythonCheck ? source : requireCompatiblePython(source);
+  }
+
+  /// Throws if `build-python` names another Python than this build has. Only a hermetic lock can
+  /// supply that Python.
+  private void requireBuildPython(SourcePackage source) {
+    String python = system.python().name().minor();
+    source
+        .config()
+        .buildPython()
+        .filter(wanted -> !wanted.equals(python))
+        .ifPresent(wanted -> {
+          throw BuildLogReporter.errorWithoutLog(
+              source,
+              Message.of(
+                      "`build-python` asks for Python " + wanted + ", but this build has " + python)
+                  .withCause(
+                      "asaman downloads another Python only for the requirements of a hermetic lock")
+                  .withHints(
+                      BuildHints.hermeticUpgrade("to lock Python too"),
+                      Hint.of("or remove `build-python` from " + source.config().file().path())));
+        });
   }
 
   /// Fetches a package's source, and attaches the user's uv or pip build settings to the result.

@@ -18,7 +18,9 @@ import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.PureWheelCheck;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -26,8 +28,10 @@ import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SentenceFragments;
 import org.asaman.formats.wheel.WheelName;
 
@@ -63,6 +67,45 @@ public record WheelBuilder(
       throw logs.wrongPlatformError(wheel.source(), error.get());
     }
     return wheel;
+  }
+
+  /// Returns `wheel`, or throws if it was built with another Python for a target that cannot use
+  /// it.
+  public BuiltWheel requireFitsTargets(PackageBuildPlan plan, BuiltWheel wheel) {
+    for (LockedInterpreter target : plan.wheelTargets()) {
+      Optional<String> mismatch =
+          wheel.pure()
+              ? PureWheelCheck.findMismatch(
+                  WheelName.parse(wheel.fileName()),
+                  resources.store().verifiedPath(wheel.digest()),
+                  target)
+              : Optional.of(wheel.fileName() + " is not a pure Python wheel");
+      if (mismatch.isPresent()) {
+        throw unfitWheelError(plan, wheel.source(), mismatch.get());
+      }
+    }
+    return wheel;
+  }
+
+  private static AsamanException unfitWheelError(
+      PackageBuildPlan plan, SourcePackage source, String reason) {
+    if (source.config().buildPython().isPresent()) {
+      return BuildLogReporter.errorWithoutLog(
+          source,
+          Message.of("`build-python` needs a pure wheel that fits each of your Pythons")
+              .withCause(reason)
+              .withHints(
+                  Hint.of(
+                      "remove `build-python` of "
+                          + source.name()
+                          + " from "
+                          + source.config().file().path())));
+    }
+    return new AsamanException(
+        new Problem.StaleLock(
+            plan.lockedPins().orElseThrow().pinFile(),
+            source.subject() + ": its wheel is locked as shared, but " + reason,
+            source.name().value()));
   }
 
   /// Builds a wheel while holding an exclusive lock, so that two asaman processes do not build the

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.lock.file.BuildLock;
@@ -98,8 +99,7 @@ public final class OfflineBundle {
         BuildLockReader.read(
                 displayName, text, bundle.toAbsolutePath().resolveSibling("").normalize())
             .first();
-    lock.packages()
-        .values()
+    Stream.concat(lock.packages().values().stream(), lock.requestedPackages().stream())
         .forEach(entry -> {
           String hash = entry.sdist().digest().orElseThrow().hash();
           if ((entry.requested() || lock.fromSource()) && !importer.hashes.contains(hash)) {

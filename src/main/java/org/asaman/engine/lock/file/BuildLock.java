@@ -46,6 +46,8 @@ import org.asaman.formats.wheel.WheelName;
 /// @param publishedWheels the prebuilt wheels to download for packages that the user marked as
 ///   `only-binary`
 /// @param publishedPlatform the `--plat` tag that those wheels were chosen for, if any
+/// @param builders for each package whose pure wheel another Python builds, the lock that pins this
+///   build. It belongs to an earlier target, or to the Python of a `build-python` setting
 public record BuildLock(
     LockedInterpreter interpreter,
     boolean fromSource,
@@ -53,7 +55,8 @@ public record BuildLock(
     SortedMap<Release, LockedBuildRequirement> requirements,
     Optional<PinnedToolchain> toolchain,
     List<DistributionFile> publishedWheels,
-    Optional<LinuxPlatformTag> publishedPlatform) {
+    Optional<LinuxPlatformTag> publishedPlatform,
+    SortedMap<Release, BuildLock> builders) {
   /// Creates a `BuildLock` that pins no toolchain. Builds then use the system's compilers.
   public BuildLock(
       LockedInterpreter interpreter,
@@ -67,7 +70,8 @@ public record BuildLock(
         requirements,
         Optional.empty(),
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        new TreeMap<>());
   }
 
   public BuildLock withToolchain(Optional<PinnedToolchain> newToolchain) {
@@ -78,7 +82,8 @@ public record BuildLock(
         requirements,
         newToolchain,
         publishedWheels,
-        publishedPlatform);
+        publishedPlatform,
+        builders);
   }
 
   public BuildLock withPublishedWheels(
@@ -93,7 +98,32 @@ public record BuildLock(
             .distinct()
             .sorted(Comparator.comparing(DistributionFile::filename))
             .toList(),
-        platform.filter(_ -> !wheels.isEmpty()));
+        platform.filter(_ -> !wheels.isEmpty()),
+        builders);
+  }
+
+  public BuildLock withBuilders(SortedMap<Release, BuildLock> newBuilders) {
+    return new BuildLock(
+        interpreter,
+        fromSource,
+        packages,
+        requirements,
+        toolchain,
+        publishedWheels,
+        publishedPlatform,
+        newBuilders);
+  }
+
+  /// Returns the lock that pins the build of this package, which is usually this one.
+  public BuildLock builderOf(Release release) {
+    return builders.getOrDefault(release, this);
+  }
+
+  /// Returns true if this lock pins the build of `release` with the Python `minorVersion`, for a
+  /// requirement of the user.
+  boolean builds(Release release, String minorVersion) {
+    LockedPackage entry = packages.get(release);
+    return entry != null && entry.requested() && python().equals(minorVersion);
   }
 
   /// Returns a copy that keeps only the packages in `releases`. Build tools that must be built from
@@ -106,6 +136,16 @@ public record BuildLock(
             !releases.contains(release)
                 && !(requirements.containsKey(release)
                     && (fromSource || requirement(release).isSourceOnly())));
+    SortedMap<Release, BuildLock> retainedBuilders = new TreeMap<>(builders);
+    retainedBuilders.keySet().retainAll(Set.copyOf(releases));
+    retainedBuilders.replaceAll((_, builder) ->
+        builder
+            .withBuilders(new TreeMap<>())
+            .withPublishedWheels(List.of(), Optional.empty())
+            .restrictTo(
+                releases.stream()
+                    .filter(release -> builder.equals(builders.get(release)))
+                    .toList()));
     return new BuildLock(
         interpreter,
         fromSource,
@@ -113,7 +153,8 @@ public record BuildLock(
         requirements,
         toolchain,
         publishedWheels,
-        publishedPlatform);
+        publishedPlatform,
+        retainedBuilders);
   }
 
   /// Returns the published wheel that the build lock file pins for a requirement, if any. Such pins
@@ -138,8 +179,12 @@ public record BuildLock(
                     .isPresent()));
   }
 
+  /// Returns the entries of the user's requirements, including those that another Python builds.
   public List<LockedPackage> requestedPackages() {
-    return packages.values().stream().filter(LockedPackage::requested).toList();
+    SortedMap<Release, LockedPackage> entries = new TreeMap<>(packages);
+    builders.forEach((release, builder) ->
+        entries.put(release, Objects.requireNonNull(builder.packages.get(release))));
+    return entries.values().stream().filter(LockedPackage::requested).toList();
   }
 
   public LockedBuildRequirement requirement(Release release) {
@@ -284,7 +329,8 @@ public record BuildLock(
 
   /// Returns true if this lock pins a Python package or a build tool with this name.
   public boolean hasProject(ProjectName name) {
-    return packages.values().stream().anyMatch(entry -> entry.isOrNeedsAnyOf(Set.of(name)))
+    return Stream.concat(packages.values().stream(), requestedPackages().stream())
+            .anyMatch(entry -> entry.isOrNeedsAnyOf(Set.of(name)))
         || publishedWheels.stream().anyMatch(wheel -> wheel.version(name).isPresent());
   }
 
@@ -301,6 +347,9 @@ public record BuildLock(
   /// Returns true if this lock and `other` would build `release` from the same inputs. If a build
   /// tool is built from source, its inputs are compared too.
   public boolean hasSamePins(Release release, BuildLock other) {
+    if (builders.containsKey(release) || other.builders.containsKey(release)) {
+      return builderOf(release).hasSamePins(release, other.builderOf(release));
+    }
     for (Release dependency : sourceBuildClosure(release)) {
       LockedPackage entry = packages.get(dependency);
       if (!Objects.equals(entry, other.packages.get(dependency))
@@ -316,6 +365,9 @@ public record BuildLock(
   /// Never change the format. `asaman sync` stores a hash of this text in the requirements files
   /// that it generates for users.
   public String canonicalPinsText(Release release) {
+    if (builders.containsKey(release)) {
+      return builderOf(release).canonicalPinsText(release);
+    }
     return List.of(
             toolchain
                 .map(sharedToolchain ->

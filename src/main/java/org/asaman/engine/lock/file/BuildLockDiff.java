@@ -68,6 +68,12 @@ public record BuildLockDiff(
           .flatMap(lock -> lock.find(target.target()))
           .ifPresent(oldTarget -> diff.diffTarget(oldTarget, target, bundledLibraries));
     }
+    for (BuildLock builder : newLock.buildPythons()) {
+      oldLock.stream()
+          .flatMap(lock -> lock.buildPythons().stream())
+          .filter(oldBuilder -> oldBuilder.python().equals(builder.python()))
+          .forEach(oldBuilder -> diff.diffTarget(oldBuilder, builder, bundledLibraries));
+    }
     oldLock
         .map(BuildLockOptions::of)
         .ifPresent(oldOptions -> {

@@ -2,6 +2,7 @@ package org.asaman.engine.lock.file;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,8 @@ import org.asaman.formats.toml.TomlTableReader;
 public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMergeSide) {
   static final Hint RECREATE_HINT =
       SyncedProjectHints.syncOrLock("restore the file from git, or run", "--upgrade");
+
+  private static final String BUILT_WITH = "built-with";
 
   /// Parses the text of a `pyproject.build.toml`.
   public static MultiTargetBuildLock readProject(String text) {
@@ -140,24 +143,106 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
               + " Python versions for each platform",
           RECREATE_HINT);
     }
+    List<BuildLock> buildPythons = readBuildPythons(root, fromSource, rules);
+    List<BuildLock> builders = new ArrayList<>(buildPythons);
     Map<PythonBuildTarget, BuildLock> targets = new LinkedHashMap<>();
     for (TomlTableReader table : tables) {
       BuildLockTomlSchema.rejectUnknownKeys(table, targetSchema);
-      BuildLock target = readTarget(table, fromSource, rules);
-      if (!target
-          .interpreter()
-          .isCompatibleWith(
-              LockedInterpreter.hermetic(
-                  target.hermeticToolchain().orElseThrow().spec().target()))) {
-        throw table.error(
-            "interpreter", "`interpreter` does not match the Python in `toolchain`", RECREATE_HINT);
-      }
+      BuildLock target =
+          withSharedPackages(table, readHermeticTarget(table, fromSource, rules), builders);
       if (targets.put(target.target(), target) != null) {
         throw table.error(
             "interpreter", "Python " + target.target() + " is listed twice", RECREATE_HINT);
       }
+      builders.add(target);
     }
-    return new MultiTargetBuildLock(List.copyOf(targets.values()));
+    MultiTargetBuildLock lock = new MultiTargetBuildLock(List.copyOf(targets.values()));
+    if (!isMergeSide) {
+      requireAllUsed(root, buildPythons, lock);
+    }
+    return lock;
+  }
+
+  private List<BuildLock> readBuildPythons(
+      TomlTableReader root, boolean fromSource, HermeticBuildRules rules) {
+    List<TomlTableReader> tables = root.tables("build-pythons");
+    if (tables.size() > MultiTargetBuildLock.MAX_PYTHONS) {
+      throw root.error(
+          "build-pythons",
+          "`build-pythons` must list at most "
+              + MultiTargetBuildLock.MAX_PYTHONS
+              + " Python versions",
+          RECREATE_HINT);
+    }
+    List<BuildLock> locks = new ArrayList<>();
+    for (TomlTableReader table : tables) {
+      BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.BUILD_PYTHON);
+      locks.add(withSharedPackages(table, readHermeticTarget(table, fromSource, rules), List.of()));
+    }
+    return locks;
+  }
+
+  /// Throws if `build-pythons` has an entry that no target refers to. Nothing would check that
+  /// entry.
+  private static void requireAllUsed(
+      TomlTableReader root, List<BuildLock> buildPythons, MultiTargetBuildLock lock) {
+    for (BuildLock builder : buildPythons) {
+      List<LockedPackage> entries = builder.requestedPackages();
+      if (entries.isEmpty()
+          || Collections.frequency(buildPythons, builder) > 1
+          || !entries.stream()
+              .allMatch(entry ->
+                  lock.locks().stream()
+                      .anyMatch(
+                          target -> builder.equals(target.builders().get(entry.release()))))) {
+        throw root.error(
+            "build-pythons",
+            "`build-pythons` has an entry for Python " + builder.python() + " that no target uses",
+            RECREATE_HINT);
+      }
+    }
+  }
+
+  private BuildLock readHermeticTarget(
+      TomlTableReader table, boolean fromSource, HermeticBuildRules rules) {
+    BuildLock target = readTarget(table, fromSource, rules);
+    if (!target
+        .interpreter()
+        .isCompatibleWith(
+            LockedInterpreter.hermetic(target.hermeticToolchain().orElseThrow().spec().target()))) {
+      throw table.error(
+          "interpreter", "`interpreter` does not match the Python in `toolchain`", RECREATE_HINT);
+    }
+    return target;
+  }
+
+  /// Resolves each `built-with` of a target to the first of `candidates` that builds the package
+  /// with this Python.
+  private BuildLock withSharedPackages(
+      TomlTableReader targetTable, BuildLock target, List<BuildLock> candidates) {
+    SortedMap<Release, BuildLock> builders = new TreeMap<>();
+    for (TomlTableReader table : targetTable.tables("packages")) {
+      if (!table.has(BUILT_WITH)) {
+        continue;
+      }
+      BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.SHARED_PACKAGE);
+      Release release = readRelease(table);
+      String python = table.string(BUILT_WITH);
+      Optional<BuildLock> builder =
+          candidates.stream().filter(candidate -> candidate.builds(release, python)).findFirst();
+      boolean isDuplicate = target.packages().containsKey(release) || builders.containsKey(release);
+      if (builder.isPresent() && !isDuplicate) {
+        builders.put(release, builder.get());
+      } else if (!isMergeSide) {
+        throw table.error(
+            BUILT_WITH,
+            isDuplicate
+                ? release + " is listed twice"
+                : "the Python in `built-with` has no entry for " + release,
+            RECREATE_HINT);
+      }
+    }
+    return target.withBuilders(builders);
   }
 
   /// Reads the build lock's entries for one Python version and platform.
@@ -182,6 +267,9 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     }
     for (TomlTableReader table :
         isProjectLock ? List.of(targetTable.table("project")) : targetTable.tables("packages")) {
+      if (!isProjectLock && rules.supportsMultiTargetLock() && table.has(BUILT_WITH)) {
+        continue;
+      }
       LockedPackage entry =
           readPackage(
               table,
@@ -226,7 +314,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
             requirements,
             toolchain,
             targetTable.tables("only-binary").stream().map(this::readWheel).toList(),
-            targetTable.parseOptional("plat", LinuxPlatformTag::parse));
+            targetTable.parseOptional("plat", LinuxPlatformTag::parse),
+            new TreeMap<>());
     if (fromSource && !isMergeSide) {
       requireBuildableFromSource(targetTable, lock);
     }

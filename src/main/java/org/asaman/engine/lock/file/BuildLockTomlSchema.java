@@ -11,9 +11,10 @@ import org.asaman.formats.toml.TomlTableReader;
 /// `pyproject.toml`. `LockFieldsTest` fails for undocumented keys.
 enum BuildLockTomlSchema {
   TOP("lock-version created-by build-deps"),
-  TOP_WITH_TARGETS("build-rules options targets"),
+  TOP_WITH_TARGETS("build-rules options targets build-pythons"),
   TOP_WITHOUT_TARGETS("build-requirements"),
   TARGET("interpreter toolchain packages only-binary plat"),
+  BUILD_PYTHON("interpreter toolchain packages"),
   PROJECT_TARGET("interpreter toolchain project"),
   INTERPRETER("implementation version platform free-threaded"),
   TOOLCHAIN("spec packages"),
@@ -21,6 +22,7 @@ enum BuildLockTomlSchema {
       "name version requested sdist build-backend backend-path requires dynamic-requires"
           + " as-of as-of-reason undated build-requirements settings crates cargo-locks"
           + " toolchain switches wraps installer-settings"),
+  SHARED_PACKAGE("name version built-with"),
   CARGO_LOCK("path text"),
   BUILD_REQUIREMENT("name version binary from-project sdist wheels"),
   FILE("name upload-time url path size hashes");

@@ -7,11 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.wheel.WheelName;
 
@@ -48,7 +50,11 @@ public final class BuildLockWriter {
   private final BuildLock lock;
   private final boolean hasTargets;
 
-  private BuildLockWriter(BuildLock lock, Optional<Path> folder) {
+  /// The array of tables that this lock goes into: `targets` or `build-pythons`.
+  private final String section;
+
+  private BuildLockWriter(BuildLock lock, Optional<Path> folder, String section) {
+    this.section = section;
     this.lock = lock;
     this.folder = folder;
     this.hasTargets = lock.rules().supportsMultiTargetLock();
@@ -74,10 +80,15 @@ public final class BuildLockWriter {
 
   private static String render(
       MultiTargetBuildLock lock, DependencySelectionOptions selection, Optional<Path> folder) {
-    return new BuildLockWriter(lock.first(), folder).renderHeader(selection)
-        + lock.locks().stream()
-            .map(target -> new BuildLockWriter(target, folder).renderTarget())
-            .collect(Collectors.joining());
+    StringBuilder text =
+        new StringBuilder(new BuildLockWriter(lock.first(), folder, "").renderHeader(selection));
+    for (BuildLock target : lock.locks()) {
+      text.append(new BuildLockWriter(target, folder, "targets").renderTarget());
+    }
+    for (BuildLock builder : lock.buildPythons()) {
+      text.append(new BuildLockWriter(builder, folder, "build-pythons").renderTarget());
+    }
+    return text.toString();
   }
 
   private String renderHeader(DependencySelectionOptions selection) {
@@ -102,7 +113,7 @@ public final class BuildLockWriter {
 
   private String renderTarget() {
     if (hasTargets) {
-      text.append("\n[[targets]]\n");
+      text.append("\n[[" + section + "]]\n");
     }
     lock.publishedPlatform().ifPresent(platform -> writeString("plat", platform));
     writeMultilineIfAny("only-binary", lock.publishedWheels(), this::formatFile);
@@ -119,11 +130,24 @@ public final class BuildLockWriter {
           writeString("spec", toolchain.spec().with(HermeticBuildRules.FIRST));
           writeMultiline("packages", toolchain.packages(), TomlValueFormatter::string);
         });
-    lock.packages().values().forEach(this::writePackage);
+    SortedSet<Release> releases = new TreeSet<>(lock.packages().keySet());
+    releases.addAll(lock.builders().keySet());
+    for (Release release : releases) {
+      Optional.ofNullable(lock.packages().get(release))
+          .ifPresentOrElse(this::writePackage, () -> writeSharedPackage(release));
+    }
     if (!hasTargets) {
       lock.requirements().values().forEach(tool -> writeRequirement(tool, ""));
     }
     return text.toString();
+  }
+
+  /// Writes a reference to the entry of the Python that builds this package.
+  private void writeSharedPackage(Release release) {
+    writeTableHeader("[[%s]]", "packages");
+    writeString("name", release.name());
+    writeString("version", release.version());
+    writeString("built-with", lock.builderOf(release).python());
   }
 
   private void writePackage(LockedPackage entry) {
@@ -215,7 +239,7 @@ public final class BuildLockWriter {
   }
 
   private void writeTableHeader(String brackets, String table) {
-    text.append("\n" + brackets.formatted((hasTargets ? "targets." : "") + table) + "\n");
+    text.append("\n" + brackets.formatted((hasTargets ? section + "." : "") + table) + "\n");
   }
 
   private String formatFile(DistributionFile file) {

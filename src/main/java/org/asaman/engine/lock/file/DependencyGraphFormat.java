@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
@@ -30,7 +33,8 @@ public enum DependencyGraphFormat {
 
   private static final int MAX_DEPTH = 200;
 
-  public String render(BuildLock lock) {
+  public String render(BuildLock target) {
+    BuildLock lock = withSharedEntries(target);
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);
     return switch (this) {
       case TEXT -> {
@@ -45,7 +49,8 @@ public enum DependencyGraphFormat {
 
   /// Renders the packages that need `name` as a build tool, directly or indirectly. The output is a
   /// reverse dependency tree, like that of `uv tree --invert`.
-  public static String renderDependents(BuildLock lock, ProjectName name, Path file) {
+  public static String renderDependents(BuildLock target, ProjectName name, Path file) {
+    BuildLock lock = withSharedEntries(target);
     TreeRenderer tree = new TreeRenderer(lock, new BuildDependencyGraph(lock)::dependents);
     releases(lock).stream()
         .filter(release -> release.name().equals(name))
@@ -125,6 +130,24 @@ public enum DependencyGraphFormat {
       }
     }
     return text.append("}\n").toString();
+  }
+
+  /// Returns a lock that also has the entries and tools of the wheels that another Python builds.
+  private static BuildLock withSharedEntries(BuildLock target) {
+    SortedMap<Release, LockedPackage> packages = new TreeMap<>(target.packages());
+    SortedMap<Release, LockedBuildRequirement> tools = new TreeMap<>(target.requirements());
+    target
+        .builders()
+        .forEach((release, builder) ->
+            builder.sourceBuildClosure(release).stream()
+                .flatMap(dependency -> Stream.ofNullable(builder.packages().get(dependency)))
+                .forEach(entry -> {
+                  packages.putIfAbsent(entry.release(), entry);
+                  entry
+                      .buildRequirements()
+                      .forEach(tool -> tools.putIfAbsent(tool, builder.requirement(tool)));
+                }));
+    return new BuildLock(target.interpreter(), target.fromSource(), packages, tools);
   }
 
   private static SortedSet<Release> releases(BuildLock lock) {

@@ -1,7 +1,10 @@
 package org.asaman.engine.lock.file;
 
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -9,6 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -19,21 +23,52 @@ final class LockMergeConflictResolver {
   private LockMergeConflictResolver() {}
 
   static MultiTargetBuildLock merge(MultiTargetBuildLock ours, MultiTargetBuildLock theirs) {
-    return new MultiTargetBuildLock(
-        Stream.concat(
-                ours.locks().stream(),
-                theirs.locks().stream()
-                    .filter(lock ->
-                        ours.first().rules().supportsMultiTargetLock()
-                            && ours.find(lock.target()).isEmpty()))
-            .map(lock ->
-                mergeTarget(
-                    lock,
-                    theirs
-                        .find(lock.target())
-                        .filter(theirLock -> theirLock.isValidWithToolchain(lock.toolchain()))
-                        .orElse(lock)))
-            .toList());
+    List<BuildLock> builders =
+        new ArrayList<>(mergeAll(ours.buildPythons(), theirs.buildPythons()));
+    List<BuildLock> theirTargets =
+        theirs.locks().stream()
+            .filter(lock ->
+                ours.first().rules().supportsMultiTargetLock()
+                    || ours.find(lock.target()).isPresent())
+            .toList();
+    List<BuildLock> targets = new ArrayList<>();
+    for (BuildLock target : mergeAll(ours.locks(), theirTargets)) {
+      targets.add(withMergedBuilders(target, builders));
+      builders.add(targets.getLast());
+    }
+    return new MultiTargetBuildLock(targets);
+  }
+
+  /// Merges the locks that are for the same Python and platform, and keeps the others.
+  private static List<BuildLock> mergeAll(List<BuildLock> ours, List<BuildLock> theirs) {
+    Map<PythonBuildTarget, BuildLock> locks = new LinkedHashMap<>();
+    Stream.concat(ours.stream(), theirs.stream())
+        .forEach(lock -> locks.putIfAbsent(lock.target(), lock));
+    return locks.values().stream()
+        .map(lock ->
+            mergeTarget(
+                lock,
+                theirs.stream()
+                    .filter(theirLock ->
+                        theirLock.target().equals(lock.target())
+                            && theirLock.isValidWithToolchain(lock.toolchain()))
+                    .findFirst()
+                    .orElse(lock)))
+        .toList();
+  }
+
+  /// Makes the shared packages of a target refer to the merged locks. Drops those whose entry the
+  /// merge has dropped.
+  private static BuildLock withMergedBuilders(BuildLock target, List<BuildLock> candidates) {
+    SortedMap<Release, BuildLock> builders = new TreeMap<>();
+    target
+        .builders()
+        .forEach((release, builder) ->
+            candidates.stream()
+                .filter(candidate -> candidate.builds(release, builder.python()))
+                .findFirst()
+                .ifPresent(candidate -> builders.put(release, candidate)));
+    return target.withBuilders(builders);
   }
 
   private static BuildLock mergeTarget(BuildLock ours, BuildLock theirs) {
@@ -65,7 +100,11 @@ final class LockMergeConflictResolver {
             .filter(side -> side.publishedPlatform().or(() -> platform).equals(platform))
             .flatMap(side -> side.publishedWheels().stream())
             .toList();
+    SortedMap<Release, BuildLock> builders = new TreeMap<>(theirs.builders());
+    builders.putAll(ours.builders());
+    builders.keySet().removeAll(packages.keySet());
     return new BuildLock(ours.interpreter(), ours.fromSource(), packages, tools)
+        .withBuilders(builders)
         .withToolchain(ours.toolchain())
         .withPublishedWheels(publishedWheels, platform);
   }

@@ -1,9 +1,11 @@
 package org.asaman.engine.lock.file;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -31,6 +33,26 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
 
   public List<PythonBuildTarget> targets() {
     return locks.stream().map(BuildLock::target).toList();
+  }
+
+  /// Returns the locks of the Pythons that only build wheels for the targets, as `build-python`
+  /// asks.
+  public List<BuildLock> buildPythons() {
+    List<BuildLock> found = new ArrayList<>();
+    for (BuildLock target : locks) {
+      for (BuildLock builder : target.builders().values()) {
+        if (!locks.contains(builder) && !found.contains(builder)) {
+          found.add(builder);
+        }
+      }
+    }
+    found.sort(Comparator.comparing(BuildLock::python, PythonVersionName.OLDEST_FIRST));
+    return found;
+  }
+
+  /// Returns the locks of [#buildPythons], followed by those of the targets.
+  public List<BuildLock> allLocks() {
+    return Stream.concat(buildPythons().stream(), locks.stream()).toList();
   }
 
   public Optional<BuildLock> find(PythonBuildTarget target) {

@@ -41,6 +41,11 @@ public record ExpectedBuildInputs(
     Optional<RequirementLine> line,
     Optional<PinnedVersionsOrigin.Locked> lockedPins,
     PackageManagerBuildConfig installer) {
+
+  public ExpectedBuildInputs {
+    lockedPins = lockedPins.map(PinnedVersionsOrigin.Locked::inBuilder);
+  }
+
   /// Looks up how a dependency's wheel should have been built, according to the user's requirements
   /// and build lock.
   public static ExpectedBuildInputs forDependency(

@@ -81,7 +81,7 @@ public record LockUpdateOptions(
   public List<Message> unusedUpgradeWarnings(MultiTargetBuildLock lock, Path file) {
     List<Message> warnings = new ArrayList<>();
     for (ProjectName name : upgrades) {
-      if (lock.locks().stream().noneMatch(target -> canUpgrade(name, target))) {
+      if (lock.allLocks().stream().noneMatch(target -> canUpgrade(name, target))) {
         warnings.add(
             Message.of("`--upgrade " + name + "` has no effect")
                 .withCause(

@@ -154,6 +154,12 @@ public record ToolchainSpec(
     return new ToolchainSpec(versions, newPlatform, rules);
   }
 
+  /// Returns the toolchain that builds pure wheels for this one with another Python. Such a build
+  /// never needs a cross-compiler.
+  public ToolchainSpec forBuildPython(String python) {
+    return with(Component.PYTHON, python).with(LinuxTargetPlatform.BUILD_HOST);
+  }
+
   public NativeOrCrossBuildStrategy buildStrategy() {
     return NativeOrCrossBuildStrategy.of(platform);
   }

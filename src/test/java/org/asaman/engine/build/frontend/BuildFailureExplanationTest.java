@@ -39,7 +39,8 @@ final class BuildFailureExplanationTest {
             List.of(),
             toolSource,
             distro,
-            Map.of()));
+            Map.of(),
+            List.of()));
   }
 
   @Test

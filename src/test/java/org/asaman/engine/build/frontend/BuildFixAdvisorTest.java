@@ -28,6 +28,11 @@ final class BuildFixAdvisorTest {
 
   private static Optional<SuggestedBuildSettings> suggestFix(
       String log, String settings, String... declaredRequirements) {
+    return suggestFix(log, settings, List.of(), declaredRequirements);
+  }
+
+  private static Optional<SuggestedBuildSettings> suggestFix(
+      String log, String settings, List<String> olderPythons, String... declaredRequirements) {
     PackageBuildConfig config =
         ConfigReader.parse(SETTINGS_FILE, settings)
             .forPackage(DEMO_RELEASE.name(), DEMO_RELEASE.version());
@@ -49,7 +54,8 @@ final class BuildFixAdvisorTest {
                     List.of(declaredRequirements),
                     BuildFixAdvisor.BuildToolSource.PACKAGE,
                     DistroPackageLookup.CONDA_FORGE,
-                    applicationPackages))
+                    applicationPackages,
+                    olderPythons))
             .hint();
     assertThat(hint.diagnosis().map(Message::oneLine).orElse("")).doesNotContain("...");
     return hint.suggestedSettings();
@@ -59,6 +65,33 @@ final class BuildFixAdvisorTest {
     return PackageSettingsFile.withTable(SETTINGS_FILE.toString())
         .toEdit(suggestFix(log, settings, declaredRequirements).orElseThrow())
         .applyTo(SETTINGS_FILE, settings);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          AttributeError: module 'ast' has no attribute 'Str' | 3.10 3.11 3.12 3.13 | 3.11
+          AttributeError: module 'ast' has no attribute 'Str' | 3.12 3.13 | 3.12
+          ImportError: cannot import name 'Str' from 'ast' | 3.14 |
+          ModuleNotFoundError: No module named 'imp' | 3.10 3.11 3.12 | 3.11
+          ModuleNotFoundError: No module named 'imp' | 3.12 |
+          AttributeError: 'ConfigParser' object has no attribute 'readfp' | 3.10 3.11 | 3.11
+          ValueError: invalid mode: 'rU' | 3.10 3.11 3.12 | 3.10
+          AttributeError: module 'inspect' has no attribute 'getargspec' | 3.10 | 3.10
+          KeyError: '__version__' | 3.10 3.11 3.12 | 3.11
+          KeyError: '__version__' | 3.10 |
+          RuntimeError: this package is discontinued | 3.10 3.11 |
+          ModuleNotFoundError: No module named 'django' | 3.10 3.11 |
+          """)
+  void suggestsAnOlderPythonThatCanRunTheBuildScript(
+      String log, String olderPythons, String expected) {
+    assertThat(
+            suggestFix(log, "", List.of(olderPythons.split(" ")))
+                .flatMap(SuggestedBuildSettings::buildPython))
+        .isEqualTo(Optional.ofNullable(expected));
   }
 
   @ParameterizedTest

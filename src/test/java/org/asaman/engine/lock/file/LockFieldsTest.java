@@ -47,10 +47,11 @@ final class LockFieldsTest {
 
   private static List<String> keyPrefixes(BuildLockTomlSchema table) {
     return switch (table) {
-      case TOP, TOP_WITH_TARGETS, TOP_WITHOUT_TARGETS, TARGET, PROJECT_TARGET -> List.of("");
+      case TOP, TOP_WITH_TARGETS, TOP_WITHOUT_TARGETS, TARGET, BUILD_PYTHON, PROJECT_TARGET ->
+          List.of("");
       case INTERPRETER -> List.of("interpreter.");
       case TOOLCHAIN -> List.of("toolchain.");
-      case PACKAGE -> List.of("packages.");
+      case PACKAGE, SHARED_PACKAGE -> List.of("packages.");
       case CARGO_LOCK -> List.of("packages.cargo-locks.");
       case BUILD_REQUIREMENT -> List.of("build-requirements.");
       case FILE ->

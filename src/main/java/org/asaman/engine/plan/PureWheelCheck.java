@@ -1,0 +1,35 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.lock.file.LockedInterpreter;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelMetadataReader;
+import org.asaman.formats.wheel.WheelName;
+
+/// Checks that a wheel which one Python has built can serve another Python.
+public final class PureWheelCheck {
+  private PureWheelCheck() {}
+
+  /// Returns why `python` cannot use this wheel, or empty if the wheel is pure and fits.
+  public static Optional<String> findMismatch(
+      WheelName name, Path wheel, LockedInterpreter python) {
+    if (!name.isForAnyPlatform()
+        || !name.tags().stream().allMatch(tag -> tag.abi().equals("none"))) {
+      return Optional.of(name.fileName() + " is not a pure Python wheel");
+    }
+    if (!python.canInstall(name)) {
+      return Optional.of("Python " + python.minor() + " cannot install " + name.fileName());
+    }
+    return WheelMetadataReader.readHeaders(wheel).values("Requires-Python").stream()
+        .filter(specifier -> !SdistFinder.allowsPython(specifier, Version.parse(python.version())))
+        .map(specifier ->
+            "the wheel requires Python "
+                + DisplayTextSanitizer.truncate(specifier, 60)
+                + ", not "
+                + python.version())
+        .findFirst();
+  }
+}

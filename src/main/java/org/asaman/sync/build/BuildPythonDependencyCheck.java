@@ -1,0 +1,69 @@
+package org.asaman.sync.build;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.wheel.WheelMetadataReader;
+import org.asaman.sync.plan.PlanRestrictions;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+
+/// Warns if a new wheel of `build-python` needs a package that the application's lock lacks.
+///
+/// An old `setup.py` may choose its dependencies by the Python that runs it. The application was
+/// locked with the dependencies of the published wheel, or of another Python.
+final class BuildPythonDependencyCheck {
+  private BuildPythonDependencyCheck() {}
+
+  static void run(SyncPlan plan, ProgressListener listener) {
+    Map<Release, Set<String>> missing = new TreeMap<>();
+    for (PlannedWheel planned : plan.wheels()) {
+      Release release = planned.lockedRelease();
+      if (planned.entry().isPresent()
+          && planned.target().input().buildPython(planned.line()).isPresent()
+          && !plan.project().listed().has(planned.chosenWheel())) {
+        missingDependencies(plan, planned)
+            .forEach(
+                name -> missing.computeIfAbsent(release, _ -> new TreeSet<>()).add(name.value()));
+      }
+    }
+    missing.forEach((release, names) ->
+        listener.warn(
+            Message.of(
+                    "%s needs %s, which %s lacks"
+                        .formatted(
+                            release.displayName(),
+                            ProblemFormatter.abbreviateList(
+                                List.copyOf(names), PlanRestrictions.MOST_NAMED),
+                            plan.request().input()))
+                .withCause(
+                    "its build script may have chosen the dependencies for the Python in `build-python`")
+                .withHints(
+                    Hint.of(
+                        "add what is missing to your dependencies, or try a newer `build-python`"))));
+  }
+
+  private static Stream<ProjectName> missingDependencies(SyncPlan plan, PlannedWheel planned) {
+    Map<String, String> markers = planned.target().markers();
+    Set<ProjectName> locked =
+        plan.project().input().allEntries().stream()
+            .filter(line -> line.appliesTo(markers))
+            .flatMap(line -> line.project().stream())
+            .collect(Collectors.toSet());
+    return WheelMetadataReader.readRequirements(planned.chosenWheel().file()).stream()
+        .filter(requirement -> requirement.appliesTo(markers, Set.of()))
+        .map(Requirement::name)
+        .filter(name -> !locked.contains(name));
+  }
+}
