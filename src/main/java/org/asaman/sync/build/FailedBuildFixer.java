@@ -27,8 +27,8 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.write.SettingsWriter;
 
-/// `asaman sync --fix`: retries each failed build with the settings that its error suggests. It
-/// saves those settings only if the package then builds and can be imported.
+/// Retries each failed build with the settings that its error suggests, for `--fix` and a first
+/// sync. It saves those settings only if the package then builds and can be imported.
 final class FailedBuildFixer {
   /// The maximum number of build attempts for one package.
   private static final int MOST_ATTEMPTS = 8;
@@ -149,7 +149,8 @@ final class FailedBuildFixer {
       givenUp.put(name, failed);
       tried.remove(name);
       if (!adviceSoFar.isEmpty() && !failed.problem().isTransient()) {
-        log.note(failed.subject() + ": `--fix` did not help, so its settings are unchanged");
+        log.note(
+            failed.subject() + ": the adjusted build settings did not help, and are not saved");
       }
     });
   }

@@ -126,8 +126,7 @@ record FailureSummary(
   }
 
   private boolean isFixable(PackageBuildOutcome.Failed failure) {
-    return request.mode() != SyncRequest.Mode.FIX
-        && FailedBuildFixer.adviceFor(failure).isPresent();
+    return !request.fixesBuilds() && FailedBuildFixer.adviceFor(failure).isPresent();
   }
 
   /// Returns the `only-binary` entry that avoids the failed build, unless `--fix` may repair it.

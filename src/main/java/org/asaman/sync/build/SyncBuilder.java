@@ -16,8 +16,8 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.write.SettingsWriter;
 import org.asaman.sync.write.WriteStep;
 
-/// Gets every missing wheel of a sync. It runs [BuildStep], repeats it for `--fix`, and checks the
-/// new wheels.
+/// Gets every missing wheel of a sync. It runs [BuildStep], repeats it to fix failures, and checks
+/// the new wheels.
 ///
 /// @param command the command line, for hints that add an option to it
 public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> command) {
@@ -40,7 +40,7 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
     BuildResults results =
         new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.of(announcer)))
             .run(BuildResults.start(plan));
-    if (request.mode() == SyncRequest.Mode.FIX) {
+    if (request.fixesBuilds()) {
       results =
           new FailedBuildFixer(
                   Path.of(request.layout().rootSettings().orDefaultIfFileMissing().file()),
@@ -78,6 +78,7 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
       throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
     }
 
+    BuildPythonDependencyCheck.run(results.plan(), log);
     new WheelSdistComparison(engine, log).run(results.plan());
     return new BuildTagStep(engine.store()).run(results.plan());
   }

@@ -23,6 +23,7 @@ import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The options of one sync, combined with the project's settings.
 ///
@@ -113,6 +114,13 @@ public record SyncRequest(
             mode,
             install.map(part -> part.withSelection(packages.selection())),
             sources);
+  }
+
+  /// Whether failed builds are retried with other settings. `--fix` asks for that. Until a sync has
+  /// written the verified file, it does so unasked, as it writes the settings for review anyway.
+  public boolean fixesBuilds() {
+    return mode == Mode.FIX
+        || (mode == Mode.DEFAULT && usesTable() && !FileAccessTracker.exists(verifiedFile()));
   }
 
   /// Returns a copy whose oldest Python builds first, and whose settings say so.

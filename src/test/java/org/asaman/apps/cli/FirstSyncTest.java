@@ -83,8 +83,51 @@ final class FirstSyncTest {
     assertThat(assertExitCode(0, sync("--locked"), "2 kept")).doesNotContain("commit", "building");
   }
 
+  /// Finishes a first sync, after which failed builds are fixed only with `--fix`.
+  private void finishFirstSync() {
+    writeRequirements(publishRelease("first", ""));
+    assertExitCode(0, sync());
+  }
+
+  @Test
+  void fixesBuildsUnaskedOnlyUntilASyncHasFinished() throws IOException {
+    fixture.publishWheel("six", "1.0");
+    String needy = publishRelease("needy", "import six");
+    String broken = publishRelease("broken", "assert False");
+    writeRequirements(needy, broken);
+
+    assertThat(
+            assertExitCode(
+                1,
+                sync(),
+                "[packages.needy]",
+                "extra-build-requires = [\"six\"]",
+                " --only-binary broken\n"))
+        .doesNotContain("--fix");
+    assertThat(readProjectFile("asaman.toml"))
+        .contains("[packages.needy]")
+        .doesNotContain("only-binary");
+
+    writeRequirements(needy, broken, publishRelease("second", "import six"));
+    assertExitCode(0, sync("--only-binary", "broken"), "[packages.second]");
+
+    writeRequirements(needy, broken, publishRelease("third", "import six"));
+    assertExitCode(1, sync(), "the build needs six", " --fix\n");
+    assertThat(readProjectFile("asaman.toml")).doesNotContain("third");
+  }
+
+  @Test
+  void rejectsBuildPythonWithoutAHermeticLock() {
+    writeRequirements(publishRelease("demo", ""));
+    fixture.writeFile(
+        "app/asaman.toml",
+        "[sync.\"requirements.txt\"]\nhermetic = false\n[packages.demo]\nbuild-python = '3.99'\n");
+    assertExitCode(1, sync(), "`build-python` asks for Python 3.99", "--hermetic");
+  }
+
   @Test
   void reportsAllBuildFailuresTogether() throws IOException {
+    finishFirstSync();
     fixture.publishWheel("django", "1.0");
     writeRequirements(
         publishRelease("good", ""),
@@ -110,7 +153,7 @@ final class FirstSyncTest {
         .doesNotContain("--only-binary closed", "extra-build-requires")
         .endsWith(" --fix --only-binary broken,closed\n");
     assertThat(readProjectFile("asaman.toml")).contains("only-binary = [\"django\"]");
-    assertThat(tempDir.resolve("app/wheels")).doesNotExist();
+    assertThat(tempDir.resolve("app/wheels")).isDirectoryNotContaining("glob:**/good-*");
 
     writeRequirements(readProjectFile("requirements.txt").replaceFirst("lonely.*\n", ""));
     String output =
@@ -254,7 +297,11 @@ final class FirstSyncTest {
 
     Commands.Result fixResult = sync("--fix");
 
-    assertExitCode(1, fixResult, "greedy 1.0: `--fix` did not help", "error: cannot build greedy");
+    assertExitCode(
+        1,
+        fixResult,
+        "greedy 1.0: the adjusted build settings did not help",
+        "error: cannot build greedy");
     assertThat(fixResult.err().lines().toList().getLast())
         .endsWith(" --only-binary greedy")
         .doesNotContain("--fix");
@@ -283,8 +330,7 @@ final class FirstSyncTest {
         "app/asaman.toml",
         "build-deps = 'source'\nexclude-newer = '2025-01-01'\n" + readProjectFile("asaman.toml"));
 
-    assertThat(assertExitCode(1, sync(), "the build needs six")).contains("--fix");
-    assertExitCode(0, sync("--fix"), "1 built");
+    assertExitCode(0, sync(), "the build needs six", "1 built");
 
     assertThat(readProjectFile("asaman.toml")).contains("[packages.toml]");
     assertExitCode(0, sync("--locked"), "1 kept");

@@ -77,7 +77,8 @@ public final class SyncCommand extends AbstractCliCommand {
 
   @Option(
       names = "--fix",
-      description = "Retry failed builds with the suggested settings, and save those that work.")
+      description =
+          "Retry failed builds with the suggested settings, and save those that work. A first sync always does this.")
   boolean applySuggestedFixes;
 
   @Option(
