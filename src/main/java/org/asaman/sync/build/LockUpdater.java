@@ -23,6 +23,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -145,14 +146,19 @@ public record LockUpdater(WheelBuildService engine, BuildPlanner planner) {
             existing.put(name.release(), file);
           }
         });
+    // The load test must not see the wheel of a package that has left the application's lock.
+    List<RequirementLine> lines = lock.unlockedPlan().inputs().getFirst().lines();
+    existing.keySet().removeIf(release -> lines.stream().noneMatch(line -> allows(line, release)));
     return SingleTargetBuildPlan.forLock(
         lock,
         line ->
             !results.hasFailed(line)
-                && existing.keySet().stream()
-                    .noneMatch(release ->
-                        line.project().equals(Optional.of(release.name()))
-                            && line.target().allows(release.version())),
+                && existing.keySet().stream().noneMatch(release -> allows(line, release)),
         existing);
+  }
+
+  private static boolean allows(RequirementLine line, Release release) {
+    return line.project().equals(Optional.of(release.name()))
+        && line.target().allows(release.version());
   }
 }
