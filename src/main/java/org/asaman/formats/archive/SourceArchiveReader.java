@@ -116,7 +116,7 @@ public final class SourceArchiveReader {
       ArchiveMemberSink sink,
       DuplicateArchiveMemberFilter duplicateFilter)
       throws IOException {
-    try (ZipArchive archive = ZipArchive.openAllowingDuplicates(file, rules)) {
+    try (ZipArchive archive = ZipArchive.openSource(file, rules)) {
       for (ZipMember member : archive.members()) {
         try (InputStream content = archive.read(member)) {
           if (member.isDirectory()) {

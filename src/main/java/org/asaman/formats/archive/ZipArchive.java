@@ -28,16 +28,17 @@ public final class ZipArchive implements AutoCloseable {
   private final ArchiveValidationRules rules;
   private final List<ZipMember> members;
 
-  private ZipArchive(
-      Path file, FileChannel channel, ArchiveValidationRules rules, boolean allowDuplicates)
+  private ZipArchive(Path file, FileChannel channel, ArchiveValidationRules rules, boolean isSource)
       throws IOException {
     this.file = file;
     this.channel = channel;
     this.rules = rules;
-    ZipEndRecord endRecord = ZipEndRecord.read(channel, rules);
+    ZipEndRecord endRecord =
+        isSource ? ZipEndRecord.readOfSource(channel, rules) : ZipEndRecord.read(channel, rules);
     this.members =
         readLocalHeaders(
-            readCentralDirectory(endRecord, allowDuplicates), endRecord.directoryOffset());
+            readCentralDirectory(endRecord, /* allowDuplicates= */ isSource),
+            endRecord.directoryOffset());
   }
 
   /// Opens an archive and validates its headers and layout.
@@ -58,7 +59,7 @@ public final class ZipArchive implements AutoCloseable {
                 ? ArchiveValidationMode.CASE_SENSITIVE_SOURCE
                 : ArchiveValidationMode.SOURCE,
             limits),
-        /* allowDuplicates= */ false);
+        /* isSource= */ false);
   }
 
   /// Returns true if the archive will be extracted on Linux, where file names are case-sensitive.
@@ -73,18 +74,18 @@ public final class ZipArchive implements AutoCloseable {
                 : platform.contains("linux"));
   }
 
-  /// Opens an archive that may contain duplicate files. The caller must check that the copies are
-  /// identical.
-  static ZipArchive openAllowingDuplicates(Path file, ArchiveValidationRules rules) {
-    return open(file, rules, /* allowDuplicates= */ true);
+  /// Opens a source archive, which may end with a commit ID and contain duplicate files. The caller
+  /// must check that the copies are identical.
+  static ZipArchive openSource(Path file, ArchiveValidationRules rules) {
+    return open(file, rules, /* isSource= */ true);
   }
 
-  private static ZipArchive open(Path file, ArchiveValidationRules rules, boolean allowDuplicates) {
+  private static ZipArchive open(Path file, ArchiveValidationRules rules, boolean isSource) {
     requireFile(file);
     try {
       FileChannel channel = FileChannel.open(file);
       try {
-        return new ZipArchive(file, channel, rules, allowDuplicates);
+        return new ZipArchive(file, channel, rules, isSource);
       } catch (IOException | RuntimeException e) {
         channel.close();
         throw e;

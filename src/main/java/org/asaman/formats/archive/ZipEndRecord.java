@@ -6,17 +6,55 @@ import static org.asaman.formats.archive.ZipConstants.MAX_U32;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /// A ZIP archive's end of central directory record, which locates the central directory. No comment
-/// or other bytes may follow the record.
+/// or other bytes may follow the record, except for the commit ID in a source archive.
 record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
+  /// The number of hexadecimal digits in a commit ID, with SHA-1 and with SHA-256.
+  private static final List<Integer> COMMIT_ID_LENGTHS = List.of(40, 64);
 
   static ZipEndRecord read(FileChannel channel, ArchiveValidationRules rules) throws IOException {
-    long endOffset = channel.size() - ZipConstants.END_RECORD_SIZE;
+    return read(channel, /* commentLength= */ 0, rules);
+  }
+
+  /// Like [#read], but accepts a commit ID as the comment. `git archive` writes that, and so it is
+  /// in the archives of all code hosts.
+  static ZipEndRecord readOfSource(FileChannel channel, ArchiveValidationRules rules)
+      throws IOException {
+    for (int length : COMMIT_ID_LENGTHS) {
+      if (endsWithCommitId(channel, length)) {
+        return read(channel, length, rules);
+      }
+    }
+    return read(channel, rules);
+  }
+
+  /// Other tools search backwards for the record's signature. So it must not appear again inside
+  /// the record, where it would show them other members.
+  private static boolean endsWithCommitId(FileChannel channel, int length) throws IOException {
+    int tailLength = ZipConstants.END_RECORD_SIZE + length;
+    if (channel.size() < tailLength) {
+      return false;
+    }
+    ByteBuffer tail =
+        FileRangeInputStream.readFully(channel, channel.size() - tailLength, tailLength);
+    return tail.getInt(0) == ZipConstants.END_SIGNATURE
+        && IntStream.range(1, ZipConstants.END_RECORD_SIZE)
+            .noneMatch(i -> tail.getInt(i) == ZipConstants.END_SIGNATURE)
+        && IntStream.range(ZipConstants.END_RECORD_SIZE, tailLength)
+            .allMatch(i -> HexFormat.isHexDigit(tail.get(i)));
+  }
+
+  private static ZipEndRecord read(
+      FileChannel channel, int commentLength, ArchiveValidationRules rules) throws IOException {
+    long endOffset = channel.size() - commentLength - ZipConstants.END_RECORD_SIZE;
     rules.rejectIf(endOffset < 0, "", "is not a zip archive");
     ByteBuffer fields =
         FileRangeInputStream.readFully(channel, endOffset, ZipConstants.END_RECORD_SIZE);
-    if (fields.getInt(0) != ZipConstants.END_SIGNATURE || fields.getShort(20) != 0) {
+    if (fields.getInt(0) != ZipConstants.END_SIGNATURE || fields.getShort(20) != commentLength) {
       throw rules.badArchive(explainMissingRecord(channel));
     }
     int entryCount = ZipConstants.u16(fields, 10);

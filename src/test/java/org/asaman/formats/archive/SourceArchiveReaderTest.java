@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SourceArchiveReaderTest {
   private static final String LONG_PATH = "p-1/" + "long/".repeat(60) + "name";
@@ -59,6 +60,30 @@ class SourceArchiveReaderTest {
   void skipsIdenticalDuplicateFile() throws IOException {
     assertThat(read(tar().file("p-1/a", "1").file("p-1/b", "2").file("p-1/a", "1")))
         .containsExactly("p-1/a = 1", "p-1/b = 2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {40, 64})
+  void allowsCommitIdAsZipCommentInSdistButNotWheel(int length) throws IOException {
+    Path file = writeZipWithComment("a".repeat(length));
+
+    assertThat(ArchiveMemberRecorder.read(file)).hasSize(1);
+    assertThatThrownBy(() -> ZipArchive.open(file, ArchiveLimits.DEFAULT))
+        .hasMessageContaining("has a comment");
+  }
+
+  @Test
+  void rejectsOtherZipCommentOfTheSameLength() throws IOException {
+    Path file = writeZipWithComment("z".repeat(40));
+
+    assertThatThrownBy(() -> ArchiveMemberRecorder.read(file))
+        .hasMessageContaining("has a comment");
+  }
+
+  private Path writeZipWithComment(String comment) throws IOException {
+    byte[] bytes =
+        ZipBuilder.zip().file("p-1/a").comment(comment.getBytes(StandardCharsets.US_ASCII)).build();
+    return Files.write(folder.resolve("p-1.zip"), bytes);
   }
 
   @Test
