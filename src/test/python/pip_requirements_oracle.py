@@ -255,7 +255,7 @@ case("foo[x] @ https://h.example/foo-1.0.tar.gz#" + SHA + " ; os_name == 'nt' " 
 case("foo @ https://h.example/foo-1.0.tar.gz; os_name == 'nt'\n")
 case("foo @ https://h.example/foo-1.0.tar.gz#md5=" + "a" * 32, stricter="md5 is no promise")
 case("https://h.example/foo-1.0.tar.gz#sha1=" + "a" * 40, stricter="sha1 is no promise")
-case("foo @ https://h.example/foo-1.0.tar.gz#subdirectory=x", stricter="a subdirectory is not built")
+case("foo @ https://h.example/foo-1.0.tar.gz#subdirectory=x")
 case("foo @ https://h.example/foo-1.0.tar.gz ==1.0\n")
 case("foo@1\n", stricter="no URL")
 case("foo @ ftp://h.example/foo-1.0.tar.gz\n", stricter="no FTP")

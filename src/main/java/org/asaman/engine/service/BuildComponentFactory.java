@@ -44,6 +44,7 @@ import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
 import org.asaman.engine.build.wheel.GitDependencyArchiver;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.build.wheel.SourceCodePreparer;
+import org.asaman.engine.build.wheel.SourceVersionFinder;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
@@ -209,19 +210,16 @@ final class BuildComponentFactory {
             toolVerifier,
             sourceToolBuilder,
             toolAgeCheck);
+    SourceVersionFinder versionFinder =
+        new SourceVersionFinder(sourceFetcher, system, toolSelector, frontend);
     GitDependencyArchiver gitArchiver =
         new GitDependencyArchiver(
-            store,
-            sourceFetcher,
-            resources.environment(),
-            offlineSource,
-            system,
-            toolSelector,
-            frontend);
+            store, sourceFetcher, resources.environment(), offlineSource, versionFinder);
     sourcePreparer =
         new SourceCodePreparer(
             sourceFetcher,
             gitArchiver,
+            versionFinder,
             system,
             sdistVerifier,
             toolVerifier,

@@ -14,6 +14,7 @@ import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.ProjectSubdirectory;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
@@ -64,30 +65,49 @@ record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Mark
 
   private Optional<RequirementTarget> parseArchive() {
     return findFirstString("url", "path")
-        .filter(_ -> findFirstString("subdirectory").isEmpty())
-        .flatMap(location -> parseArchive(location, Path.of(entry.file()), name, marker));
+        .flatMap(location ->
+            parseArchive(
+                location,
+                findFirstString("subdirectory"),
+                Path.of(entry.file()),
+                name,
+                TomlLockEntryParser.versionIfValid(entry),
+                marker));
   }
 
-  /// Parses the URL or path of an sdist or wheel. Returns empty for any other location.
+  /// Parses the URL or path of a source archive or wheel. Returns empty for any other location, or
+  /// if the subdirectory leads outside the archive.
   static Optional<RequirementTarget> parseArchive(
-      String location, Path lock, ProjectName name, Optional<Marker> marker) {
+      String location,
+      Optional<String> subdirectoryField,
+      Path lock,
+      ProjectName name,
+      Optional<Version> version,
+      Optional<Marker> marker) {
+    Optional<String> subdirectory =
+        ProjectSubdirectory.parse(location.replaceFirst("^[^#]*", ""), subdirectoryField);
     String path = location.replaceFirst("[?#].*", "").replace("file:///${PROJECT_ROOT}", ".");
-    if (!ArchiveFileExtensions.isSdist(path) && !ArchiveFileExtensions.isWheel(path)) {
+    if (subdirectory.isEmpty()
+        || !(ArchiveFileExtensions.isSdist(path) || ArchiveFileExtensions.isWheel(path))) {
       return Optional.empty();
     }
     return ExceptionTranslator.tryParse(() ->
         location.matches("https?://[^/]+/.*")
             ? new RequirementTarget.Url(
                 Optional.of(name),
+                version,
                 new TreeSet<>(),
                 URI.create(location.replaceFirst("#.*", "")),
+                subdirectory.get(),
                 marker)
             : new RequirementTarget.ArchivePath(
                 Optional.of(name),
+                version,
                 new TreeSet<>(),
                 path.startsWith("file:")
                     ? Path.of(URI.create(path))
                     : lock.toAbsolutePath().resolveSibling(path).normalize(),
+                subdirectory.get(),
                 marker));
   }
 

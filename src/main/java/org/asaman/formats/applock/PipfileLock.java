@@ -271,7 +271,7 @@ final class PipfileLock implements ParsedLockFile {
             TomlLockEntryParser.isWorkspaceProjectPath(path, editable)
                 || (readMode == LockFileReadMode.BUILD
                     && !path.contains("://")
-                    && DirectUrlLockEntry.parseArchive(path, file, name, marker).isEmpty()))
+                    && parseArchive(entry, path, name, marker).isEmpty()))
         .isPresent()) {
       return entry.toRequirement(
           new RequirementTarget.WorkspaceProject(
@@ -295,7 +295,7 @@ final class PipfileLock implements ParsedLockFile {
                                     entry.version(),
                                     marker,
                                     gitSource.withRevision(entry.text("ref"))))
-                        : DirectUrlLockEntry.parseArchive(location, file, name, marker));
+                        : parseArchive(entry, location, name, marker));
     if (buildableTarget.isPresent()) {
       return new RequirementLine(entry.origin(), buildableTarget.get(), entry.hashes(), Map.of());
     }
@@ -306,6 +306,12 @@ final class PipfileLock implements ParsedLockFile {
                 .collect(Collectors.joining(" ")));
     return entry.toRequirement(
         new RequirementTarget.NonIndexDependency(name, entry.version(), marker, directSource));
+  }
+
+  private Optional<RequirementTarget> parseArchive(
+      Entry entry, String location, ProjectName name, Optional<Marker> marker) {
+    return DirectUrlLockEntry.parseArchive(
+        location, entry.text("subdirectory"), file, name, entry.version(), marker);
   }
 
   /// Looks up a package index by name in the lock's `_meta.sources`. If `name` is empty, returns

@@ -1,5 +1,6 @@
 package org.asaman.formats.applock;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +15,12 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.ProjectSubdirectory;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.formats.toml.TomlValueFormatter;
 
 /// Reads `pylock.toml` (PEP 751).
 record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
@@ -114,7 +116,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
     }
     if (files.isEmpty()) {
       return readMode == LockFileReadMode.BUILD && entry.has("archive")
-          ? toArchiveRequirement(entry.table("archive"), name, marker)
+          ? toArchiveRequirement(entry, name, marker)
           : new DirectUrlLockEntry(entry, name, marker).toRequirement(readMode);
     }
     return TomlLockEntryParser.withIndex(
@@ -150,7 +152,8 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
   }
 
   private RequirementLine toArchiveRequirement(
-      TomlTableReader archive, ProjectName name, Optional<Marker> marker) {
+      TomlTableReader entry, ProjectName name, Optional<Marker> marker) {
+    TomlTableReader archive = entry.table("archive");
     List<Hash> hashes = readStrongHashes(archive);
     if (hashes.isEmpty()) {
       throw archive.error(
@@ -158,25 +161,30 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
           "the archive of " + name + " has no sha256, sha384 or sha512 hash",
           RELOCK_HINT);
     }
-    if (archive.has("subdirectory")) {
-      throw archive.error(
-          "subdirectory",
-          "`subdirectory` is not supported for the archive of " + name,
-          Hint.snippet(
-              "remove it here, and add to pyproject.toml (in asaman.toml, omit `tool.asaman.`)",
-              List.of(
-                  "[tool.asaman.packages." + name + "]",
-                  "directory = " + TomlValueFormatter.value(archive.string("subdirectory")))));
-    }
+    Optional<Version> version = TomlLockEntryParser.versionIfValid(entry);
+    String subdirectory =
+        ProjectSubdirectory.parse("", archive.optionalString("subdirectory"))
+            .orElseThrow(() ->
+                archive.error(
+                    "subdirectory",
+                    "the `subdirectory` of " + name + " must not have `..`",
+                    RELOCK_HINT));
     RequirementTarget target =
         archive.has("path")
             ? new RequirementTarget.ArchivePath(
                 Optional.of(name),
+                version,
                 new TreeSet<>(),
                 archive.parseRequired("path", text -> folder.resolve(text).normalize()),
+                subdirectory,
                 marker)
             : new RequirementTarget.Url(
-                Optional.of(name), new TreeSet<>(), archive.httpUrl("url"), marker);
+                Optional.of(name),
+                version,
+                new TreeSet<>(),
+                URI.create(archive.httpUrl("url").toString().replaceFirst("#.*", "")),
+                subdirectory,
+                marker);
     return TomlLockEntryParser.create(archive, target, hashes);
   }
 

@@ -214,16 +214,18 @@ public record PackageBuildConfig(
   }
 
   /// Returns a copy that applies the options on a requirement line: `--config-settings`, and the
-  /// `#subdirectory=` of a git URL.
+  /// `#subdirectory=` of a git URL or an archive.
   PackageBuildConfig withRequirementOptions(RequirementLine line) {
     return mergedWith(
         empty(file)
             .with(PackageSettings.CONFIG_SETTINGS, new TreeMap<>(line.configSettings()))
             .with(
                 PackageSettings.DIRECTORY,
-                line.target() instanceof RequirementTarget.Git git
-                    ? git.source().subdirectory()
-                    : ""));
+                switch (line.target()) {
+                  case RequirementTarget.Git git -> git.source().subdirectory();
+                  case RequirementTarget.Archive archive -> archive.subdirectory();
+                  default -> "";
+                }));
   }
 
   PackageBuildConfig withAutoBuildTag(boolean enabled) {

@@ -49,8 +49,12 @@ public final class DirectUrlJson {
           json.put("subdirectory", source.subdirectory());
         }
       }
-      case RequirementTarget.Url url ->
-          json.put("url", stripCredentials(url.uri().toString())).putObject("archive_info");
+      case RequirementTarget.Url url -> {
+        json.put("url", stripCredentials(url.uri().toString())).putObject("archive_info");
+        if (!url.subdirectory().isEmpty()) {
+          json.put("subdirectory", url.subdirectory());
+        }
+      }
       default -> {
         return Optional.empty();
       }

@@ -1,9 +1,7 @@
 package org.asaman.formats.requirements;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// A project in a Git repository, pinned to a commit.
 ///
@@ -19,7 +17,6 @@ public record GitSource(
   private static final String SAFE_URL_REGEX =
       "(?:(?:https?|ssh|git|file)://(?!-)|\\w[\\w.-]*@\\w[\\w.-]*:(?!:))[^\\s\\p{Cntrl}]+";
 
-  private static final Pattern SUBDIRECTORY_PATTERN = Pattern.compile("[?#&]subdirectory=([^&#]*)");
   private static final Pattern REVISION_PATTERN =
       Pattern.compile("(?:[?&](?:rev|tag|branch)=|://[^/]*/[^@?#]*@)([^?&#]+)");
   private static final Pattern COMMIT_IN_URL_PATTERN =
@@ -37,25 +34,19 @@ public record GitSource(
         url.replaceFirst("^git\\+", "")
             .replaceFirst("[?#].*", "")
             .replaceFirst("(://[^/]*/[^@]*)@.*", "$1");
-    List<String> segments =
-        subdirectory
-            .or(() -> lastMatch(SUBDIRECTORY_PATTERN, url).map(UrlOrPathRequirement::percentDecode))
-            .stream()
-            .flatMap(path -> Stream.of(path.split("/")))
-            .filter(segment -> !segment.matches("\\.?"))
-            .toList();
+    Optional<String> directory = ProjectSubdirectory.parse(url, subdirectory);
     return commit
         .or(() -> lastMatch(COMMIT_IN_URL_PATTERN, url))
         .filter(commitId ->
             commitId.matches(COMMIT_REGEX)
                 && repositoryUrl.matches(SAFE_URL_REGEX)
-                && !segments.contains("..")
+                && directory.isPresent()
                 && !url.contains("lfs=true"))
         .map(commitId ->
             new GitSource(
                 repositoryUrl,
                 commitId,
-                String.join("/", segments),
+                directory.orElseThrow(),
                 lastMatch(REVISION_PATTERN, url).map(UrlOrPathRequirement::percentDecode)));
   }
 

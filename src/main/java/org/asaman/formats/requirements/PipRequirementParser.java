@@ -96,7 +96,14 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
         hasExtras
             ? Requirement.parse("x" + matcher.group(2).toLowerCase(Locale.ROOT)).extras()
             : new TreeSet<>();
-    return Optional.of(new RequirementTarget.ArchivePath(Optional.empty(), extras, path, marker));
+    return Optional.of(
+        new RequirementTarget.ArchivePath(
+            /* name= */ Optional.empty(),
+            /* version= */ Optional.empty(),
+            extras,
+            path,
+            /* subdirectory= */ "",
+            marker));
   }
 
   private Path resolvePath(String name) {
@@ -151,6 +158,10 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
     Optional<ProjectName> eggName =
         parseFragment(fragmentStart < 0 ? "" : text.substring(fragmentStart + 1));
     Optional<ProjectName> project = name.isPresent() ? name : eggName;
+    String subdirectory =
+        ProjectSubdirectory.parse(
+                fragmentStart < 0 ? "" : text.substring(fragmentStart), Optional.empty())
+            .orElseThrow(() -> new IllegalArgumentException("`#subdirectory=` must not have `..`"));
     URI uri =
         toUri(
             scheme
@@ -160,7 +171,8 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
       if (uri.getHost() == null) {
         throw new IllegalArgumentException("the URL has no host");
       }
-      return new RequirementTarget.Url(project, extras, uri, marker);
+      return new RequirementTarget.Url(
+          project, /* version= */ Optional.empty(), extras, uri, subdirectory, marker);
     }
     if (uri.getPath() == null || (uri.getHost() != null && !uri.getHost().equals("localhost"))) {
       throw new IllegalArgumentException("the file URL does not point to a local file");
@@ -172,7 +184,8 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
     if (!FileAccessTracker.isRegularFile(path)) {
       throw origin.error("no such file: '" + path + "'", Hint.of("check the path in the URL"));
     }
-    return new RequirementTarget.ArchivePath(project, extras, path, marker);
+    return new RequirementTarget.ArchivePath(
+        project, /* version= */ Optional.empty(), extras, path, subdirectory, marker);
   }
 
   private static URI toUri(String text) {
@@ -191,11 +204,6 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
       String value = part.substring(key.isEmpty() ? 0 : key.length() + 1);
       if (HASH_ALGORITHM_PATTERN.matcher(key).matches()) {
         hashes.add(new Hash(key, value));
-      } else if (key.equals("subdirectory")) {
-        throw origin.error(
-            "`#subdirectory=` is not supported in an archive URL",
-            Hint.of(
-                "require a released version with `==`, or an sdist built from that subdirectory"));
       } else if (key.equals("egg")) {
         eggName = Optional.of(ProjectName.of(value));
       }

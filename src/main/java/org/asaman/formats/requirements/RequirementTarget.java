@@ -58,9 +58,37 @@ public sealed interface RequirementTarget {
     }
   }
 
+  /// A wheel or a source archive that the requirement points to directly.
+  sealed interface Archive extends RequirementTarget {
+    /// Returns the version in the application's lock. A requirements file has none.
+    Optional<Version> version();
+
+    /// Returns the project's directory inside a source archive, or an empty string for the top one.
+    String subdirectory();
+
+    /// Ignores a local label such as `+cpu` that only one side has, as a build may add it. A
+    /// wheel's own file name says which version it is.
+    @Override
+    default boolean allows(Version candidate) {
+      return version()
+          .filter(_ -> fileName().filter(ArchiveFileExtensions::isWheel).isEmpty())
+          .map(locked ->
+              locked.equals(candidate)
+                  || locked.equals(candidate.withoutLocal())
+                  || locked.withoutLocal().equals(candidate))
+          .orElse(true);
+    }
+  }
+
   /// An archive at a URL. `uri` excludes the fragment.
-  record Url(Optional<ProjectName> name, SortedSet<String> extras, URI uri, Optional<Marker> marker)
-      implements RequirementTarget {
+  record Url(
+      Optional<ProjectName> name,
+      Optional<Version> version,
+      SortedSet<String> extras,
+      URI uri,
+      String subdirectory,
+      Optional<Marker> marker)
+      implements Archive {
 
     @Override
     public Optional<String> fileName() {
@@ -76,8 +104,13 @@ public sealed interface RequirementTarget {
 
   /// An archive on the local file system.
   record ArchivePath(
-      Optional<ProjectName> name, SortedSet<String> extras, Path path, Optional<Marker> marker)
-      implements RequirementTarget {
+      Optional<ProjectName> name,
+      Optional<Version> version,
+      SortedSet<String> extras,
+      Path path,
+      String subdirectory,
+      Optional<Marker> marker)
+      implements Archive {
     @Override
     public Optional<String> fileName() {
       return Optional.of(String.valueOf(path.getFileName()));

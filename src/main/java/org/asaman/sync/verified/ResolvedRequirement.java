@@ -1,5 +1,6 @@
 package org.asaman.sync.verified;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -24,8 +25,8 @@ import org.asaman.formats.wheel.WheelName;
 record ResolvedRequirement(ProjectName name, Optional<Version> version, String label) {
 
   /// Resolves a pin to its exact version, or else to a local version of it. A range resolves to the
-  /// version that pip would pick. A URL or archive resolves to the version in its file name or, if
-  /// the name has none, to the only version in the folder.
+  /// version that pip would pick. A URL or archive resolves to its locked version, to the one in
+  /// its file name, or else to the only version in the folder.
   ///
   /// @throws IllegalArgumentException if the package or its version cannot be determined
   static ResolvedRequirement of(
@@ -44,6 +45,18 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
           name,
           wheel.map(Release::version).filter(wheels.versions(name)::contains),
           wheel.get().toString());
+    }
+    if (line.target() instanceof RequirementTarget.Archive archive
+        && archive.version().isPresent()) {
+      ProjectName name = archive.name().orElseThrow();
+      List<Version> versions = wheels.versions(name).stream().filter(archive::allows).toList();
+      return new ResolvedRequirement(
+          name,
+          versions.stream()
+              .filter(archive.version().get()::equals)
+              .findFirst()
+              .or(() -> versions.stream().max(Comparator.naturalOrder())),
+          name + "==" + archive.version().get());
     }
     if (!(line.target() instanceof RequirementTarget.Named(Requirement requirement))) {
       return ofArchive(line.target().name(), line.target().fileName().orElseThrow(), wheels);

@@ -106,7 +106,7 @@ public final class RustCrateProvider {
   /// file.
   private static Hint pinningHint(SourcePackage source) {
     return switch (source.kind()) {
-      case ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->
+      case ARCHIVE, UNVERSIONED_ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->
           SyncedProjectHints.syncOrLock(
               "to lock them, list the package in a requirements file and run");
       case FOLDER -> Hint.of("to lock them, run `cargo generate-lockfile` and commit Cargo.lock");

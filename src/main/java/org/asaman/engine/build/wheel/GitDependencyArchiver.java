@@ -4,13 +4,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
-import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
@@ -27,8 +23,6 @@ import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.sdist.GitCommitArchiver;
-import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -45,9 +39,7 @@ public record GitDependencyArchiver(
     SourceFetcher sourceFetcher,
     Map<String, String> environment,
     Optional<String> offlineSource,
-    TargetSystem system,
-    BuildToolSelector toolSelector,
-    BuildFrontend frontend) {
+    SourceVersionFinder versionFinder) {
   /// The maximum number of recent git tags that asaman hides from a build.
   ///
   /// setuptools-scm computes a package's version from git tags. A tag that was pushed after locking
@@ -196,8 +188,7 @@ public record GitDependencyArchiver(
         version.get().toString(), archive.get(), file.uploadTime().orElse(Instant.EPOCH));
   }
 
-  /// Returns the package version of a git dependency. If `pyproject.toml` has no static version,
-  /// builds a wheel to find out.
+  /// Returns the package version of a git dependency.
   ///
   /// @param hiddenTagCount how many of the newest git tags to hide from the build. Tools such as
   ///   setuptools-scm then compute the version as if those tags did not exist
@@ -213,31 +204,7 @@ public record GitDependencyArchiver(
             target,
             Kind.UNVERSIONED_COMMIT,
             archiveCommit(target, Optional.empty(), hiddenTagCount));
-    Optional<Version> staticVersion =
-        new NativeDependencyScanner(unversionedSource, store)
-            .readPyproject()
-            .tableAt("project")
-            .parseOptional("version", Version::parse);
-    if (staticVersion.isPresent()) {
-      return staticVersion.get();
-    }
-    SourcePackage source =
-        system.withPinnedCondaPackages(
-            unversionedSource.with(plan.installer().forPackage(target.project())),
-            Optional.empty(),
-            sourceFetcher.index(),
-            CachePolicy.USE,
-            _ -> {});
-    BuildRequirementProvider provider = toolSelector.selectIgnoringPins(plan, source);
-    // The sandbox process is killed when the OS thread that started it exits. The caller may be on
-    // a virtual thread, so run the build on a dedicated platform thread.
-    BuildFrontend.Attempt attempt =
-        ParallelTasks.map(
-                1,
-                List.of(source),
-                sourcePackage -> frontend.build(sourcePackage, provider, BuildVariant.NONE))
-            .getFirst();
-    return frontend.logs().requireWheel(source, attempt.result()).release().version();
+    return versionFinder.find(unversionedSource, plan);
   }
 
   private ArchivedCommit archiveCommit(

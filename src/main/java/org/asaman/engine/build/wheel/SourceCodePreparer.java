@@ -41,6 +41,7 @@ import org.asaman.formats.requirements.Version;
 public record SourceCodePreparer(
     SourceFetcher sourceFetcher,
     GitDependencyArchiver gitArchiver,
+    SourceVersionFinder versionFinder,
     TargetSystem system,
     LockedDistributionVerifier sdistIndexCheck,
     LockedDistributionVerifier toolIndexCheck,
@@ -99,12 +100,44 @@ public record SourceCodePreparer(
         plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement request
                 && request.line().target() instanceof RequirementTarget.Git git
             ? gitArchiver.fetch(request, git, plan, cachePolicy)
-            : sourceFetcher.fetch(plan.sdistRequest());
+            : fetchArchive(plan);
     InstallerBuildSettings settings = plan.installerSettings(source.name());
     if (plan.sdistRequest() instanceof SdistFetchRequest.BuildTool) {
       checkBuildConstraints(source, settings);
     }
     return source.with(settings);
+  }
+
+  private SourcePackage fetchArchive(PackageBuildPlan plan) throws InterruptedException {
+    SourcePackage source = sourceFetcher.fetch(plan.sdistRequest());
+    return source.kind() == SourcePackage.Kind.UNVERSIONED_ARCHIVE
+            && plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement request
+        ? sourceFetcher.withVersion(source, findVersion(source, plan), request)
+        : source;
+  }
+
+  /// Returns the version of an archive that neither it nor the user's files state.
+  ///
+  /// The build lock saves finding it again. A verification does not trust that, because the version
+  /// decides which settings and patches apply.
+  private Version findVersion(SourcePackage source, PackageBuildPlan plan)
+      throws InterruptedException {
+    if (plan.lockedPins().isEmpty()) {
+      return versionFinder.find(source, plan);
+    }
+    PinnedVersionsOrigin.Locked pins = plan.lockedPins().get();
+    Version lockedVersion = pins.entry().release().version();
+    Version version = pins.pinFile().strict() ? versionFinder.find(source, plan) : lockedVersion;
+    // Compare strings: 1.0 and 1.0.0 are equal versions, but can produce different wheels.
+    if (!version.toString().equals(lockedVersion.toString())) {
+      throw new AsamanException(
+          new Problem.StaleLock(
+              pins.pinFile(),
+              "%s has version %s of %s, not %s as locked"
+                  .formatted(source.sdist().fileName(), version, source.name(), lockedVersion),
+              source.name().value()));
+    }
+    return version;
   }
 
   /// Throws if a build tool's sdist does not match the hashes in the user's build constraints.

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -33,11 +32,8 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SentenceFragments;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
@@ -325,7 +321,7 @@ public record SourceFetcher(
       Optional<Version> version,
       ProjectConfig config,
       Optional<RequirementLine> line) {
-    SdistMetadata metadata = unpacker().loadMetadata(file, PackageBuildConfig.NONE, "");
+    SdistMetadata metadata = loadUnpatchedMetadata(file, line);
     // If the sdist has no PKG-INFO, its version is parsed from its file name. An attacker could
     // forge that name in the build lock file. So prefer the name from the URL or path in the user's
     // requirement.
@@ -333,7 +329,56 @@ public record SourceFetcher(
         line.filter(_ -> metadata.release().isEmpty())
             .flatMap(SourceFetcher::archiveName)
             .orElse(file.fileName());
-    Release release = identifyRelease(file, parseFileName(fileName), metadata, name, version);
+    if (name.isPresent()
+        && line.isPresent()
+        && line.get().target() instanceof RequirementTarget.Archive archive) {
+      // The top directory's PKG-INFO says nothing about a project in a subdirectory.
+      Optional<Release> release =
+          new ArchiveReleaseIdentifier(
+                  file, fileName, metadata.release().filter(_ -> archive.subdirectory().isEmpty()))
+              .identify(name.get(), archive);
+      return configurePackage(
+          release.isPresent() ? kind : Kind.UNVERSIONED_ARCHIVE,
+          release.orElse(new Release(name.get(), SourcePackage.PLACEHOLDER_RELEASE.version())),
+          file,
+          metadata,
+          config,
+          line);
+    }
+    Release release =
+        new ArchiveReleaseIdentifier(file, fileName, metadata.release()).identify(name, version);
+    return configurePackage(kind, release, file, metadata, config, line);
+  }
+
+  /// Gives a source of the kind [Kind#UNVERSIONED_ARCHIVE] its version, and the settings for it.
+  public SourcePackage withVersion(
+      SourcePackage source, Version version, SdistFetchRequest.FromRequirement request) {
+    return configurePackage(
+        Kind.ARCHIVE,
+        new Release(source.name(), version),
+        source.sdist(),
+        loadUnpatchedMetadata(source.sdist(), Optional.of(request.line())),
+        request.config(),
+        Optional.of(request.line()));
+  }
+
+  /// Reads an archive before its settings are known. Only the requirement's `subdirectory` applies.
+  private SdistMetadata loadUnpatchedMetadata(SdistFile file, Optional<RequirementLine> line) {
+    return unpacker()
+        .loadMetadata(
+            file, ProjectConfig.NONE.forDependency(SourcePackage.PLACEHOLDER_RELEASE, line), "");
+  }
+
+  /// Applies the user's settings for a release, such as patches, to its archive.
+  ///
+  /// @param metadata the metadata of the unchanged archive
+  private SourcePackage configurePackage(
+      Kind kind,
+      Release release,
+      SdistFile file,
+      SdistMetadata metadata,
+      ProjectConfig config,
+      Optional<RequirementLine> line) {
     PackageBuildConfig packageConfig = config.forDependency(release, line);
     SdistMetadata patchedMetadata =
         packageConfig.changesSource()
@@ -369,59 +414,6 @@ public record SourceFetcher(
         InstallerBuildSettings.NONE);
   }
 
-  /// Returns the sdist's name and version. Throws if they are not the requested ones, or if
-  /// PKG-INFO contradicts the sdist's file name.
-  private static Release identifyRelease(
-      SdistFile file,
-      List<Release> fileNameReleases,
-      SdistMetadata metadata,
-      Optional<ProjectName> name,
-      Optional<Version> version) {
-    Release release =
-        metadata
-            .release()
-            .or(() ->
-                name.flatMap(projectName ->
-                    version.map(requestedVersion -> new Release(projectName, requestedVersion))))
-            .or(() -> fileNameReleases.stream().findFirst())
-            .orElseThrow(() -> unknownReleaseError(file));
-    if (!name.orElse(release.name()).equals(release.name())
-        || !version
-            .map(VersionSpecifierSet::pinnedTo)
-            .orElse(VersionSpecifierSet.ANY)
-            .contains(release.version())) {
-      String requestedRelease =
-          name.map(Object::toString).orElse("")
-              + version.map(requestedVersion -> " " + requestedVersion).orElse("");
-      throw invalidSdist(
-          file, "PKG-INFO", "says it is " + release.displayName() + ", not " + requestedRelease);
-    }
-    if (!fileNameReleases.isEmpty() && !fileNameReleases.contains(release)) {
-      throw invalidSdist(
-          file,
-          metadata.stated().isPresent() ? "PKG-INFO" : "",
-          "says it is "
-              + release.displayName()
-              + ", but the file is named as "
-              + fileNameReleases.getFirst().displayName());
-    }
-    return release;
-  }
-
-  private static AsamanException unknownReleaseError(SdistFile file) {
-    Message explanation =
-        Message.of(
-                "cannot use " + file.fileName(),
-                Hint.of("rename it after its package and version, as in demo-1.0.tar.gz"))
-            .withCause("neither its PKG-INFO nor its file name has a package name and version");
-    return new AsamanException(
-        new Problem.BadArchive(
-            file.fileName(),
-            "",
-            "its name and version are unknown; rename it to NAME-VERSION.tar.gz",
-            Optional.of(explanation)));
-  }
-
   private static AsamanException unbuildableError(RequirementTarget.Unbuildable target) {
     String currentSource =
         target instanceof RequirementTarget.NonIndexDependency dependency
@@ -436,30 +428,5 @@ public record SourceFetcher(
                 + currentSource
                 + " with an index version, an sdist or a git URL with a commit hash"),
         Hint.of("then update your lock file, for example with `uv lock`"));
-  }
-
-  private static AsamanException invalidSdist(SdistFile file, String member, String message) {
-    Message explanation =
-        Message.of("cannot use " + file.fileName())
-            .withCause(SentenceFragments.aboutMember(member, message))
-            .withDetail("this is a packaging mistake, or the file was renamed or replaced")
-            .withHints(
-                Hint.of("if you named the file or its URL, check the package name and version"),
-                Hint.of("otherwise, do not install it, and report this to its maintainers"));
-    return new AsamanException(
-        new Problem.BadArchive(file.fileName(), member, message, Optional.of(explanation)));
-  }
-
-  /// Returns every way to parse a file name as `NAME-VERSION`, trying each dash as the separator.
-  /// The list is empty for a name such as `main.zip`.
-  private static List<Release> parseFileName(String fileName) {
-    String stem = fileName.replaceAll("\\.(tar\\.gz|tgz|tar\\.bz2|tar\\.xz|zip)$", "");
-    return IntStream.range(1, stem.length())
-        .filter(i -> stem.charAt(i) == '-')
-        .mapToObj(i -> stem.substring(0, i) + "==" + stem.substring(i + 1))
-        .flatMap(text -> {
-          return ExceptionTranslator.tryParse(() -> Release.parse(text)).stream();
-        })
-        .toList();
   }
 }

@@ -52,6 +52,9 @@ public record SourcePackage(
   public enum Kind {
     /// An archive supplied by the user or downloaded from an index.
     ARCHIVE,
+    /// An archive whose package version only its source code can tell, such as the `main.zip` of a
+    /// code host in a requirements file.
+    UNVERSIONED_ARCHIVE,
     /// An archive that asaman created from the pinned commit of a git dependency.
     COMMIT,
     /// An archive of a git commit whose package version is not yet known. It includes the git

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.index.SdistCandidate;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -19,8 +20,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsReader;
-import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DependencyToVerify;
 
 /// All packages that a project locks, across all groups, extras and platforms.
@@ -92,19 +93,24 @@ public record LockedProjectDependencies(
                                   line.hashes().isEmpty()
                                       || lockedRequirement.release().equals(release))
                               .orElse(!isPinned);
-                  case RequirementTarget.Url _, RequirementTarget.ArchivePath _ ->
-                      new UrlOrPathRequirement(
-                              line.project(),
-                              line.target().fileName().orElseThrow(),
-                              /* editable= */ false,
-                              Optional.empty())
-                          .toDependency()
-                          .version()
-                          .map(release.version()::equals)
-                          .orElse(true);
+                  case RequirementTarget.Archive archive -> mayHold(archive, release);
                   case RequirementTarget.Git _, RequirementTarget.WorkspaceProject _ ->
                       line.target().allows(release.version());
                 });
+  }
+
+  /// Returns true if the lock gives the archive this version. Without one, the file name decides if
+  /// it is that of a wheel or sdist of this package.
+  private static boolean mayHold(RequirementTarget.Archive archive, Release release) {
+    String fileName = archive.fileName().orElseThrow();
+    return archive.allows(release.version())
+        && WheelName.tryParse(fileName)
+            .map(WheelName::version)
+            .or(() ->
+                SdistCandidate.parseVersion(fileName, release.name())
+                    .filter(_ -> archive.version().isEmpty()))
+            .map(release.version()::equals)
+            .orElse(true);
   }
 
   public List<Version> findLockedVersions(ProjectName name) {

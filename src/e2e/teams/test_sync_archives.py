@@ -1,0 +1,87 @@
+"""A code host's archive has no PKG-INFO, and is named after a tag, a branch, a commit or the repository."""
+
+import json
+
+import pytest
+from harness import locktools
+from harness.packages import OWN_BACKEND, wheel, wheels
+from harness.project import wrapped
+
+SYNC = "asaman sync --no-install"
+COMMIT = "0f1e2d3c4b5a69788796a5b4c3d2e1f00f1e2d3c"
+# The file name and the subdirectory of each package. All have version 1.2.0.
+ARCHIVES = {
+    "tag": ("v1.2.0.tar.gz", ""),
+    "branch": ("main.zip", ""),
+    "commit": (f"{COMMIT}.tar.gz", ""),
+    "renamed": ("repo-2024.1.tar.gz", ""),
+    "nested": ("mono.tar.gz", "python/nested"),
+}
+BUILT = sorted(f"{name}-1.2.0-py3-none-any.whl" for name in ARCHIVES)
+# The file that each tool writes, and the command for that.
+LOCKS = {
+    "uv": ("uv.lock", "uv lock"),
+    "pylock": ("pylock.toml", "uv export -q --no-emit-project -o pylock.toml; rm uv.lock"),
+    "pip": ("requirements.txt", "uv pip compile -q pyproject.toml --generate-hashes -o requirements.txt"),
+    "poetry": ("poetry.lock", "poetry lock"),
+    "pdm": ("pdm.lock", "pdm lock"),
+    "pipenv": ("Pipfile.lock", "pipenv lock"),
+}
+
+
+def host(project, index, name, file, subdirectory=""):
+    """Serves `git archive` of a project whose version only its backend knows. Returns the URL."""
+    ((built, content),) = wheel(name, "1.2.0", {f"{name}.py": ""}).items()
+    backend = f"def build_wheel(folder, *_, **__):\n    open(folder + '/{built}', 'wb').write({content})\n    return '{built}'\n"
+    repository = project.at(project.path.with_name(f"repository-{name}"))
+    pyproject = f'[project]\nname = "{name}"\ndynamic = ["version"]\n{OWN_BACKEND}'
+    repository.at(subdirectory or ".").write({"pyproject.toml": pyproject, "backend.py": backend})
+    repository.commit()
+    repository.run(f"git archive --prefix=repo-main/ -o {file} HEAD")
+    index.files[file] = (repository / file).read_bytes()
+    return f"{index.root}/{file}" + (f"#subdirectory={subdirectory}" if subdirectory else "")
+
+
+def lock(project, index, tool, urls):
+    file, command = LOCKS[tool]
+    requirements = [f"{name} @ {url}" for name, url in urls.items()]
+    pyproject = f'[project]\nname = "app"\nversion = "1"\nrequires-python = ">=3.10"\ndependencies = {requirements}\n'
+    pipfile = "[packages]\n" + "".join(f'{name} = {{file = "{url}"}}\n' for name, url in urls.items())
+    project.write({"Pipfile": pipfile} if tool == "pipenv" else {"pyproject.toml": pyproject})
+    project.write({"asaman.toml": f'index-url = "{index.url}"\n[sync."{file}"]\nhermetic = false\n'})
+    project.run(command)
+
+
+@pytest.mark.parametrize("tool", [pytest.param(tool, marks=[] if tool in ("uv", "pip") else pytest.mark.heavy) for tool in LOCKS])
+def test_each_lock_names_its_archives(shared, project, index, tool):
+    if tool in ("poetry", "pdm", "pipenv"):
+        project.env = locktools.variables(shared, project, index) | {"VIRTUALENV_NO_SEED": "1"}
+    lock(project, index, tool, {name: host(project, index, name, *place) for name, place in ARCHIVES.items()})
+    project.run(SYNC)
+    assert sorted(wheels(project)) == BUILT
+
+    project.run(f"{SYNC} --locked; asaman verify wheels")
+    project.run("asaman sbom -o sbom.json")
+    versions = {component["name"]: component.get("version") for component in json.loads(project.read("sbom.json"))["components"]}
+    assert versions.items() >= dict.fromkeys(ARCHIVES, "1.2.0").items()
+
+
+def test_uv_keeps_the_installed_wheels(project, index):
+    lock(project, index, "uv", {name: host(project, index, name, *ARCHIVES[name]) for name in ("renamed", "nested")})
+    project.run("asaman sync; uv sync --check; asaman verify .venv --wheels wheels")
+
+
+@pytest.mark.parametrize(
+    ("edit", "cause"), [("s/1.2.0/1.3.0/", "is of version 1.2.0, not 1.3.0"), ('s/"branch"/"other"/', "is a wheel of branch, not other")]
+)
+def test_a_wheel_that_contradicts_the_lock_fails(project, index, edit, cause):
+    lock(project, index, "pylock", {"branch": host(project, index, "branch", "main.zip")})
+    project.run(f"rm pyproject.toml; sed -i '{edit}' pylock.toml")
+    project.run(SYNC, wrapped(cause), code=1)
+    assert not wheels(project)
+
+
+def test_the_build_lock_cannot_choose_the_version(project, index):
+    lock(project, index, "pip", {"branch": host(project, index, "branch", "main.zip")})
+    project.run(f"""{SYNC}; sed -i 's/"1.2.0"/"1.2"/' requirements.build.toml""")
+    project.run("asaman verify wheels", wrapped("main.zip has version 1.2.0 of branch, not 1.2 as locked"), code=1)

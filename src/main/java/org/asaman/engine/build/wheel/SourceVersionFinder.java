@@ -1,0 +1,52 @@
+package org.asaman.engine.build.wheel;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.BuildRequirementProvider;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.formats.requirements.Version;
+
+/// Finds the version of a git commit or of a code host's archive, if the user's files give none.
+public record SourceVersionFinder(
+    SourceFetcher sourceFetcher,
+    TargetSystem system,
+    BuildToolSelector toolSelector,
+    BuildFrontend frontend) {
+
+  /// Returns the static version in `pyproject.toml`, or else builds a wheel to find out.
+  Version find(SourcePackage unversionedSource, PackageBuildPlan plan) throws InterruptedException {
+    Optional<Version> staticVersion =
+        new NativeDependencyScanner(unversionedSource, sourceFetcher.store())
+            .readPyproject()
+            .tableAt("project")
+            .parseOptional("version", Version::parse);
+    if (staticVersion.isPresent()) {
+      return staticVersion.get();
+    }
+    SourcePackage source =
+        system.withPinnedCondaPackages(
+            unversionedSource.with(plan.installer().forPackage(unversionedSource.name())),
+            Optional.empty(),
+            sourceFetcher.index(),
+            CachePolicy.USE,
+            _ -> {});
+    BuildRequirementProvider provider = toolSelector.selectIgnoringPins(plan, source);
+    // The sandbox process is killed when the OS thread that started it exits. The caller may be on
+    // a virtual thread, so run the build on a dedicated platform thread.
+    BuildFrontend.Attempt attempt =
+        ParallelTasks.map(
+                1,
+                List.of(source),
+                sourcePackage -> frontend.build(sourcePackage, provider, BuildVariant.NONE))
+            .getFirst();
+    return frontend.logs().requireWheel(source, attempt.result()).release().version();
+  }
+}
