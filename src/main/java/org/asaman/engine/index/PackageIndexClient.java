@@ -21,8 +21,6 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
@@ -58,7 +56,6 @@ public final class PackageIndexClient {
   private final ConcurrentMap<IndexUrl, FindLinksReader> flatIndexReaders =
       new ConcurrentHashMap<>();
   private final Optional<String> offlineLocation;
-  private final PerKeyMutex<ProjectName> fetchLocks = new PerKeyMutex<>();
   private final Map<ProjectName, IndexPageVersionFilter> versionFilters = new ConcurrentHashMap<>();
   private final Map<ProjectName, Map<String, String>> conditionalHeaders =
       new ConcurrentHashMap<>();
@@ -337,12 +334,6 @@ public final class PackageIndexClient {
                   : ZipArchive.listFileNames(
                       store.verifiedPath(download(wheel, List.of(), store))));
     }
-  }
-
-  /// Runs `fetch` while holding a per-project mutex, so that concurrent threads do not download the
-  /// same file twice.
-  public <T> T withFetchLock(ProjectName project, Supplier<T> fetch) {
-    return ParallelTasks.withLock(fetchLocks.forKey(project), fetch);
   }
 
   /// Returns true if this client queries no index, as with `--no-index`.

@@ -173,7 +173,7 @@ final class Prefetch implements AutoCloseable {
                 .toList();
         if (files.size() == 1 && isOnIndex(tool.name())) {
           Digest _ =
-              index.withFetchLock(
+              store.withFetchLock(
                   tool.name(), () -> index.downloadPinned(tool.name(), files.getFirst(), store));
         }
       }

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
@@ -41,6 +42,11 @@ final class PublishedWheelFinder {
     this.plan = plan;
     this.finder =
         new Lazy<>(() -> new SdistFinder(plan.project().indexesOfBuilds(planner).sdistIndex()));
+  }
+
+  /// Returns the client that has the index pages which this finder has read.
+  PackageIndexClient index() {
+    return finder.get().index();
   }
 
   private List<PlannedWheel> wheelsOf(OnlyBinaryOptionValue name) {
@@ -184,7 +190,7 @@ final class PublishedWheelFinder {
 
   /// Lists a requirement's published wheels; empty if the index does not answer. After one failure,
   /// the index is not asked again, and the build reports the error.
-  private Optional<List<WheelName>> publishedFor(RequirementLine line) {
+  Optional<List<WheelName>> publishedFor(RequirementLine line) {
     return wheels.get(
         line,
         () -> {

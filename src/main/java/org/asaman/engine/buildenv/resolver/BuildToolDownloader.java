@@ -150,7 +150,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   /// @param fromLock true if the file was found in the build lock rather than on the package index
   private Digest download(PinnedBuildRequirement pin, DistributionFile file, boolean fromLock) {
     return fromLock
-        ? index.withFetchLock(pin.name(), () -> index.downloadPinned(pin.name(), file, store))
+        ? store.withFetchLock(pin.name(), () -> index.downloadPinned(pin.name(), file, store))
         : index.download(file, pin.hashes(), store);
   }
 

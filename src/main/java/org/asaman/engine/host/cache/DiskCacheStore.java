@@ -19,6 +19,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.UnixFileStat;
@@ -27,6 +30,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.ProjectName;
 
 /// The on-disk cache: content-addressed storage and an action cache in one folder.
 ///
@@ -50,6 +54,7 @@ public final class DiskCacheStore implements AutoCloseable {
   private final Optional<Path> unsafeAncestor;
   private final PerRunTempDirectory tempDirectory;
   private final CacheUsageTracker usageTracker;
+  private final PerKeyMutex<ProjectName> fetchLocks = new PerKeyMutex<>();
 
   private DiskCacheStore(ValidatedCacheDirectory directory, PerRunTempDirectory tempDirectory) {
     this.root = directory.root();
@@ -73,6 +78,12 @@ public final class DiskCacheStore implements AutoCloseable {
       throw AsamanException.badFile(
           root, "this directory cannot be used as the cache", e, ioErrorHints());
     }
+  }
+
+  /// Runs `fetch` while holding a per-project mutex, so that concurrent threads do not download the
+  /// same file twice, even through different index clients.
+  public <T> T withFetchLock(ProjectName project, Supplier<T> fetch) {
+    return ParallelTasks.withLock(fetchLocks.forKey(project), fetch);
   }
 
   public Path root() {

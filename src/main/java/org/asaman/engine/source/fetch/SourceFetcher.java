@@ -58,7 +58,7 @@ public record SourceFetcher(
   public SourcePackage fetch(SdistFetchRequest request) {
     return request
         .project()
-        .map(name -> index.withFetchLock(name, () -> fetchAndRead(request)))
+        .map(name -> store.withFetchLock(name, () -> fetchAndRead(request)))
         .orElseGet(() -> fetchAndRead(request));
   }
 
