@@ -235,16 +235,28 @@ public sealed interface Problem {
   ///
   /// @param message why the build failed, and how to fix it
   /// @param logExcerpt the log lines that explain the failure
+  /// @param sourceIncomplete true if the source lacks a file that the build reads, or gives an
+  ///   empty wheel
   record BuildFailed(
       String subject,
       Message message,
       List<String> logExcerpt,
       String logPath,
-      Optional<SuggestedBuildSettings> suggestedSettings)
+      Optional<SuggestedBuildSettings> suggestedSettings,
+      boolean sourceIncomplete)
       implements Problem {
     public BuildFailed {
       // Copy the excerpt, because a sublist would keep the whole log in memory.
       logExcerpt = List.copyOf(logExcerpt);
+    }
+
+    public BuildFailed(
+        String subject,
+        Message message,
+        List<String> logExcerpt,
+        String logPath,
+        Optional<SuggestedBuildSettings> suggestedSettings) {
+      this(subject, message, logExcerpt, logPath, suggestedSettings, /* sourceIncomplete= */ false);
     }
 
     public BuildFailed(

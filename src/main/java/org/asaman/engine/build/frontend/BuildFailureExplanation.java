@@ -6,7 +6,10 @@ import java.util.regex.Matcher;
 
 /// An excerpt from a failed build's log, with a hint on how to fix the failure if its cause is
 /// recognized.
-public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint) {
+///
+/// @param sourceIncomplete true if the build looked for a file that its source lacks
+public record BuildFailureExplanation(
+    List<String> lines, BuildFailureHint hint, boolean sourceIncomplete) {
 
   private static final String CARGO_PROGRESS_PREFIX = "    Building [";
   private static final int MAX_EXCERPT_LINES = 12;
@@ -41,7 +44,8 @@ public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint)
           BuildFailureExplanation explanation =
               new BuildFailureExplanation(
                   excerpt(logLines, lineIndex),
-                  pattern.createHint(matcher, logLines, lineIndex, advisor));
+                  pattern.createHint(matcher, logLines, lineIndex, advisor),
+                  pattern.isMissingFile());
           if (explanation.hint().equals(BuildFailureHint.UNKNOWN)) {
             break;
           }
@@ -54,7 +58,10 @@ public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint)
       }
     }
     return fallbacks.isEmpty()
-        ? new BuildFailureExplanation(excerpt(logLines, logLines.size()), BuildFailureHint.UNKNOWN)
+        ? new BuildFailureExplanation(
+            excerpt(logLines, logLines.size()),
+            BuildFailureHint.UNKNOWN,
+            /* sourceIncomplete= */ false)
         : fallbacks.getFirst();
   }
 

@@ -54,6 +54,10 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
   /// first version that supports both the 2024 edition and `Cargo.lock` version 4.
   private static final String DEFAULT_REQUIRED_RUST = "1.85";
 
+  boolean isMissingFile() {
+    return kind.equals("file");
+  }
+
   /// Returns the hint for a match of this pattern at `lineIndex` in the log.
   BuildFailureHint createHint(
       Matcher match, List<String> log, int lineIndex, BuildFixAdvisor advisor) {

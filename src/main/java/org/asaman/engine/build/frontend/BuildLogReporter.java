@@ -122,7 +122,8 @@ public record BuildLogReporter(
             message.hints().isEmpty() ? message.withHints(BuildHints.READ_LOG) : message,
             explanation.lines(),
             save(source, result).toString(),
-            explanation.hint().suggestedSettings()));
+            explanation.hint().suggestedSettings(),
+            explanation.sourceIncomplete()));
   }
 
   /// Returns the error for a build that succeeded but produced a wheel for the wrong platform.

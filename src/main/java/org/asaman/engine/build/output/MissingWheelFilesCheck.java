@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildHints;
-import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
@@ -34,6 +33,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.NormalizedWheelFileList;
@@ -93,11 +93,16 @@ public final class MissingWheelFilesCheck {
       String names = ProblemFormatter.abbreviateList(missingFiles, MAX_LISTED_FILES);
       Message diagnosis = diagnoseMissingFiles(wheel, missingFiles);
       if (builtContents.files().isEmpty()) {
-        throw BuildLogReporter.errorWithoutLog(
-            wheel.source(),
-            Message.of("its wheel is empty, but the published wheel has files")
-                .withCause(diagnosis)
-                .withDetail("missing: " + names));
+        throw new AsamanException(
+            new Problem.BuildFailed(
+                wheel.source().subject(),
+                Message.of("its wheel is empty, but the published wheel has files")
+                    .withCause(diagnosis)
+                    .withDetail("missing: " + names),
+                List.of(),
+                "",
+                Optional.empty(),
+                /* sourceIncomplete= */ true));
       }
       fileOmissions.add(new Omission(wheel.subject(), names, diagnosis));
     }
