@@ -1,6 +1,7 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -25,5 +26,11 @@ public record CommandSuggestionInputs(
   /// if the project is the working directory.
   String withProjectOption(String command, String option) {
     return isInProject() ? command : command + " " + option + " " + ShellQuoter.quote(project);
+  }
+
+  /// Returns `option` and the folder of `lock`, or nothing if that is the working directory.
+  static List<String> projectOption(String option, Path lock) {
+    Path folder = lock.getParent();
+    return folder == null ? List.of() : List.of(option, folder.toString());
   }
 }

@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads the lock file of one package manager, such as `uv.lock` or `poetry.lock`.
@@ -83,6 +85,14 @@ public interface LockFileAdapter {
   default String installWithoutRemovalCommand() {
     return installCommand();
   }
+
+  /// Returns the command, or the line to paste, that locks a package from a git repository. It
+  /// installs nothing.
+  ///
+  /// @param purpose starts the hint, as in "to build it from its repository"
+  /// @param line the package's present entry in `lock`
+  /// @param url the repository and revision, as in `git+https://example.org/demo@v1.0`
+  Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url);
 
   /// Returns the commands that run pip, or its equivalent, in the project's environment.
   ///

@@ -1,10 +1,13 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `pdm.lock`, and supplies the PDM commands to suggest to the user.
@@ -34,6 +37,14 @@ final class PdmLockFileAdapter implements LockFileAdapter {
   @Override
   public String installCommand() {
     return "pdm sync";
+  }
+
+  @Override
+  public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
+    List<String> command = new ArrayList<>(List.of("pdm", "add", "--no-sync"));
+    command.addAll(CommandSuggestionInputs.projectOption("-p", lock));
+    command.add(line.project().orElseThrow() + " @ " + url);
+    return Hint.command(purpose + ", run", command);
   }
 
   @Override

@@ -2,7 +2,10 @@ package org.asaman.formats.applock;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.RequirementLine;
 
 /// Recognizes and reads `pylock.toml`, and supplies the pip or `uv pip` commands to suggest to the
 /// user.
@@ -32,6 +35,23 @@ final class PipLockFileAdapter implements LockFileAdapter {
   @Override
   public String installCommand() {
     return "pip install -r";
+  }
+
+  @Override
+  public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
+    Set<String> extras = line.target().extras();
+    String requirement =
+        line.project().orElseThrow()
+            + (extras.isEmpty() ? "" : "[" + String.join(",", extras) + "]")
+            + " @ "
+            + url;
+    if (recognizesName(lock) || PipCompileOutputReader.read(lock).isCompiled()) {
+      return Hint.snippet(
+          purpose + ", declare this dependency and regenerate " + lock, List.of(requirement));
+    }
+    return Hint.snippet(
+        purpose + ", replace " + line.origin() + " with",
+        List.of(requirement + line.target().marker().map(marker -> " ; " + marker).orElse("")));
   }
 
   @Override

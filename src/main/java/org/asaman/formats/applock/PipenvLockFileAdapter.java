@@ -1,10 +1,13 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
+import org.asaman.formats.requirements.RequirementLine;
 
 /// Recognizes and reads `Pipfile.lock`, and supplies the Pipenv commands to suggest to the user.
 final class PipenvLockFileAdapter implements LockFileAdapter {
@@ -33,6 +36,16 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
   @Override
   public String installCommand() {
     return "pipenv sync --dev";
+  }
+
+  @Override
+  public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
+    List<String> command = new ArrayList<>();
+    if (lock.getParent() != null) {
+      command.addAll(List.of("env", "PIPENV_PIPFILE=" + lock.resolveSibling("Pipfile")));
+    }
+    command.addAll(List.of("pipenv", "upgrade", line.project().orElseThrow() + " @ " + url));
+    return Hint.command(purpose + ", run", command);
   }
 
   @Override

@@ -1,9 +1,12 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `poetry.lock`, and supplies the Poetry commands to suggest to the user.
@@ -33,6 +36,14 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
   @Override
   public String installCommand() {
     return "poetry install";
+  }
+
+  @Override
+  public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
+    List<String> command = new ArrayList<>(List.of("poetry", "add", "--lock"));
+    command.addAll(CommandSuggestionInputs.projectOption("-P", lock));
+    command.add(line.project().orElseThrow() + " @ " + url);
+    return Hint.command(purpose + ", run", command);
   }
 
   @Override

@@ -2,11 +2,14 @@ package org.asaman.formats.applock;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `uv.lock`, and supplies the uv commands to suggest to the user.
@@ -36,6 +39,21 @@ final class UvLockFileAdapter implements LockFileAdapter {
   @Override
   public String installCommand() {
     return "uv sync";
+  }
+
+  @Override
+  public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
+    List<String> command = new ArrayList<>(List.of("uv", "add"));
+    InlineScriptMetadata.scriptPath(lock)
+        .filter(_ -> !lock.endsWith(lockName()))
+        .ifPresentOrElse(
+            script -> command.addAll(List.of("--script", script.toString())),
+            () -> {
+              command.add("--no-sync");
+              command.addAll(CommandSuggestionInputs.projectOption("--project", lock));
+            });
+    command.add(line.project().orElseThrow() + " @ " + url);
+    return Hint.command(purpose + ", run", command);
   }
 
   @Override
