@@ -5,11 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.plan.BuildLockStalenessReport;
-import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.sync.build.FetchStep;
-import org.asaman.sync.build.LockUpdater;
 import org.asaman.sync.install.InstallTarget;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.plan.PlanRestrictions;
@@ -45,21 +42,7 @@ public record SyncPreview(
     Optional<Path> verifiedFile,
     Optional<Path> environment) {
 
-  public static SyncPreview of(
-      SyncRequest options, WheelBuildService engine, ProgressListener progress)
-      throws InterruptedException {
-    ProgressListener listener = WheelBuildService.deduplicateMessages(progress);
-    SyncPlan plan = Sync.plan(options, engine, listener);
-    Optional<BuildLockDiff> upgrade = Optional.empty();
-    if (options.upgrade().isUpgrade()) {
-      BuildPlanner planner = engine.newPlanner(plan.project().files(), listener);
-      plan = new LockUpdater(engine, planner).preview(new FetchStep(plan, planner).run());
-      upgrade = Optional.of(plan.lockChanges());
-    }
-    return of(plan, upgrade, engine, listener);
-  }
-
-  private static SyncPreview of(
+  static SyncPreview of(
       SyncPlan plan,
       Optional<BuildLockDiff> upgrade,
       WheelBuildService engine,

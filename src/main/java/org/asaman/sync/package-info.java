@@ -1,4 +1,4 @@
 /// Runs `asaman sync` in six steps: read, plan, build, render, write and install.
 ///
-/// Start at [Sync], or at [SyncPreview] for `--dry-run`.
+/// Start at [Sync], or at [DryRun] for `--dry-run`.
 package org.asaman.sync;

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import org.asaman.engine.lock.file.LockfileCreatorCommand;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -80,11 +81,12 @@ final class SyncPlanTest {
                 .withPackages(project.storedChoice()));
     try (WheelBuildService service =
         new WheelBuildService(cacheDirectory, "asaman", Needed.uv(), System.getenv())) {
-      return SyncPreview.of(
+      ProgressListener listener = WheelBuildService.deduplicateMessages(events::add);
+      SyncRequest options =
           SyncRequest.of(
-              project, request, locked ? SyncRequest.Mode.LOCKED : SyncRequest.Mode.DEFAULT),
-          service,
-          events::add);
+              project, request, locked ? SyncRequest.Mode.LOCKED : SyncRequest.Mode.DEFAULT);
+      return SyncPreview.of(
+          Sync.plan(options, service, listener), Optional.empty(), service, listener);
     }
   }
 

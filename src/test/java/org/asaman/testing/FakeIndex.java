@@ -15,6 +15,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -59,6 +60,9 @@ public final class FakeIndex implements AutoCloseable {
 
     /// The headers arrive and then nothing more, until the index is closed.
     record Stall() implements Fault {}
+
+    /// The right answer comes late.
+    record Delay(Duration duration) implements Fault {}
   }
 
   /// A request as it arrived; header names are in lower case.
@@ -352,15 +356,18 @@ public final class FakeIndex implements AutoCloseable {
     } else if (fault.isPresent() && fault.get() instanceof Fault.Stall) {
       out.write(sent, 0, 1);
       out.flush();
-      stall();
+      sleep(Duration.ofMinutes(5));
+    } else if (fault.isPresent() && fault.get() instanceof Fault.Delay(Duration duration)) {
+      sleep(duration);
+      out.write(sent);
     } else {
       out.write(sent);
     }
   }
 
-  private static void stall() {
+  private static void sleep(Duration duration) {
     try {
-      Thread.sleep(java.time.Duration.ofMinutes(5));
+      Thread.sleep(duration);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

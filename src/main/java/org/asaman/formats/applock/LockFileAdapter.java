@@ -89,7 +89,7 @@ public interface LockFileAdapter {
   /// Returns the command, or the line to paste, that locks a package from a git repository. It
   /// installs nothing.
   ///
-  /// @param purpose starts the hint, as in "to build it from its repository"
+  /// @param purpose starts the hint, as in "to build it from git"
   /// @param line the package's present entry in `lock`
   /// @param url the repository and revision, as in `git+https://example.org/demo@v1.0`
   Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url);

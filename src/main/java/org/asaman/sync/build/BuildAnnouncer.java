@@ -1,55 +1,42 @@
 package org.asaman.sync.build;
 
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.BuildDurationCache;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
-import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.sync.build.BuildEffortEstimator.Downloads;
+import org.asaman.sync.build.BuildEffortEstimator.Effort;
+import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 
-/// Prints the opening line of a sync, such as `3 packages: 2 cached, 1 to build`, and names its
-/// long compilations before they start.
-final class BuildAnnouncer implements ProgressListener {
-  /// The projects that take long, some with their minutes of processor time.
-  private static final Map<ProjectName, Optional<Duration>> KNOWN_AS_LONG =
-      ClasspathResources.lines("sync/build/long-builds.txt")
-          .map(line -> line.split(" ", 2))
-          .collect(
-              Collectors.toMap(
-                  row -> ProjectName.of(row[0]),
-                  row ->
-                      Stream.of(row)
-                          .skip(1)
-                          .findFirst()
-                          .map(Long::parseLong)
-                          .map(Duration::ofMinutes)));
-
-  /// Parts of each build use one processor, so more than these save little time.
-  private static final int MOST_USED = 4;
+/// Prints the opening line of a sync, such as `3 packages: 2 cached, 1 to build`. It then names the
+/// packages without an sdist and the long compilations of all targets, before any compiler starts.
+///
+/// It reads the sdists in the background, so downloads and pure builds do not wait.
+final class BuildAnnouncer implements ProgressListener, AutoCloseable {
+  private static final String INSTRUCTION = "press Ctrl-C and run";
 
   /// What a sync has to do for a package. If its targets differ, the later constant counts.
   private enum Work {
@@ -71,35 +58,46 @@ final class BuildAnnouncer implements ProgressListener {
   private final SyncPlan plan;
   private final PublishedWheelFinder publishedWheels;
   private final DiskCacheStore store;
+  private final SyncLog log;
   private final ProgressListener listener;
-  private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();
+  private final BuildNoteFormatter formatter;
+  private final ExecutorService background = Executors.newSingleThreadExecutor();
+  private final CountDownLatch notesPrinted = new CountDownLatch(1);
+  private final Set<ProjectName> named = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean hasAnnouncedBuilds = new AtomicBoolean();
   private volatile BuildForecast forecast;
+  private volatile Optional<BuildEffortEstimator> estimator = Optional.empty();
 
+  /// @param command the command line, for hints that add an option to it
   BuildAnnouncer(
       SyncPlan plan,
       PublishedWheelFinder publishedWheels,
       DiskCacheStore store,
-      ProgressListener listener) {
+      SyncLog log,
+      List<String> command) {
     this.plan = plan;
     this.publishedWheels = publishedWheels;
     this.store = store;
-    this.listener = listener;
+    this.log = log;
+    this.listener = log.console();
+    this.formatter =
+        new BuildNoteFormatter(plan, publishedWheels, store, new SyncCommandLine(command));
     this.forecast = new BuildForecast(plan, store);
   }
 
-  /// Prints the opening line unless nothing is left to do, and names the slow builds.
+  /// Prints the opening line unless nothing is left to do, and starts to look for long builds.
   void announce() throws InterruptedException {
     // This loads, concurrently, the index pages that the builds need.
-    List<PlannedWheel> compiled =
+    long compiledCount =
         ParallelTasks.mapIo(
                 plan.wheels(PlannedWheel.Action.BUILD),
                 planned -> Optional.of(planned).filter(publishedWheels::compiles))
             .stream()
             .flatMap(Optional::stream)
             .filter(planned -> predictWork(planned) == Work.BUILD)
-            .sorted(Comparator.comparing(PlannedWheel::subject))
-            .toList();
+            .map(PlannedWheel::subject)
+            .distinct()
+            .count();
     Map<String, Work> workByPackage =
         plan.wheels().stream()
             .collect(
@@ -108,15 +106,35 @@ final class BuildAnnouncer implements ProgressListener {
                     this::predictWork,
                     BinaryOperator.maxBy(Comparator.<Work>naturalOrder())));
     if (!plan.hasAllWheels() || workByPackage.containsValue(Work.RELOCK)) {
-      long compiledCount = compiled.stream().map(PlannedWheel::subject).distinct().count();
       listener.onEvent(new ProgressEvent.Overview(formatCounts(workByPackage, compiledCount)));
     }
     hasAnnouncedBuilds.set(workByPackage.containsValue(Work.BUILD));
-    announceLong(
-        compiled.stream()
-            .flatMap(planned -> planned.line().project().stream())
-            .filter(KNOWN_AS_LONG::containsKey)
-            .toList());
+    List<PlannedWheel> withoutSdist = wheelsWith(Work.NO_SDIST);
+    BuildEffortEstimator efforts =
+        new BuildEffortEstimator(
+            plan, wheelsWith(Work.BUILD), publishedWheels, store, Downloads.REUSED_BY_BUILDS);
+    estimator = Optional.of(efforts);
+    Runnable task =
+        () -> {
+          try {
+            printNotes(withoutSdist, efforts.find(Effort.LONG));
+          } catch (InterruptedException | CancellationException _) {
+            Thread.currentThread().interrupt();
+          } finally {
+            notesPrinted.countDown();
+          }
+        };
+    if (efforts.needsSdists()) {
+      background.execute(task);
+    } else {
+      task.run();
+    }
+  }
+
+  private List<PlannedWheel> wheelsWith(Work work) {
+    return plan.wheels(PlannedWheel.Action.BUILD).stream()
+        .filter(planned -> predictWork(planned) == work)
+        .toList();
   }
 
   private Work predictWork(PlannedWheel planned) {
@@ -158,11 +176,11 @@ final class BuildAnnouncer implements ProgressListener {
     forecast = new BuildForecast(newPlan, store);
   }
 
-  /// Records finished wheels, and announces the builds that [#announce] did not predict.
+  /// Records finished wheels, and delays a build that may compile until the notes are printed.
   @Override
   public void onEvent(ProgressEvent event) {
-    if (event instanceof ProgressEvent.LongBuild(Release release)) {
-      announceLong(List.of(release.name()));
+    if (event instanceof ProgressEvent.BuildStarting build) {
+      estimator.ifPresent(efforts -> beforeBuild(efforts, build));
     } else if (event instanceof ProgressEvent.WheelCached(WheelName name, Digest digest)) {
       forecast.markCached(name, digest);
     } else if (event instanceof ProgressEvent.Phase(_, String phase)
@@ -172,50 +190,40 @@ final class BuildAnnouncer implements ProgressListener {
     }
   }
 
-  private void announceLong(List<ProjectName> all) {
-    List<ProjectName> names = all.stream().filter(announced::add).toList();
-    if (names.isEmpty()) {
+  /// Also names a long build whose source could not be read in advance, such as one from git.
+  private void beforeBuild(BuildEffortEstimator efforts, ProgressEvent.BuildStarting build) {
+    ProjectName name = build.release().name();
+    if (efforts.estimate(name) == Effort.NONE) {
       return;
     }
-    // Do not suggest --only-binary under --locked, as it would have to change the settings.
-    List<String> option =
-        OnlyBinaryOptionValue.formatOptions(
-            names.stream()
-                .map(OnlyBinaryOptionValue::of)
-                .filter(name -> !plan.request().locked() && publishedWheels.fits(name))
-                .toList());
-    Message message =
-        Message.of(
-            "compiling "
-                + names.stream().map(ProjectName::value).collect(Collectors.joining(", "))
-                + " may take "
-                + expectedTime(names));
-    listener.note(
-        option.isEmpty()
-            ? message
-            : message.withHints(
-                Hint.snippet(
-                    "to use published wheels instead, press Ctrl-C and rerun with", option)));
+    try {
+      notesPrinted.await();
+    } catch (InterruptedException _) {
+      throw ParallelTasks.cancelled("interrupted while looking for long builds");
+    }
+    if (efforts.isLong(build)) {
+      printNotes(List.of(), List.of(name));
+    }
   }
 
-  /// Goes by the last builds here, or else by the known processor time.
-  private String expectedTime(List<ProjectName> names) {
-    int processors = Runtime.getRuntime().availableProcessors();
-    List<Duration> times =
-        names.stream()
-            .flatMap(name ->
-                new BuildDurationCache(store)
-                        .find(name)
-                        .or(() ->
-                            KNOWN_AS_LONG
-                                .getOrDefault(name, Optional.empty())
-                                .map(time -> time.dividedBy(Math.min(processors, MOST_USED))))
-                        .stream())
-            .toList();
-    long minutes = Math.ceilDiv(times.stream().mapToLong(Duration::toSeconds).sum(), 60);
-    return times.isEmpty()
-        ? "minutes"
-        : (times.size() < names.size() ? "more than " : "about ")
-            + ProblemFormatter.pluralize(minutes, "minute");
+  /// The command covers the packages of earlier notes too, so that the last one is enough.
+  private void printNotes(List<PlannedWheel> withoutSdist, List<ProjectName> longBuilds) {
+    List<ProjectName> newLongBuilds = longBuilds.stream().filter(log::markAnnounced).toList();
+    if (withoutSdist.isEmpty() && newLongBuilds.isEmpty()) {
+      return;
+    }
+    named.addAll(BuildNoteFormatter.names(withoutSdist));
+    named.addAll(newLongBuilds);
+    formatter
+        .notes(withoutSdist, List.of(), newLongBuilds, formatter.command(named, INSTRUCTION))
+        .forEach(listener::note);
+  }
+
+  /// Stops reading sdists in the background.
+  @Override
+  public void close() {
+    List<Runnable> _ = background.shutdownNow();
+    background.close();
+    notesPrinted.countDown();
   }
 }

@@ -29,6 +29,13 @@ record BuildForecast(SyncPlan plan, DiskCacheStore store) {
         && store.findDigest(markerKey(planned)).filter(store::has).isPresent();
   }
 
+  /// Returns true if a wheel is missing, and neither the cache nor a new lock will supply it.
+  boolean needsBuild(PlannedWheel planned) {
+    return planned.action() == PlannedWheel.Action.BUILD
+        && !mayKeepAfterRelock(planned)
+        && !isCached(planned);
+  }
+
   /// Returns true if this sync may lock other build dependencies or compilers for the package.
   boolean mayChangeBuildTools(PlannedWheel planned) {
     return plan.project().needsNewLock()

@@ -28,6 +28,7 @@ record FailureSummary(
     SyncRequest request,
     List<String> commandLine,
     PublishedWheelFinder publishedWheels,
+    RepositoryHintFinder repositories,
     Map<ProjectName, PythonBuildTarget> failedOn) {
   private static final int MAX_NAMED_PACKAGES = 4;
   private static final String FIX = "--fix";
@@ -82,6 +83,11 @@ record FailureSummary(
     if (hints.isEmpty() && !details.isEmpty()) {
       hints.add(Hint.of("lock another version of the package, or use another Python version"));
     }
+    affected.forEach(failure ->
+        failure
+            .project()
+            .flatMap(name -> repositories.forFailure(name, failure.problem()))
+            .ifPresent(hints::add));
     return error.withoutHints().withHints(hints).withDetails(List.copyOf(details));
   }
 
@@ -106,23 +112,22 @@ record FailureSummary(
           : Optional.empty();
     }
     List<String> purposes = new ArrayList<>();
-    List<String> options = new ArrayList<>();
     if (hasFix) {
       purposes.add("let asaman fix the build settings");
-      options.add(FIX);
     }
     if (!onlyBinary.isEmpty()) {
       purposes.add(
           "use the published wheel"
               + (onlyBinary.size() == 1 ? "" : "s")
               + (hasFix ? "" : " instead"));
-      OnlyBinaryOptionValue.formatOptions(onlyBinary)
-          .forEach(option -> options.addAll(List.of(option.split(" ", 2))));
     }
-    List<String> command = new ArrayList<>(commandLine);
-    command.removeAll(List.of("--locked", FIX));
-    command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), options);
-    return Optional.of(Hint.command("to " + String.join(" and ", purposes) + ", run", command));
+    SyncCommandLine command =
+        new SyncCommandLine(commandLine)
+            .without("--locked", FIX)
+            .with(hasFix ? List.of(FIX) : List.of())
+            .withOnlyBinary(onlyBinary);
+    return Optional.of(
+        Hint.command("to " + String.join(" and ", purposes) + ", run", command.arguments()));
   }
 
   private boolean isFixable(PackageBuildOutcome.Failed failure) {

@@ -12,15 +12,10 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
-import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.source.fetch.SdistFetchRequest;
-import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -29,7 +24,6 @@ import org.asaman.engine.toolchain.hermetic.CondaDependencyResolver;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -96,7 +90,7 @@ final class Prefetch implements AutoCloseable {
     private final List<PlannedWheel> wheels;
     private final DiskCacheStore store;
     private final PackageIndexClients indexes;
-    private final SourceFetcher sources;
+    private final SdistPrefetcher sources;
     private final CondaToolchainProvider channel;
     private final Supplier<PinnedToolchain> shared;
 
@@ -110,12 +104,7 @@ final class Prefetch implements AutoCloseable {
               .toList();
       store = planner.resources().store();
       indexes = planner.hermeticIndexClients(request, List.of(target.input()), target.markers());
-      sources =
-          new SourceFetcher(
-              store,
-              indexes.sdistIndex(),
-              _ -> PrereleaseMode.IF_NEEDED,
-              Version.parse(target.python().version()));
+      sources = new SdistPrefetcher(store, indexes.sdistIndex());
       channel = planner.condaProvider(request);
       Supplier<PinnedToolchain> solver =
           plan.project().needsNewLock()
@@ -158,12 +147,12 @@ final class Prefetch implements AutoCloseable {
                   submit(fromChannel, () -> layOutRoot(entry.pins()));
                   submit(fromIndex, () -> fetchLocked(wheel, entry));
                 },
-                () -> submit(fromIndex, () -> fetchNew(wheel.line())));
+                () -> submit(fromIndex, () -> fetchNew(wheel)));
       }
     }
 
     private void fetchLocked(PlannedWheel wheel, LockedPackage entry) {
-      SourcePackage _ = sources.fetch(wheel.toBuild(false).sdistRequest());
+      SourcePackage _ = sources.fetch(wheel);
       PackageIndexClient index = indexes.toolIndex();
       for (Release tool : entry.buildRequirements()) {
         // Only the Python itself can choose among several wheels.
@@ -179,24 +168,11 @@ final class Prefetch implements AutoCloseable {
       }
     }
 
-    private void fetchNew(RequirementLine line) {
-      ProjectName name = line.project().orElseThrow();
-      if (line.hashes().isEmpty()) {
-        DistributionFile file =
-            new SdistFinder(indexes.sdistIndex())
-                .findPinned(name, pin(line).orElseThrow(), List.of())
-                .getFirst()
-                .file();
-        if (file.sha256().isEmpty() && PackageIndexOptions.localPath(file.url()).isEmpty()) {
-          return; // The cache finds a download only by its hash, so the build would repeat it.
-        }
+    private void fetchNew(PlannedWheel wheel) {
+      if (!sources.isReusedByBuild(wheel)) {
+        return;
       }
-      PackageManagerBuildConfig installer = target.input().installer();
-      SourcePackage source =
-          sources
-              .fetch(
-                  new SdistFetchRequest.FromRequirement(line, installer.config(), Optional.empty()))
-              .with(installer.forPackage(name));
+      SourcePackage source = sources.fetch(wheel);
       submit(fromChannel, () -> layOutRoot(choosePins(source)));
       source.buildRequirements().stream()
           .map(Requirement::parse)

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.plan.BuildPlanner;
@@ -47,6 +48,16 @@ final class PublishedWheelFinder {
   /// Returns the client that has the index pages which this finder has read.
   PackageIndexClient index() {
     return finder.get().index();
+  }
+
+  /// Lists all files of a project; empty if the index does not answer, now or earlier.
+  List<DistributionFile> listFiles(ProjectName name) {
+    try {
+      return indexFailed ? List.of() : index().listFiles(name);
+    } catch (AsamanException | MachineSetupException _) {
+      indexFailed = true;
+      return List.of();
+    }
   }
 
   private List<PlannedWheel> wheelsOf(OnlyBinaryOptionValue name) {

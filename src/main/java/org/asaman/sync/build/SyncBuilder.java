@@ -34,12 +34,15 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
     SyncRequest request = plan.request();
     BuildPlanner planner = engine.newPlanner(plan.project().files(), log);
     PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
-    BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log.console());
+    BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log, command);
     log.setObserver(announcer);
     published.requireForNewNames();
-    BuildResults results =
-        new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.of(announcer)))
-            .run(BuildResults.start(plan));
+    BuildResults results;
+    try (announcer) {
+      results =
+          new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.of(announcer)))
+              .run(BuildResults.start(plan));
+    }
     if (request.fixesBuilds()) {
       results =
           new FailedBuildFixer(
@@ -75,7 +78,9 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
             .flatMap(List::stream)
             .toList();
     if (!failures.isEmpty()) {
-      throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
+      RepositoryHintFinder repositories = new RepositoryHintFinder(plan, published, engine.store());
+      throw new FailureSummary(request, command, published, repositories, results.failedOn())
+          .of(failures);
     }
 
     BuildPythonDependencyCheck.run(results.plan(), log);

@@ -8,6 +8,7 @@ import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
 /// Shows the messages of a sync, and caches them so that an identical next run can exit early.
@@ -18,6 +19,7 @@ public final class SyncLog implements ProgressListener {
   private final boolean quiet;
   private final ProgressListener withoutRepeats = WheelBuildService.deduplicateMessages(this::show);
   private final Set<String> built = ConcurrentHashMap.newKeySet();
+  private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();
   private volatile ProgressListener observer = _ -> {};
   private volatile boolean worked;
   private volatile boolean warned;
@@ -58,6 +60,11 @@ public final class SyncLog implements ProgressListener {
   /// Passes every event to one more listener.
   public void setObserver(ProgressListener listener) {
     observer = listener;
+  }
+
+  /// Returns true only at the first call for a package, so that a repeated build is announced once.
+  public boolean markAnnounced(ProjectName name) {
+    return announced.add(name);
   }
 
   /// Whether this sync built the package, including in an earlier attempt of `--fix`.

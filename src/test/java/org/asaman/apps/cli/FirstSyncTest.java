@@ -150,7 +150,7 @@ final class FirstSyncTest {
             "the build needs django",
             "error: 4 packages failed: broken 1.0, closed 1.0, lonely 1.0, needy 1.0\nhint: ")
         .containsOnlyOnce("AssertionError: no good")
-        .doesNotContain("--only-binary closed", "extra-build-requires")
+        .doesNotContain("pass `--only-binary closed`", "extra-build-requires")
         .endsWith(" --fix --only-binary broken,closed\n");
     assertThat(readProjectFile("asaman.toml")).contains("only-binary = [\"django\"]");
     assertThat(tempDir.resolve("app/wheels")).isDirectoryNotContaining("glob:**/good-*");
@@ -175,8 +175,8 @@ final class FirstSyncTest {
     writeRequirements(formatPinnedRequirement("closed", fixture.publishWheel("closed", "1.0")));
     assertThat(assertExitCode(1, sync(), "error: cannot build closed 1.0\n  cause: "))
         .containsOnlyOnce("closed 1.0")
-        .containsOnlyOnce("hint:")
-        .contains("hint: to use the published wheel instead, run:\n  asaman sync ")
+        .containsOnlyOnce("error:")
+        .containsOnlyOnce("hint: to use the published wheel instead, run:\n  asaman sync ")
         .endsWith(" --only-binary closed\n")
         .contains("1 package: 1 without a source distribution\n")
         .doesNotContain("building", "failed");
@@ -464,7 +464,7 @@ final class FirstSyncTest {
     assertThat(sync().err())
         .startsWith("1 package: 1 to build (1 with compiled code)\n")
         .contains("note: compiling orjson may take minutes")
-        .contains("\n  --only-binary orjson\n");
+        .contains(" --only-binary orjson\n");
   }
 
   @Test

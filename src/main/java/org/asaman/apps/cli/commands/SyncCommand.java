@@ -26,8 +26,8 @@ import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SecretRedactor;
+import org.asaman.sync.DryRun;
 import org.asaman.sync.Sync;
-import org.asaman.sync.SyncPreview;
 import org.asaman.sync.SyncReport;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectLayout;
@@ -170,15 +170,19 @@ public final class SyncCommand extends AbstractCliCommand {
         "`--no-install` cannot be combined with `--no-dev`, `--no-install-project` or `--package`",
         Hint.of("remove those options, as they select what is installed, not what is built"));
     if (dryRun) {
-      SyncChangeFormatter.formatDryRun(
-              this.<SyncPreview>runWithBuildService(
-                  commonOptions,
-                  (service, progress) ->
-                      SyncPreview.of(
-                          createSyncRequest(projectLayout.get()),
-                          service,
-                          event -> showProgressEvent(event, progress))))
-          .forEach(console::printLine);
+      DryRun result =
+          runWithBuildService(
+              commonOptions,
+              (service, progress) ->
+                  DryRun.of(
+                      createSyncRequest(projectLayout.get()),
+                      redactCommandLine(),
+                      service,
+                      event -> showProgressEvent(event, progress)));
+      SyncChangeFormatter.formatDryRun(result.preview()).forEach(console::printLine);
+      if (!commonOptions.quiet) {
+        result.notes().forEach(console::note);
+      }
       return ExitCode.OK;
     }
     List<SyncChange> changes = new ArrayList<>();

@@ -115,7 +115,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
           ProgressEvent.Waiting _,
           ProgressEvent.Note _,
           ProgressEvent.Overview _,
-          ProgressEvent.LongBuild _,
+          ProgressEvent.BuildStarting _,
           ProgressEvent.Warning _,
           ProgressEvent.VerboseMessage _,
           ProgressEvent.UncacheableRun _,

@@ -21,6 +21,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.hermetic.LongBuildDetector;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -369,8 +370,11 @@ public record BuildFrontend(
       action = actionFactory.withToolchain(runner.systemToolchain(), pureAction);
       cachedResult = runner.cache().get(action);
     }
-    if (cachedResult.isEmpty() && !request.isQueryOnly() && source.isLikelySlowToBuild()) {
-      listener.onEvent(new ProgressEvent.LongBuild(source.release()));
+    if (cachedResult.isEmpty() && !request.isQueryOnly()) {
+      LongBuildDetector detector = new LongBuildDetector(source, store);
+      listener.onEvent(
+          new ProgressEvent.BuildStarting(
+              source.release(), detector::declaresExtensions, detector::isLong));
     }
     BuildActionResult result =
         cachedResult.isPresent()

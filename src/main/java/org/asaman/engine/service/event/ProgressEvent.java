@@ -2,6 +2,7 @@ package org.asaman.engine.service.event;
 
 import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -23,9 +24,12 @@ public sealed interface ProgressEvent {
   /// A status line about the whole run, which stays on the screen.
   record Overview(String text) implements ProgressEvent {}
 
-  /// Announces a build that will probably take several minutes. The estimate is based on the
-  /// package's source files.
-  record LongBuild(Release release) implements ProgressEvent {}
+  /// A backend is about to build a wheel. It starts only when the listener returns.
+  ///
+  /// @param declaresExtensions reads the source, and returns true if its scripts compile something
+  /// @param isLong reads the source, and returns true if compiling it would probably take minutes
+  record BuildStarting(Release release, BooleanSupplier declaresExtensions, BooleanSupplier isLong)
+      implements ProgressEvent {}
 
   /// Reports that a package has entered a new phase, such as `fetch`, `resolve` or `build`.
   record Phase(String subject, String phase) implements ProgressEvent {}

@@ -184,17 +184,6 @@ public record SourcePackage(
         .toList();
   }
 
-  /// Returns true if compiling will probably take minutes, because the package uses Rust or is a
-  /// large sdist with native code.
-  ///
-  /// Rust and native code are detected from the conda packages pinned for the build. Without such
-  /// pins, this method returns false.
-  public boolean isLikelySlowToBuild() {
-    return pins.packages().stream()
-        .anyMatch(condaPackage ->
-            condaPackage.name().equals("rust") || sdist.digest().size() > LARGE_SDIST_BYTES);
-  }
-
   /// Returns true if the build will probably run one compiler process per CPU.
   public boolean compilesInParallel() {
     return sdist.digest().size() > LARGE_SDIST_BYTES

@@ -84,7 +84,7 @@ public final class SdistReader implements ArchiveMemberSink {
   }
 
   /// Passes each member of a cached archive to `sink`.
-  static void visitMembers(
+  public static void visitMembers(
       ArchiveMemberSink sink,
       String fileName,
       String displayName,

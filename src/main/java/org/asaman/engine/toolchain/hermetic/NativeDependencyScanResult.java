@@ -74,7 +74,7 @@ record NativeDependencyScanResult(
     source.readTextFiles(
         new SourceTextFileReader(
             path ->
-                !IGNORED_FOLDER_PATTERN.matcher(path).find()
+                !isInIgnoredFolder(path)
                     && paths.add(path)
                     && !OPTIONAL_FOLDER_PATTERN.matcher(path).find()
                     && (SCANNED_SOURCE_PATTERN.matcher(path).matches()
@@ -128,6 +128,10 @@ record NativeDependencyScanResult(
                     !sourceFileNames.contains(fileName(header))
                         || paths.stream().noneMatch(path -> ("/" + path).contains("/" + header)))),
         List.copyOf(scriptRequirements));
+  }
+
+  static boolean isInIgnoredFolder(String path) {
+    return IGNORED_FOLDER_PATTERN.matcher(path).find();
   }
 
   private static <T> void addBounded(NavigableSet<T> set, T element, int maxSize) {

@@ -191,7 +191,7 @@ public final class NativeDependencyScanner {
     return readProjectFile("setup.py");
   }
 
-  private String readProjectFile(String name) {
+  String readProjectFile(String name) {
     return readText(source.resolveProjectPath(name));
   }
 

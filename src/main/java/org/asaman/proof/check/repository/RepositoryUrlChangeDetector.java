@@ -1,8 +1,5 @@
 package org.asaman.proof.check.repository;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -15,7 +12,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexProjectPage;
@@ -24,14 +20,12 @@ import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
@@ -42,7 +36,6 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
   private static final Duration TRUSTED_RELEASE_AGE = Duration.ofDays(30);
   private static final int UNDATED_LOOKBACK_RELEASES = 5;
   private static final int MAX_SEARCHED_RELEASES = 10;
-  private static final int MAX_METADATA_BYTES = 8 << 20;
 
   /// Checks that earlier releases declare the same Git repository as `release`, and returns a
   /// problem if they do not.
@@ -217,60 +210,8 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
         .toList();
   }
 
-  /// Returns a distribution's `Project-URL`, `Home-page` and `Download-URL` metadata fields. The
-  /// result is cached.
   private PackageMetadataHeaders loadUrlFields(ProjectName project, DistributionFile file) {
-    Optional<Digest> cacheKey =
-        file.sha256().map(hash -> Digest.ofUtf8("links of a release 3 " + hash));
-    return PackageMetadataHeaders.parse(
-        cacheKey
-            .flatMap(cloneCache.store()::findValue)
-            .orElseGet(() -> {
-              byte[] content = fetchMetadata(project, file);
-              PackageMetadataHeaders headers = PackageMetadataHeaders.parse(content);
-              // If the fields name no repository, treat a repository link in the description as the
-              // home page.
-              String homePageFromDescription =
-                  DeclaredSourceRepository.findInDescription(
-                          new String(content, UTF_8), project, cloneCache.allowedHosts())
-                      .filter(_ ->
-                          DeclaredSourceRepository.findDeclaredRepositories(
-                                      Optional.empty(),
-                                      DeclaredSourceRepository.listProjectUrls(headers),
-                                      cloneCache.allowedHosts())
-                                  .isEmpty()
-                              && DeclaredSourceRepository.findSourceUrl(headers).isEmpty())
-                      .map(url -> "Home-page: " + url + "\n")
-                      .orElse("");
-              byte[] fields =
-                  Stream.of("Project-URL", "Home-page", "Download-URL")
-                      .flatMap(field ->
-                          headers.values(field).stream()
-                              .filter(value -> !value.contains("\n"))
-                              .map(value -> field + ": " + value + "\n"))
-                      .collect(Collectors.joining("", "", homePageFromDescription))
-                      .getBytes(UTF_8);
-              cacheKey.ifPresent(digest -> cloneCache.store().putValue(digest, fields));
-              return fields;
-            }));
-  }
-
-  private byte[] fetchMetadata(ProjectName project, DistributionFile file) {
-    return file.metadataHash()
-        .flatMap(hash ->
-            index
-                .fetchBytes(URI.create(file.url() + ".metadata"), MAX_METADATA_BYTES)
-                .filter(content -> Digest.of(content).hash().equals(hash.hex())))
-        .orElseGet(() -> {
-          try (SdistOrWheelWithGitBlobIds files =
-              SdistOrWheelWithGitBlobIds.read(
-                  file.filename(),
-                  cloneCache
-                      .store()
-                      .verifiedPath(index.downloadPinned(project, file, cloneCache.store())),
-                  cloneCache.store())) {
-            return files.readMetadataBytes();
-          }
-        });
+    return new ReleaseRepositoryFinder(index, cloneCache.store(), cloneCache.allowedHosts())
+        .loadUrlFields(project, file);
   }
 }

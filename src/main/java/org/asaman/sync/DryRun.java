@@ -1,0 +1,43 @@
+package org.asaman.sync;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.lock.file.BuildLockDiff;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.formats.problem.Message;
+import org.asaman.sync.build.DryRunNotes;
+import org.asaman.sync.build.FetchStep;
+import org.asaman.sync.build.LockUpdater;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncRequest;
+
+/// The result of `asaman sync --dry-run`, which writes nothing into the project.
+///
+/// @param notes name the packages without an sdist, and the long compilations
+public record DryRun(SyncPreview preview, List<Message> notes) {
+  /// @param command the command line, for hints that add an option to it
+  public static DryRun of(
+      SyncRequest options,
+      List<String> command,
+      WheelBuildService engine,
+      ProgressListener progress)
+      throws InterruptedException {
+    ProgressListener listener = WheelBuildService.deduplicateMessages(progress);
+    SyncPlan plan = Sync.plan(options, engine, listener);
+    BuildPlanner planner = engine.newPlanner(plan.project().files(), listener);
+    Optional<BuildLockDiff> upgrade = Optional.empty();
+    if (options.upgrade().isUpgrade()) {
+      plan = new LockUpdater(engine, planner).preview(new FetchStep(plan, planner).run());
+      upgrade = Optional.of(plan.lockChanges());
+    }
+    SyncPreview preview = SyncPreview.of(plan, upgrade, engine, listener);
+    List<PlannedWheel> builds =
+        plan.wheels(PlannedWheel.Action.BUILD).stream()
+            .filter(planned -> preview.build().contains(planned.subject()))
+            .toList();
+    return new DryRun(preview, new DryRunNotes(plan, planner, command).of(builds));
+  }
+}

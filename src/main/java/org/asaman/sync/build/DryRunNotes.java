@@ -1,0 +1,73 @@
+package org.asaman.sync.build;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.sync.build.BuildEffortEstimator.Downloads;
+import org.asaman.sync.build.BuildEffortEstimator.Effort;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+
+/// What [BuildAnnouncer] would say before the builds, for `--dry-run`. It may download sdists into
+/// the cache, but runs no code of a package.
+///
+/// @param command the command line, for hints that add an option to it
+public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> command) {
+  private static final int MAX_NAMED_PACKAGES = 4;
+
+  /// @param builds the wheels that no wheelhouse is expected to supply
+  public List<Message> of(List<PlannedWheel> builds) throws InterruptedException {
+    DiskCacheStore store = planner.resources().store();
+    PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
+    BuildForecast forecast = new BuildForecast(plan, store);
+    List<PlannedWheel> uncached = builds.stream().filter(forecast::needsBuild).toList();
+    List<PlannedWheel> withoutSdist =
+        ParallelTasks.mapIo(
+                uncached, planned -> Optional.of(planned).filter(published::allowsOnlyWheels))
+            .stream()
+            .flatMap(Optional::stream)
+            .toList();
+    BuildEffortEstimator estimator =
+        new BuildEffortEstimator(
+            plan,
+            uncached.stream().filter(planned -> !withoutSdist.contains(planned)).toList(),
+            published,
+            store,
+            Downloads.ANY);
+    List<Message> notes = new ArrayList<>();
+    List<ProjectName> unknown = estimator.find(Effort.UNKNOWN);
+    if (!unknown.isEmpty()) {
+      notes.add(
+          Message.of(
+                  "cannot tell how long these builds take: "
+                      + ProblemFormatter.abbreviateList(
+                          unknown.stream().map(ProjectName::value).toList(), MAX_NAMED_PACKAGES))
+              .withCause("their source is in git, or could not be downloaded or read"));
+    }
+    List<ProjectName> longBuilds = estimator.find(Effort.LONG);
+    List<ProjectName> names =
+        Stream.concat(BuildNoteFormatter.names(withoutSdist).stream(), longBuilds.stream())
+            .toList();
+    BuildNoteFormatter formatter =
+        new BuildNoteFormatter(plan, published, store, new SyncCommandLine(command));
+    RepositoryHintFinder repositories = new RepositoryHintFinder(plan, published, store);
+    List<Hint> repositoryHints =
+        withoutSdist.stream()
+            .map(PlannedWheel::line)
+            .distinct()
+            .flatMap(line -> repositories.forMissingSdist(line).stream())
+            .toList();
+    notes.addAll(
+        formatter.notes(
+            withoutSdist, repositoryHints, longBuilds, formatter.command(names, "run")));
+    return notes;
+  }
+}

@@ -1,0 +1,29 @@
+package org.asaman.sync.build;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
+
+/// The command that the user typed, from which hints make the next one to run.
+record SyncCommandLine(List<String> arguments) {
+  SyncCommandLine without(String... flags) {
+    return new SyncCommandLine(
+        arguments.stream()
+            .filter(argument -> !List.of(flags).contains(argument.split("=", 2)[0]))
+            .toList());
+  }
+
+  SyncCommandLine with(List<String> options) {
+    List<String> command = new ArrayList<>(arguments);
+    command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), options);
+    return new SyncCommandLine(command);
+  }
+
+  SyncCommandLine withOnlyBinary(List<OnlyBinaryOptionValue> entries) {
+    return with(
+        OnlyBinaryOptionValue.formatOptions(entries).stream()
+            .flatMap(option -> Stream.of(option.split(" ", 2)))
+            .toList());
+  }
+}

@@ -1,0 +1,334 @@
+package org.asaman.apps.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.apps.cli.SyncedProjectFixture.formatPinnedRequirement;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.asaman.testing.Commands;
+import org.asaman.testing.FakeIndex;
+import org.asaman.testing.SdistBuilder;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests what `asaman sync` says about long compilations and about releases without a usable sdist.
+final class SyncAnnouncementTest {
+  private static final String PLATFORM =
+      "manylinux2014_" + System.getProperty("os.arch").replace("amd64", "x86_64");
+  private static final String MUCH_C = "int x;\n".repeat(30_000);
+
+  @TempDir Path tempDir;
+  private LockAndBuildCommandFixture fixture;
+
+  @BeforeEach
+  void createProject() {
+    fixture = new LockAndBuildCommandFixture(tempDir);
+    fixture.writeFile("app/asaman.toml", "[sync.\"requirements.txt\"]\nhermetic = false\n");
+  }
+
+  @AfterEach
+  void tearDown() {
+    fixture.close();
+  }
+
+  private void writeRequirements(String... lines) {
+    fixture.writeFile("app/requirements.txt", String.join("", lines));
+  }
+
+  private static SdistBuilder sdist(String name) {
+    return new SdistBuilder(name, "1.0");
+  }
+
+  /// Publishes an sdist and a wheel for `platform`, and returns their requirement line.
+  private String publish(String name, SdistBuilder sdist, String platform) {
+    return formatPinnedRequirement(
+        name,
+        fixture.publishSdist(sdist, name, "1.0"),
+        fixture.publishWheel(
+            name + "-1.0-py3-none-" + platform + ".whl",
+            name,
+            "1.0",
+            LockAndBuildCommandFixture.SDIST_UPLOAD_TIME));
+  }
+
+  private String publishSdistOnly(String name, SdistBuilder sdist) {
+    return formatPinnedRequirement(name, fixture.publishSdist(sdist, name, "1.0"));
+  }
+
+  private String publishWheelOnly(String name) {
+    return formatPinnedRequirement(name, fixture.publishWheel(name, "1.0"));
+  }
+
+  /// Publishes a wheel whose metadata has `fields`, which the index serves beside it.
+  private Path publishWheelWithMetadata(String name, String fields) {
+    Path wheel = fixture.publishWheel(name, "1.0");
+    String metadata = "Metadata-Version: 2.1\nName: " + name + "\nVersion: 1.0\n" + fields;
+    String hash = FakeIndex.sha256(metadata.getBytes(UTF_8));
+    fixture
+        .index
+        .remove(name)
+        .add(
+            name,
+            wheel.getFileName().toString(),
+            LockAndBuildCommandFixture.readBytes(wheel),
+            Map.of("core-metadata", Map.of("sha256", hash)))
+        .page("/files/" + wheel.getFileName() + ".metadata", "text/plain", metadata);
+    return wheel;
+  }
+
+  private Commands.Result sync(String... options) {
+    return fixture.run(
+        Stream.concat(
+                Stream.of("sync", tempDir.resolve("app").toString(), "--no-install"),
+                Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private long downloadsOf(String name) {
+    return fixture.index.requestsFor("/files/" + name + "-1.0.tar.gz");
+  }
+
+  @Test
+  void namesAllPackagesOnceBeforeAnyCompiles() {
+    writeRequirements(
+        publish("bundler", sdist("bundler").file("vendor/lib/configure", ""), PLATFORM),
+        publish("large", sdist("large").file("src/large.c", MUCH_C), PLATFORM),
+        publish("small", sdist("small").file("small.c", "int x;\n"), PLATFORM),
+        publishWheelOnly("closed"));
+
+    String output = assertExitCode(1, sync("-v", "--fix"));
+
+    assertThat(output)
+        .containsOnlyOnce("note: closed==1.0 has no source distribution\n")
+        .containsOnlyOnce("compiling ")
+        .containsOnlyOnce("press Ctrl-C and run:\n")
+        .contains("note: compiling bundler, large may take minutes\n");
+    for (String name : List.of("bundler", "large", "small")) {
+      assertThat(output)
+          .containsSubsequence(
+              "--no-install -v --fix",
+              " --only-binary bundler,closed,large\n",
+              "build  " + name + " 1.0");
+      assertThat(downloadsOf(name)).isOne();
+    }
+    assertExitCode(0, sync("--fix", "--only-binary", "bundler,closed,large"), "3 downloaded");
+  }
+
+  @Test
+  void delaysCompilersUntilTheLastSdistIsRead() {
+    writeRequirements(
+        publish("late", sdist("late").file("a.c", MUCH_C), PLATFORM),
+        publish("small", sdist("small"), PLATFORM));
+    fixture.index.failing(
+        "/files/late-1.0.tar.gz", new FakeIndex.Fault.Delay(Duration.ofSeconds(4)));
+
+    assertThat(assertExitCode(0, sync("-v")))
+        .containsSubsequence("note: compiling late may take", "build  small 1.0");
+    assertThat(downloadsOf("late")).isOne();
+  }
+
+  @Test
+  void namesBuildWhenItStartsIfTheFirstDownloadFailed() {
+    writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
+    fixture.index.failing("/files/large-1.0.tar.gz", new FakeIndex.Fault.Status(503, Map.of()));
+
+    assertThat(assertExitCode(0, sync())).containsOnlyOnce("note: compiling large may take");
+  }
+
+  @Test
+  void dryRunNamesThemWithoutRunningOrWritingAnything() throws IOException {
+    writeRequirements(
+        publish("large", sdist("large").file("a.c", MUCH_C).backend("assert False"), PLATFORM),
+        publish("orjson", sdist("orjson"), PLATFORM),
+        publish("pure", sdist("pure").file("data/a.c", MUCH_C), "any"),
+        publishWheelOnly("closed"));
+
+    assertThat(assertExitCode(0, sync("--dry-run", "-v")))
+        .containsSubsequence(
+            "note: closed==1.0 has no source distribution\n",
+            "  closed @ git+URL@COMMIT\n",
+            "note: compiling large, orjson may take minutes\n",
+            "hint: to use the published wheels instead, run:\n",
+            " --only-binary closed,large,orjson\n")
+        .doesNotContain("--dry-run", "build  large");
+
+    assertThat(List.of(downloadsOf("large"), downloadsOf("orjson"), downloadsOf("pure")))
+        .containsExactly(1L, 0L, 0L);
+    try (Stream<Path> files = Files.list(tempDir.resolve("app"))) {
+      assertThat(files.map(file -> file.getFileName().toString()))
+          .containsExactlyInAnyOrder("asaman.toml", "requirements.txt");
+    }
+  }
+
+  @Test
+  void judgesReleaseWithoutWheelsByItsBuildScripts() {
+    Path _ = fixture.publishWheel("headers", "1.0");
+    writeRequirements(
+        publishSdistOnly(
+            "headers", sdist("headers").file("a.h", MUCH_C).file("setup.py", "import skbuild")),
+        publishSdistOnly(
+            "data", sdist("data").file("a.c", MUCH_C).file("configure", "").file("Cargo.toml", "")),
+        publishSdistOnly(
+            "large", sdist("large").file("a.c", MUCH_C).file("setup.py", "ext_modules=[]")),
+        publishSdistOnly(
+            "rust",
+            sdist("rust").file("Cargo.toml", "").file("setup.py", "import setuptools_rust")));
+
+    assertThat(assertExitCode(0, sync("--dry-run"), "note: compiling large, rust may take"))
+        .doesNotContain("--only-binary");
+  }
+
+  @Test
+  void weighsEachKindOfSource() {
+    writeRequirements(
+        publish("cpp", sdist("cpp").file("a.cpp", "int x;\n".repeat(6_000)), PLATFORM),
+        publish("few", sdist("few").file("a.c", "int x;\n".repeat(6_000)), PLATFORM),
+        publish(
+            "generated",
+            sdist("generated").file("a.c", "/* Generated by Cython */" + MUCH_C),
+            PLATFORM),
+        publish(
+            "packed",
+            sdist("packed").file("deps/lib.tar.gz", "").file("setup.py", "run('./configure')"),
+            PLATFORM),
+        publish("pyx", sdist("pyx").file("a.pyx", "x = 1\n".repeat(11_000)), PLATFORM),
+        publish("table", sdist("table").file("a.c", "0x00, 0x01,\n".repeat(200_000)), PLATFORM),
+        publish("tested", sdist("tested").file("tests/a.c", MUCH_C), PLATFORM),
+        publish(
+            "typed",
+            sdist("typed").file("a.py", "x = 1\n".repeat(21_000)).file("setup.py", "mypycify()"),
+            PLATFORM));
+
+    assertExitCode(0, sync("--dry-run"), "note: compiling cpp, packed, pyx, typed may take");
+  }
+
+  @Test
+  void suggestsOnlyWheelsThatFit() {
+    writeRequirements(
+        publish("foreign", sdist("foreign").file("a.c", MUCH_C), "win_amd64"),
+        publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
+
+    assertExitCode(0, sync("--dry-run"), "compiling foreign, large", " --only-binary large\n");
+  }
+
+  @Test
+  void namesPackagesOfEveryPythonWithTheWheelsThatFitIt() {
+    fixture.writeFile("app/asaman.toml", "");
+    Path wheel =
+        fixture.publishWheel(
+            "large-1.0-cp313-cp313-" + PLATFORM + ".whl",
+            "large",
+            "1.0",
+            LockAndBuildCommandFixture.SDIST_UPLOAD_TIME);
+    writeRequirements(
+        formatPinnedRequirement(
+            "large",
+            fixture.publishSdist(sdist("large").file("a.c", MUCH_C), "large", "1.0"),
+            wheel),
+        publish("newer", sdist("newer").file("a.c", MUCH_C), PLATFORM)
+            .replace("==1.0", "==1.0 ; python_version >= '3.14'"));
+
+    assertExitCode(
+        0,
+        sync("--dry-run", "--python", "3.13", "--python", "3.14"),
+        "compiling large, newer may take",
+        " --only-binary large:3.13,newer\n");
+  }
+
+  @Test
+  void suggestsNoOptionUnderLocked() throws IOException {
+    writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
+    assertExitCode(0, sync(), "compiling large");
+    org.apache.commons.io.file.PathUtils.deleteDirectory(tempDir.resolve("app/wheels"));
+
+    assertThat(assertExitCode(0, sync("--dry-run"))).doesNotContain("compiling");
+    assertThat(
+            assertExitCode(
+                0,
+                fixture.runWithCache(
+                    "empty", "sync", tempDir.resolve("app").toString(), "--no-install", "--locked"),
+                "compiling large"))
+        .doesNotContain("--only-binary");
+  }
+
+  @Test
+  void leavesFailedDownloadToTheBuild() {
+    writeRequirements(
+        publish("gone", sdist("gone"), PLATFORM),
+        publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
+    fixture.index.failing(
+        "/files/gone-1.0.tar.gz",
+        Collections.nCopies(10, new FakeIndex.Fault.Status(404, Map.of()))
+            .toArray(FakeIndex.Fault[]::new));
+
+    assertExitCode(
+        0, sync("--dry-run"), "cannot tell how long these builds take: gone", "compiling large");
+    assertExitCode(1, sync(), "compiling large", "error: ", "gone-1.0.tar.gz");
+  }
+
+  @Test
+  void dryRunSucceedsIfTheIndexRefuses() {
+    writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
+    fixture.index.requiring("Basic other");
+
+    assertExitCode(0, sync("--dry-run"), " + large==1.0", "cannot tell how long");
+  }
+
+  @Test
+  void suggestsRepositoryOfReleaseWithoutSdist() {
+    writeRequirements(
+        formatPinnedRequirement(
+            "closed",
+            publishWheelWithMetadata(
+                "closed", "Project-URL: Source, https://github.com/team/closed/tree/main\n")),
+        formatPinnedRequirement(
+            "hostile",
+            publishWheelWithMetadata(
+                "hostile",
+                "Project-URL: Source, https://github.com/a/$(id)\nHome-page: https://other.example/a/b\n")));
+
+    assertThat(assertExitCode(1, sync(), "--only-binary closed,hostile\n"))
+        .containsSubsequence(
+            "hint: to build closed from git (check the URL, fill in COMMIT)",
+            "requirements.txt:1 with:\n  closed @ git+https://github.com/team/closed@COMMIT\n",
+            "hint: to build hostile from git (fill in URL and COMMIT)",
+            "  hostile @ git+URL@COMMIT\n")
+        .doesNotContain("$(id)", "other.example");
+  }
+
+  @Test
+  void suggestsRepositoryOnlyIfTheSdistIsAtFault() {
+    SdistBuilder empty = sdist("empty");
+    empty.file(
+        "backend/own.py",
+        empty.files().get("backend/own.py").replace("NAME + \".py\"", "info + \"/notes\""));
+    Path _ = fixture.publishSdist("omitted", "1.0");
+    writeRequirements(
+        publish("empty", empty, "any"),
+        publish("failing", sdist("failing").backend("assert False"), "any"),
+        publishSdistOnly(
+            "partial",
+            sdist("partial")
+                .file(
+                    "PKG-INFO",
+                    "Metadata-Version: 2.1\nName: partial\nVersion: 1.0\n"
+                        + "Home-page: https://gitlab.com/team/partial\n")
+                .backend("open('requirements.txt')")),
+        publishWheelOnly("omitted"));
+
+    assertThat(assertExitCode(1, sync(), "4 packages failed"))
+        .contains("  empty @ git+URL@COMMIT\n")
+        .contains("  partial @ git+https://gitlab.com/team/partial@COMMIT\n")
+        .doesNotContain("failing @", "omitted @");
+  }
+}
