@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.LinuxPlatformTag;
@@ -18,12 +19,9 @@ import org.asaman.formats.requirements.Version;
 /// The script's own advice assumes a build with this machine's compilers. It cannot be reworded
 /// there, because the script is an input of every repair.
 ///
-/// @param hermeticToolchain the pinned Python and compilers; empty if the build is not hermetic
 /// @param platform the tag that `--plat` asks for, if any
 record RepairRefusalHints(
-    SourcePackage source,
-    Optional<PinnedToolchain> hermeticToolchain,
-    Optional<LinuxPlatformTag> platform) {
+    SourcePackage source, TargetSystem system, Optional<LinuxPlatformTag> platform) {
   /// The glibc versions that conda-forge can link with, newest first.
   private static final List<String> SYSROOT_VERSIONS = List.of("2.34", "2.28", "2.17");
 
@@ -62,10 +60,10 @@ record RepairRefusalHints(
   List<Hint> forRefusal(String scriptAdvice) {
     List<Hint> scriptHints =
         List.of(scriptAdvice.lines().findFirst().map(Hint::of).orElse(BuildHints.REPORT_UPSTREAM));
-    if (hermeticToolchain.isEmpty()) {
+    if (!system.bundlesLibraries()) {
       return scriptHints;
     }
-    PinnedToolchain toolchain = hermeticToolchain.get();
+    PinnedToolchain toolchain = system.toolchain().orElseThrow();
     if (platform.filter(tag -> tag.family() == LinuxPlatformTag.Family.MUSLLINUX).isPresent()) {
       return List.of(USUAL_TAG.suggest("as hermetic builds need glibc"));
     }

@@ -187,10 +187,7 @@ public record WheelRepairer(
                       + (platform.equals(WheelRepairSettings.AUTO) ? "" : " to " + platform))
               .withCause(json.path("refused").asString(""))
               .withHints(
-                  new RepairRefusalHints(
-                          source,
-                          system.toolchain().filter(toolchain -> toolchain.spec().isHermetic()),
-                          settings.platformTag())
+                  new RepairRefusalHints(source, system, settings.platformTag())
                       .forRefusal(json.path("hint").asString(""))));
     }
     List<Library> libraries = new ArrayList<>();
