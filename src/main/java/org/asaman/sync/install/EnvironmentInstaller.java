@@ -147,13 +147,7 @@ record EnvironmentInstaller(
     variables.put("VIRTUAL_ENV", environment.folder().toAbsolutePath().toString());
     Optional<EnvironmentAdapter.RootInstaller> rootInstaller =
         environment.adapter().rootInstaller();
-    Hint hint =
-        (rootInstaller.isPresent() && environment.tool().isEmpty())
-            ? Hint.of(
-                "install "
-                    + rootInstaller.get().name()
-                    + " so that it can install the project, or pass `--no-install-project`")
-            : RETRY_HINT;
+    Hint[] hints = localInstallHints(folders);
     List<LocalProjectFolder> remaining = new ArrayList<>(folders);
     Optional<Path> manager = managerFor(folders);
     if (manager.isPresent()
@@ -168,7 +162,7 @@ record EnvironmentInstaller(
               ""),
           environment.folder(),
           "failed to install your project",
-          hint);
+          hints);
     }
     // Install editable projects in one batch, and others one by one with a clean build folder.
     Map<String, List<LocalProjectFolder>> batches = new TreeMap<>();
@@ -193,8 +187,33 @@ record EnvironmentInstaller(
           run(host.uv(), pipCommand("install", arguments.stream()), batchEnv, request.root(), ""),
           environment.folder(),
           "failed to install your project",
-          hint);
+          hints);
     }
+  }
+
+  private Hint[] localInstallHints(List<LocalProjectFolder> folders) {
+    Optional<EnvironmentAdapter.RootInstaller> missingTool =
+        environment.adapter().rootInstaller().filter(_ -> environment.tool().isEmpty());
+    if (missingTool.isPresent()) {
+      return new Hint[] {
+        Hint.of(
+            "install "
+                + missingTool.get().name()
+                + " so that it can install the project, or pass `--no-install-project`")
+      };
+    }
+    return new Hint[] {
+      RETRY_HINT,
+      Hint.of(
+          includesRoot(folders)
+              ? "or pass `--no-install-project`, for example if no index can supply its build backend"
+              : "without an index, put the build backend's wheels into a directory, and pass `--find-links`")
+    };
+  }
+
+  private boolean includesRoot(List<LocalProjectFolder> folders) {
+    Path root = PathCanonicalizer.of(environment.request().root());
+    return folders.stream().anyMatch(folder -> folder.path().equals(root));
   }
 
   /// Writes a setuptools config that selects an empty build folder. Otherwise, setuptools would
@@ -213,10 +232,7 @@ record EnvironmentInstaller(
   /// Returns the package manager's executable if these folders include the root project, and the
   /// manager installs that project itself.
   Optional<Path> managerFor(List<LocalProjectFolder> folders) {
-    SyncRequest request = environment.request();
-    return environment.adapter().rootInstaller().isPresent()
-            && folders.stream()
-                .anyMatch(folder -> folder.path().equals(PathCanonicalizer.of(request.root())))
+    return environment.adapter().rootInstaller().isPresent() && includesRoot(folders)
         ? environment.tool().map(PackageManagerRunner::program)
         : Optional.empty();
   }
