@@ -1,7 +1,5 @@
 package org.asaman.sync;
 
-import static org.asaman.formats.problem.AsamanException.throwUsageIf;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,6 +13,8 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.SyncBuilder;
@@ -119,13 +119,16 @@ public record Sync(
     SyncPlan plan = plan(request, engine, log);
     watchLocalTools(plan, log);
     plan = new FetchStep(plan, engine.newPlanner(plan.project().files(), log)).run(hasher::begin);
-    throwUsageIf(
-        plan.request().kind().hermetic()
-            && !LinuxTargetPlatform.BUILD_HOST.isCurrent()
-            && (plan.project().needsNewLock() || !plan.hasAllWheels()),
-        LinuxTargetPlatform.UNSUPPORTED_HOST_MESSAGE,
-        WheelsToInstall.installPublishedHint(request.installer()),
-        LinuxTargetPlatform.BUILD_IN_CI_HINT);
+    if (plan.request().kind().hermetic()
+        && !LinuxTargetPlatform.BUILD_HOST.isCurrent()
+        && (plan.project().needsNewLock() || !plan.hasAllWheels())) {
+      throw AsamanException.usage(
+              Message.of(
+                  LinuxTargetPlatform.UNSUPPORTED_HOST_MESSAGE,
+                  WheelsToInstall.installPublishedHint(request.installer()),
+                  LinuxTargetPlatform.BUILD_IN_CI_HINT))
+          .asIncompatibleMachine();
+    }
     return plan;
   }
 

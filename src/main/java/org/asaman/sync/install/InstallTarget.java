@@ -1,7 +1,5 @@
 package org.asaman.sync.install;
 
-import static org.asaman.formats.problem.AsamanException.throwUsageIf;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,15 +84,18 @@ public record InstallTarget(
                               List.of("--python", wanted.minor()))));
         });
     List<LinuxTargetPlatform> platforms = request.kind().platforms();
-    throwUsageIf(
-        LinuxTargetPlatform.BUILD_HOST.isCurrent()
-            && !platforms.contains(LinuxTargetPlatform.BUILD_HOST),
-        "this machine cannot install wheels for " + platforms.getFirst(),
-        Hint.of("to only build the wheels, pass `--no-install`"),
-        request.syncHint(
-            "to build for this machine too, run",
-            "--platform",
-            List.of(LinuxTargetPlatform.BUILD_HOST, platforms.getFirst())));
+    if (LinuxTargetPlatform.BUILD_HOST.isCurrent()
+        && !platforms.contains(LinuxTargetPlatform.BUILD_HOST)) {
+      throw AsamanException.usage(
+              Message.of(
+                  "this machine cannot install wheels for " + platforms.getFirst(),
+                  Hint.of("to only build the wheels, pass `--no-install`"),
+                  request.syncHint(
+                      "to build for this machine too, run",
+                      "--platform",
+                      List.of(LinuxTargetPlatform.BUILD_HOST, platforms.getFirst()))))
+          .asIncompatibleMachine();
+    }
     List<RequirementLine> lines =
         part.selectRequirements(input, request.build().packages().selection(), python.markers());
     UvSettings uv = UvSettings.of(request.input(), planner.resources().environment());
@@ -162,22 +163,24 @@ public record InstallTarget(
                       !version.file().endsWith(VirtualEnvironment.CONFIG_FILE_NAME)
                           && version.minor().equals(python.name().minor()));
       throw AsamanException.badFile(
-          environment.folder(),
-          Message.of(
-                  "the environment has Python "
-                      + python.name().minor()
-                      + ", but the wheels are for "
-                      + String.join(" and ", minors))
-              .withHints(
-                  Hint.onlyIf(
-                      !isRequested,
-                      (environment.isProjectLocal() ? "delete" : "deactivate")
-                          + " the environment, and sync again"))
-              .withHints(
-                  request.syncHint(
-                      "to build for this Python too, run",
-                      "--python",
-                      Stream.concat(minors.stream(), Stream.of(python.name().minor())).toList())));
+              environment.folder(),
+              Message.of(
+                      "the environment has Python "
+                          + python.name().minor()
+                          + ", but the wheels are for "
+                          + String.join(" and ", minors))
+                  .withHints(
+                      Hint.onlyIf(
+                          !isRequested,
+                          (environment.isProjectLocal() ? "delete" : "deactivate")
+                              + " the environment, and sync again"))
+                  .withHints(
+                      request.syncHint(
+                          "to build for this Python too, run",
+                          "--python",
+                          Stream.concat(minors.stream(), Stream.of(python.name().minor()))
+                              .toList())))
+          .asIncompatibleMachine();
     }
     return python;
   }

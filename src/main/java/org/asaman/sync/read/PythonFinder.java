@@ -164,16 +164,17 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
         .findFirst()
         .orElseThrow(() ->
             new AsamanException(
-                new Problem.BadInterpreter(
-                    "Python " + String.join(" or ", minors),
-                    Message.of(
-                            "no matching interpreter was found",
-                            Hint.command(
-                                "install one, for example with",
-                                "uv",
-                                "python",
-                                "install",
-                                versions.getFirst()))
-                        .withHints(alternatives))));
+                    new Problem.BadInterpreter(
+                        "Python " + String.join(" or ", minors),
+                        Message.of(
+                                "no matching interpreter was found",
+                                Hint.command(
+                                    "install one, for example with",
+                                    "uv",
+                                    "python",
+                                    "install",
+                                    versions.getFirst()))
+                            .withHints(alternatives)))
+                .asIncompatibleMachine());
   }
 }

@@ -160,7 +160,15 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
                   + "` once");
       naming.forEach(file -> unapplied.warn(file.file(), "default-groups", instead));
     }
-    return unapplied.warnings();
+    return Stream.concat(unapplied.warnings().stream(), isolationWarning().stream()).toList();
+  }
+
+  private Optional<Message> isolationWarning() {
+    return Optional.of(
+            Message.of("`uv run` will not use your wheels, because UV_ISOLATED is set")
+                .withCause("it then installs the published wheels into a temporary environment")
+                .withHints(Hint.of("unset UV_ISOLATED")))
+        .filter(_ -> isOn("UV_ISOLATED"));
   }
 
   boolean setsDefaultGroups() {

@@ -23,8 +23,12 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.applock.PackageInstallFilter;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.sync.DryRun;
 import org.asaman.sync.Sync;
@@ -206,6 +210,14 @@ public final class SyncCommand extends AbstractCliCommand {
                               spec.commandLine().getParseResult().originalArgs(),
                               commonOptions.excludeNewer)));
       finished = true;
+    } catch (AsamanException e) {
+      if (!(isPreCommitHook() && e.problem() instanceof Problem.IncompatibleMachine)) {
+        throw e;
+      }
+      console.warning(
+          Message.of("skipped the sync, because the project's wheels do not fit this machine")
+              .withCause(ProblemFormatter.message(e.problem())));
+      return ExitCode.OK;
     } finally {
       if (!commonOptions.quiet) {
         SyncChangeFormatter.formatChanges(changes, finished).forEach(console::printWrapped);
@@ -221,6 +233,12 @@ public final class SyncCommand extends AbstractCliCommand {
       }
     }
     return ExitCode.OK;
+  }
+
+  /// Whether this is the hook `asaman-sync`, which must not fail each checkout on a machine that
+  /// cannot use the wheels. pre-commit sets `PRE_COMMIT` for every hook that it runs.
+  private boolean isPreCommitHook() {
+    return locked && "1".equals(console.environment().get("PRE_COMMIT"));
   }
 
   /// Prints a change to the project's settings immediately, and collects any other change in
