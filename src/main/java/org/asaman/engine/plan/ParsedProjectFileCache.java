@@ -250,6 +250,10 @@ public final class ParsedProjectFileCache {
     return inputs.stream().map(input -> input.withSourcesOf(inputs)).toList();
   }
 
+  public Map<String, String> environment() {
+    return environment;
+  }
+
   private List<Problem> findUnbuildable(
       Path path, List<RequirementLine> lines, boolean hashesRequired) {
     List<Problem> problems = new ArrayList<>();

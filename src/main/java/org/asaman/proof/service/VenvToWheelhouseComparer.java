@@ -141,9 +141,13 @@ final class VenvToWheelhouseComparer {
     Version publicVersion = release.version().withoutLocal();
     return lockedPackages.allowsRelease(new Release(release.name(), publicVersion))
         && wheelhouse.wheelsOf(release).stream()
-            .flatMap(wheel -> wheel.buildRecord().stream())
-            .anyMatch(record ->
-                Version.tryParse(record.inputs().version()).equals(Optional.of(publicVersion)));
+            .anyMatch(wheel ->
+                wheel
+                    .buildRecord()
+                    .map(record ->
+                        Version.tryParse(record.inputs().version())
+                            .equals(Optional.of(publicVersion)))
+                    .orElseGet(() -> wheelhouse.needsNoBuildRecord().test(wheel.file())));
   }
 
   /// Determines which wheel a preinstalled package such as pip came from, and records either that

@@ -1,5 +1,6 @@
 package org.asaman.sync.read;
 
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
@@ -45,6 +47,7 @@ public final class ProjectReader {
     SyncRequest request = matrix.request();
     VerifiedFileIndex listed = verifiedFile(request);
     Map<Release, List<WheelFile>> wheels = wheels(request, listed);
+    hideStaleRecords(wheels, listed, new ProjectGit(request.root(), files.environment()));
     ParsedProjectFileCache.LazyLock lock = files.lockOf(request.input());
     boolean describes = request.mode() == SyncRequest.Mode.DESCRIBE;
     // Only a sync follows this machine's Python, and its settings of pip and uv.
@@ -75,14 +78,31 @@ public final class ProjectReader {
               // A pointer of Git LFS stays, so that an error can name it as the cause.
               .filter(wheel -> listed.has(wheel) || GitLfsPointerDetector.isPointer(wheel.file()))
               // In an older project, only its record shows that a wheel is outdated.
-              .map(wheel ->
-                  request.layout().hasTable()
-                      ? new WheelFile(
-                          wheel.file(), wheel.digest(), Optional.empty(), wheel.origin())
-                      : wheel)
+              .map(wheel -> request.layout().hasTable() ? wheel.withoutRecordFile() : wheel)
               .toList());
     }
     return wheels;
+  }
+
+  /// Treats a listed wheel as having no build record if git ignores that record, and the verified
+  /// file contradicts it. That is what a pull leaves behind when a colleague has rebuilt the wheel.
+  private static void hideStaleRecords(
+      Map<Release, List<WheelFile>> wheels, VerifiedFileIndex listed, ProjectGit git) {
+    Set<Path> stale =
+        git.ignored(
+                wheels.values().stream()
+                    .flatMap(List::stream)
+                    .filter(listed::contradictsRecordOf)
+                    .map(wheel -> AvailableWheelInventory.recordPath(wheel.file()))
+                    .toList())
+            .keySet();
+    wheels.replaceAll((_, candidates) ->
+        candidates.stream()
+            .map(wheel ->
+                stale.contains(AvailableWheelInventory.recordPath(wheel.file()))
+                    ? wheel.withoutRecordFile()
+                    : wheel)
+            .toList());
   }
 
   /// For `verify wheels`, a damaged file lists nothing. That fails the check, and is no error of

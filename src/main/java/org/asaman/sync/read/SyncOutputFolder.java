@@ -69,6 +69,20 @@ public record SyncOutputFolder(
     }
   }
 
+  /// Returns the verified files that may list the wheels of a folder: those of its projects, and
+  /// those beside it.
+  public static List<Path> verifiedFilesOf(Path folder) {
+    return Stream.concat(
+            ExceptionTranslator.tryGet(() -> find(folder)).orElse(List.of()).stream()
+                .flatMap(found -> found.projects.stream())
+                .map(ProjectLayout::verifiedFile)
+                .filter(Files::isRegularFile),
+            ProjectDependencyFiles.glob(folder.resolve("..").normalize(), "verified-*.txt")
+                .stream())
+        .distinct()
+        .toList();
+  }
+
   /// Returns the wheel folders that the settings of the enclosing project name. They need not
   /// exist.
   public static List<Path> ofCurrentProject() {

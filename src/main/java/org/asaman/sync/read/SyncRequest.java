@@ -139,7 +139,7 @@ public record SyncRequest(
   }
 
   /// Whether the settings have a `[tool.asaman.sync]` table, or will get one in this sync.
-  boolean usesTable() {
+  public boolean usesTable() {
     return build.packages().syncSettings().isPresent();
   }
 

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -103,6 +104,20 @@ public record VerifiedFileIndex(
   public boolean hasName(WheelFile wheel) {
     return notesOf(wheel.release()).stream()
         .anyMatch(note -> note.fileName().equals(wheel.fileName()));
+  }
+
+  /// Whether this file lists the wheel, but the build record beside it has another hash, or other
+  /// inputs than the wheel's note.
+  boolean contradictsRecordOf(WheelFile wheel) {
+    List<WheelNote> noted = notesOf(wheel.release());
+    return wheel.hasRecordFile()
+        && has(wheel)
+        && (wheel.record().isEmpty()
+            || (!noted.isEmpty()
+                && noted.stream()
+                    .noneMatch(note ->
+                        note.fileName().equals(wheel.fileName())
+                            && wheel.inputs().equals(Optional.of(note.inputs())))));
   }
 
   public Set<Hash> allHashes() {

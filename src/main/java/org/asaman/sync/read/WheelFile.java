@@ -120,6 +120,11 @@ public record WheelFile(
     return new WheelFile(file, digest, Optional.empty(), inputs, origin, hasRecordFile);
   }
 
+  /// Returns the wheel as if no JSON file lay beside it.
+  WheelFile withoutRecordFile() {
+    return new WheelFile(file, digest, Optional.empty(), origin);
+  }
+
   /// Pairs the wheel with the JSON file that says how it was built, if it has one.
   public Optional<WheelWithBuildRecord> recorded() {
     return record.map(build -> new WheelWithBuildRecord(file, digest, build));

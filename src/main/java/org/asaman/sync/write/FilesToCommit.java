@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncRequest;
@@ -30,7 +29,6 @@ final class FilesToCommit {
     for (WheelFile wheel : request.sources().hasWheelhouse() ? List.<WheelFile>of() : wheels) {
       Path file = request.output().resolve(wheel.fileName());
       displayed.put(file, request.output());
-      displayed.put(AvailableWheelInventory.recordPath(file), request.output());
     }
     Map<Path, String> ignored =
         new ProjectGit(request.root(), environment).ignored(displayed.keySet());

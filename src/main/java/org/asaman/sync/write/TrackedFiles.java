@@ -13,6 +13,8 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.engine.source.git.GitRunner;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.buildrecord.BuildRecordIgnoreFile;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -36,10 +38,21 @@ public final class TrackedFiles {
     if (files.isEmpty() || !isInRepository(files.getFirst())) {
       return List.of();
     }
-    List<String> names = List.of(git.run("ls-files", "-z").split("\0"));
+    List<String> names = listNames();
     return files.stream()
         .filter(file -> names.contains(String.valueOf(file.getFileName())))
         .toList();
+  }
+
+  /// Whether git tracks a build record in the folder, even one that was deleted from disk.
+  boolean hasBuildRecords() {
+    return isInRepository(git.folder().resolve(BuildRecordIgnoreFile.NAME))
+        && ExceptionTranslator.tryGet(this::listNames).orElse(List.of()).stream()
+            .anyMatch(name -> name.endsWith(BuildRecord.SUFFIX));
+  }
+
+  private List<String> listNames() {
+    return List.of(git.run("ls-files", "-z").split("\0"));
   }
 
   /// Whether the current commit has this file with exactly its present bytes.

@@ -212,7 +212,7 @@ record WheelFolderUpdate(
               .withCause(problem)
               .withHints(
                   Hint.of("unless a build dependency changed, check who changed the wheel")));
-    } else if (!old.hasRecordFile() && wheel.record().isPresent()) {
+    } else if (!old.hasRecordFile() && !ownership.isNoted(old) && wheel.record().isPresent()) {
       log.note("replacing " + old.file() + " with a wheel built from source");
     }
     ownership

@@ -154,7 +154,8 @@ public final class WheelOwnership {
             || git.hasEverMatched(request.lockFile(), "https?://.*/" + name));
   }
 
-  private boolean isNoted(WheelFile wheel) {
+  /// Whether the verified file lists this wheel as one that asaman built.
+  boolean isNoted(WheelFile wheel) {
     return listed.has(wheel) && listed.hasName(wheel);
   }
 

@@ -23,6 +23,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
@@ -63,18 +64,19 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
     requireUniqueNames(wheels);
     boolean rewrites = needsRewrite(plan, verified, log);
     WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
+    TrackedFiles tracked = new TrackedFiles(request.output(), engine.environment());
     WheelFolderUpdate folder =
-        new WheelFolderUpdate(
-            engine.store(),
-            new TrackedFiles(request.output(), engine.environment()),
-            plan.project(),
-            ownership,
-            log);
+        new WheelFolderUpdate(engine.store(), tracked, plan.project(), ownership, log);
+    UntrackedBuildRecords records =
+        new UntrackedBuildRecords(
+            plan, tracked, new ProjectGit(request.root(), engine.environment()), log);
     List<WheelFile> outdated = ownership.outdated(plan);
     removeLeftovers(request);
+    records.writeIgnoreFile(engine.store());
     folder.addWheels(plan, outdated);
     // The old verified file shows that asaman wrote the outdated wheels, so it is replaced last.
     folder.remove(outdated);
+    records.removeStale();
     if (rewrites) {
       OutputFormat.write(verified.path(), verified.text());
       log.wrote(verified.path(), new SyncChange.Listed(verified.path(), listed.changedBy(wheels)));

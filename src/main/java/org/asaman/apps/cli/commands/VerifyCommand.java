@@ -644,9 +644,7 @@ public class VerifyCommand extends AbstractCliCommand {
     return AvailableWheelInventory.scan(
         Path.of(wheelKindOrDirectory),
         selectedTargets.environments().getFirst().root(),
-        VerifiedNotes.noted(
-            ProjectDependencyFiles.glob(
-                Path.of(wheelKindOrDirectory).resolve("..").normalize(), "verified-*.txt")));
+        VerifiedNotes.noted(SyncOutputFolder.verifiedFilesOf(Path.of(wheelKindOrDirectory))));
   }
 
   /// Exports the verification results as signed attestations, if the user passed `--sign`. `asaman

@@ -101,7 +101,7 @@ public record AvailableWheelInventory(
         }
         WheelName name = WheelName.of(file);
         Release release = name.release();
-        wheels.add(release, () -> validate(file, requirements, release, foreign));
+        wheels.add(release, () -> wheels.validate(file, requirements, release, foreign));
       } catch (IllegalArgumentException e) {
         wheels.warnings.add(
             Message.of("ignoring " + file)
@@ -171,9 +171,9 @@ public record AvailableWheelInventory(
   /// Validates a wheel and computes its hash. Checks that:
   /// - the file has a trusted owner, since other users of this machine could plant a wheel
   /// - the wheel's metadata matches its file name
-  /// - the wheel has the hash recorded in its `*.build.json` file, if that file exists
-  private static CheckedWheel validate(
-      Path file, Path requirements, Release release, boolean foreign) {
+  /// - the wheel has the hash recorded in its `*.build.json` file, if that file exists and the
+  ///   wheel needs it
+  private CheckedWheel validate(Path file, Path requirements, Release release, boolean foreign) {
     UnixFileOwnership.requireTrusted(file, requirements);
     GitLfsPointerDetector.rejectPointer(file);
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
@@ -184,9 +184,9 @@ public record AvailableWheelInventory(
               .filter(AvailableWheelInventory::hasRecord)
               .map(AvailableWheelInventory::recordPath)
               .map(BuildRecord::read);
-      if (record
-          .filter(buildRecord -> !buildRecord.wheel().sha256().equals(digest.hash()))
-          .isPresent()) {
+      Optional<BuildRecord> ownRecord =
+          record.filter(buildRecord -> buildRecord.wheel().sha256().equals(digest.hash()));
+      if (record.isPresent() && ownRecord.isEmpty() && !needsNoBuildRecord.test(file)) {
         throw AsamanException.badFile(
             file,
             Message.of("the file is not the wheel that asaman built")
@@ -196,7 +196,12 @@ public record AvailableWheelInventory(
                     Hint.of("then delete it and build it again with `asaman sync` (or `build`)")));
       }
       return new CheckedWheel(
-          file, digest.size(), Hash.sha256(digest.hash()), foreign, record, /* readable= */ true);
+          file,
+          digest.size(),
+          Hash.sha256(digest.hash()),
+          foreign,
+          ownRecord,
+          /* readable= */ true);
     } catch (IOException e) {
       throw AsamanException.badFile(
           file, "failed to read the wheel", e, Hint.of("check its permissions"));

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.buildrecord.BuildRecordIgnoreFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -124,8 +125,9 @@ record CheckoutFileSelector(
         if (!isGenerated(path) && checkReadable(path)) {
           addFolder(path);
         }
-      } else if (!hasBuildOutputs
-          || !BUILD_OUTPUT_PATTERN.matcher(String.valueOf(path.getFileName())).matches()) {
+      } else if (!BuildRecordIgnoreFile.matches(path)
+          && (!hasBuildOutputs
+              || !BUILD_OUTPUT_PATTERN.matcher(String.valueOf(path.getFileName())).matches())) {
         addFileOrSymlink(path);
       }
     }
