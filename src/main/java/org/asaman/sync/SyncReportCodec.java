@@ -17,10 +17,10 @@ import org.asaman.sync.read.WheelFile;
 /// Jackson would slow down a sync in which nothing has changed.
 final class SyncReportCodec {
   /// The format's version. It is part of the cache key, so an entry in another format is a miss.
-  static final String FORMAT = "sync report 1";
+  static final String FORMAT = "sync report 2";
 
   private static final int WHEEL_LINES = 5;
-  private static final int ENVIRONMENT_LINES = 4;
+  private static final int ENVIRONMENT_LINES = 5;
 
   private SyncReportCodec() {}
 
@@ -37,7 +37,8 @@ final class SyncReportCodec {
     return encodeLine(List.of(environment.folder()))
         + encodeLine(environment.packages())
         + encodeLine(environment.startup())
-        + encodeLine(environment.dataFiles());
+        + encodeLine(environment.dataFiles())
+        + encodeLine(environment.missingDependencies());
   }
 
   /// Parses the output of [#serialize]. Returns empty if the text is malformed.
@@ -80,7 +81,11 @@ final class SyncReportCodec {
     }
     return Optional.of(
         new EnvironmentReport(
-            Path.of(lines.get(0).getFirst()), lines.get(1), lines.get(2), lines.get(3)));
+            Path.of(lines.get(0).getFirst()),
+            lines.get(1),
+            lines.get(2),
+            lines.get(3),
+            lines.get(4)));
   }
 
   private static String encodeLine(Collection<?> values) {

@@ -26,7 +26,8 @@ final class SyncReportCodecTest {
                     Path.of("a, b\n/.venv"),
                     List.of("pip", ""),
                     List.of("100%+\0.pth"),
-                    List.of())));
+                    List.of(),
+                    List.of("idna"))));
     String text = SyncReportCodec.serialize(report);
     assertThat(text).doesNotContain("\0");
     assertThat(SyncReportCodec.parse(text)).contains(report);

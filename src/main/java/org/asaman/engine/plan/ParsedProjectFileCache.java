@@ -25,9 +25,12 @@ import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.applock.PipCompileCommand;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -156,9 +159,21 @@ public final class ParsedProjectFileCache {
                               line.target().marker().isEmpty()
                                   && !(line.target() instanceof RequirementTarget.WorkspaceProject))
                           .toList(),
+                      () -> findRequestedPython(request, path),
                       !request.noHash() || file.options().requireHashes())));
     }
     AsamanException.throwIfAny(problems);
+  }
+
+  /// Returns the version, such as `3.12`, that `--python` or the project's files ask for.
+  private Optional<String> findRequestedPython(BuildRequest request, Path input) {
+    return Stream.concat(
+            request.pythons().stream(),
+            new ProjectPythonFinder(List.of(input), environment)
+                .readRequests(input, _ -> {}).stream().map(RequestedPythonVersion::minor))
+        .filter(PythonVersionName::isValid)
+        .map(version -> PythonVersionName.of(version).languageVersion())
+        .findFirst();
   }
 
   public DependencyFileReader.ParsedFile parse(Path file) {
@@ -223,7 +238,12 @@ public final class ParsedProjectFileCache {
                 .filter(line -> !(line.target() instanceof RequirementTarget.WorkspaceProject))
                 .toList();
         if (!selection.forInstall()) {
-          problems.addAll(findUnbuildable(path, lines, !noHash || file.options().requireHashes()));
+          problems.addAll(
+              findUnbuildable(
+                  path,
+                  lines,
+                  () -> Optional.ofNullable(markers.get("python_version")),
+                  !noHash || file.options().requireHashes()));
         }
         // Register local archives as inputs, so that the next asaman run notices if they change.
         // Build threads read the archives later, but FileAccessTracker may miss reads on those
@@ -254,44 +274,42 @@ public final class ParsedProjectFileCache {
     return environment;
   }
 
+  /// @param python supplies the version for which a suggested command must resolve
   private List<Problem> findUnbuildable(
-      Path path, List<RequirementLine> lines, boolean hashesRequired) {
+      Path path,
+      List<RequirementLine> lines,
+      Supplier<Optional<String>> python,
+      boolean hashesRequired) {
     List<Problem> problems = new ArrayList<>();
     boolean isLockFile = parse(path).lock().isPresent();
     long unhashedCount = lines.stream().filter(RequirementLine::lacksHash).count();
     boolean summarizeMissingHashes = hashesRequired && unhashedCount > (isLockFile ? 0 : 3);
+    Supplier<List<Hint>> hashHints =
+        new Lazy<>(() ->
+            isLockFile
+                ? List.of(Hint.of("create the lock file again from an index that provides hashes"))
+                : new PipCompileCommand(path).hintsToAddHashes(python.get()));
     if (summarizeMissingHashes) {
-      String stem = path.toString().replaceFirst("\\.(in|txt)$", "");
-      String sourceFile = Files.exists(Path.of(stem + ".in")) ? stem + ".in" : path.toString();
       problems.add(
           new Problem.BadFile(
               path.toString(),
-              unhashedCount
-                  + (unhashedCount == 1 ? " requirement has" : " requirements have")
-                  + " no hash ("
-                  + ProblemFormatter.abbreviateList(
-                      lines.stream()
-                          .filter(RequirementLine::lacksHash)
-                          .map(line -> line.target().toString())
-                          .toList(),
-                      3)
-                  + ")",
-              isLockFile
-                  ? Hint.of("create the lock file again from an index that provides hashes")
-                  : Hint.command(
-                      "to add hashes, run",
-                      "uv",
-                      "pip",
-                      "compile",
-                      "--universal",
-                      "--generate-hashes",
-                      sourceFile,
-                      "-o",
-                      stem + ".txt"),
-              Hint.of("or pass `--no-hash` to trust the index")));
+              Message.of(
+                      unhashedCount
+                          + (unhashedCount == 1 ? " requirement has" : " requirements have")
+                          + " no hash ("
+                          + ProblemFormatter.abbreviateList(
+                              lines.stream()
+                                  .filter(RequirementLine::lacksHash)
+                                  .map(line -> line.target().toString())
+                                  .toList(),
+                              3)
+                          + ")")
+                  .withHints(hashHints.get())
+                  .withHints(Hint.of("or pass `--no-hash` to trust the index"))));
     }
     lines.forEach(line ->
-        line.validateForBuild(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
+        line.validateForBuild(hashesRequired && !summarizeMissingHashes, hashHints)
+            .ifPresent(problems::add));
     // A lock file such as `uv.lock` may list two versions of a package that are never installed
     // together. They belong to mutually exclusive groups, extras or workspace members, so do not
     // report a version conflict.

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
 
 /// Describes the user's shell and project, so that messages can suggest commands that work as
@@ -18,6 +20,18 @@ public record CommandSuggestionInputs(
     Map<String, String> environment,
     Supplier<String> pythonVersion,
     BooleanSupplier hasPip) {
+  /// Suggests a command that updates a lock. It gets `projectOption` and the lock's folder, unless
+  /// that is the working directory.
+  static Hint updateLockHint(Path lock, String projectOption, String... command) {
+    return Hint.command(
+        "to update it, run",
+        Stream.concat(
+                Stream.of(command),
+                Stream.ofNullable(lock.getParent())
+                    .flatMap(folder -> Stream.of(projectOption, folder.toString())))
+            .toList());
+  }
+
   boolean isInProject() {
     return project.toString().isEmpty();
   }

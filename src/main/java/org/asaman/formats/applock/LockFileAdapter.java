@@ -77,6 +77,12 @@ public interface LockFileAdapter {
     return Optional.empty();
   }
 
+  /// Returns the hints that bring a lock up to date with its project, and keep every locked version
+  /// that the project still allows.
+  ///
+  /// @param python the project's minor version, such as `3.12`
+  List<Hint> updateLockHints(Path lock, String python);
+
   /// Returns the command that installs the locked packages, such as `uv sync`.
   String installCommand();
 

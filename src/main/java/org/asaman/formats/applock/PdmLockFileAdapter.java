@@ -35,6 +35,12 @@ final class PdmLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
+  public List<Hint> updateLockHints(Path lock, String python) {
+    return List.of(
+        CommandSuggestionInputs.updateLockHint(lock, "-p", "pdm", "lock", "--update-reuse"));
+  }
+
+  @Override
   public String installCommand() {
     return "pdm sync";
   }

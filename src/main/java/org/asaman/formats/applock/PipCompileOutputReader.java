@@ -30,6 +30,10 @@ record PipCompileOutputReader(Path file, String text) {
     return new PipCompileOutputReader(file, ProjectDependencyFiles.readText(file));
   }
 
+  boolean hasHashes() {
+    return text.contains("--hash");
+  }
+
   boolean isCompiled() {
     return HEADER_PATTERN.matcher(text).find() || findInputFile().isPresent();
   }

@@ -33,6 +33,13 @@ final class PipLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
+  public List<Hint> updateLockHints(Path lock, String python) {
+    return DependencyFileReader.isLock(lock)
+        ? List.of(Hint.of("regenerate it with the tool that created it"))
+        : new PipCompileCommand(lock).hintsToUpdate(python);
+  }
+
+  @Override
   public String installCommand() {
     return "pip install -r";
   }

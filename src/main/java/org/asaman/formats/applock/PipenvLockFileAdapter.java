@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.requirements.RequirementLine;
@@ -31,6 +32,23 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
   @Override
   public List<String> settingsFiles() {
     return List.of("Pipfile");
+  }
+
+  @Override
+  public List<Hint> updateLockHints(Path lock, String python) {
+    // `pipenv lock` upgrades every package. Without names, `pipenv upgrade` resolves only the
+    // changed entries.
+    Path pipfile = lock.resolveSibling("Pipfile");
+    List<String> location =
+        lock.getParent() == null ? List.of() : List.of("env", "PIPENV_PIPFILE=" + pipfile);
+    return List.of(
+        Hint.of(
+            "if you deleted a package from "
+                + pipfile
+                + ", first run `pipenv uninstall` with its name"),
+        Hint.command(
+            "to update it, run",
+            Stream.concat(location.stream(), Stream.of("pipenv", "upgrade", "--all")).toList()));
   }
 
   @Override

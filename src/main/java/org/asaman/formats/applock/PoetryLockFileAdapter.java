@@ -7,11 +7,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `poetry.lock`, and supplies the Poetry commands to suggest to the user.
 final class PoetryLockFileAdapter implements LockFileAdapter {
   private static final Pattern SIGNATURE = Pattern.compile("(?m)^content-hash *= *[\"']");
+
+  /// Matches the lock formats from 2.1 on, which only Poetry 2 writes.
+  private static final Pattern VERSION_2_LOCK =
+      Pattern.compile("(?m)^lock-version *= *[\"'](?!1\\.|2\\.0)");
 
   @Override
   public String lockName() {
@@ -31,6 +36,17 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
   @Override
   public List<String> settingsFiles() {
     return List.of("poetry.toml");
+  }
+
+  @Override
+  public List<Hint> updateLockHints(Path lock, String python) {
+    // Poetry 1 upgrades every package unless it gets `--no-update`, which Poetry 2 rejects.
+    Hint current = CommandSuggestionInputs.updateLockHint(lock, "-P", "poetry", "lock");
+    return VERSION_2_LOCK.matcher(ProjectDependencyFiles.readText(lock)).find()
+        ? List.of(current)
+        : List.of(
+            CommandSuggestionInputs.updateLockHint(lock, "-C", "poetry", "lock", "--no-update"),
+            Hint.of("with Poetry 2, leave out `--no-update`"));
   }
 
   @Override

@@ -37,6 +37,16 @@ final class UvLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
+  public List<Hint> updateLockHints(Path lock, String python) {
+    return List.of(
+        InlineScriptMetadata.readForLock(lock)
+            .map(script ->
+                Hint.command("to update it, run", "uv", "lock", "--script", script.file()))
+            .orElseGet(
+                () -> CommandSuggestionInputs.updateLockHint(lock, "--project", "uv", "lock")));
+  }
+
+  @Override
   public String installCommand() {
     return "uv sync";
   }

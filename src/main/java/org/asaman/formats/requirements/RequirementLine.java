@@ -3,6 +3,8 @@ package org.asaman.formats.requirements;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
@@ -113,7 +115,10 @@ public record RequirementLine(
 
   /// Returns an error if the requirement points to an unsupported archive format. With
   /// `hashesRequired`, an unpinned version or a missing hash is an error too.
-  public Optional<Problem> validateForBuild(boolean hashesRequired) {
+  ///
+  /// @param hashHints say how to add hashes to the file
+  public Optional<Problem> validateForBuild(
+      boolean hashesRequired, Supplier<List<Hint>> hashHints) {
     Optional<String> archiveName = target.fileName();
     if (archiveName.isPresent()
         && !ArchiveFileExtensions.isSdist(archiveName.get())
@@ -136,8 +141,10 @@ public record RequirementLine(
       return Optional.of(
           origin.problem(
               "'" + target + "' has no hash",
-              Hint.of("add hashes to the file, for example with `pip-compile --generate-hashes`"),
-              Hint.of("to allow requirements without hashes, pass `--no-hash`")));
+              Stream.concat(
+                      hashHints.get().stream(),
+                      Stream.of(Hint.of("to allow requirements without hashes, pass `--no-hash`")))
+                  .toArray(Hint[]::new)));
     }
     return Optional.empty();
   }

@@ -10,7 +10,7 @@ public final class ShellTokenizer {
 
   private ShellTokenizer() {}
 
-  static List<String> split(String text) {
+  public static List<String> split(String text) {
     List<String> tokens = new ArrayList<>();
     StringBuilder token = new StringBuilder();
     boolean inToken = false;

@@ -34,7 +34,8 @@ import org.asaman.proof.check.venv.LockedProjectDependencies;
 import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
-/// Decides whether to remove or keep the installed packages that this sync does not require.
+/// Compares the installed packages with what they and this sync require: which to remove, which to
+/// keep, and which are missing.
 final class ExtraneousPackages {
   /// The packages that are never removed, besides package managers and their plugins: the seed
   /// packages of a new environment, and asaman with its Java runtime.
@@ -49,6 +50,7 @@ final class ExtraneousPackages {
   private static final int MAX_BYTES = 4 << 20;
 
   private final PackageManager tool;
+  private final boolean isLock;
   private final Map<String, String> markers;
 
   /// Every package that the project locks, in any group, extra or other requirements file.
@@ -65,6 +67,7 @@ final class ExtraneousPackages {
       Set<ProjectName> built,
       Map<String, String> markers) {
     this.tool = request.installer();
+    this.isLock = input.lock().isPresent();
     this.markers = markers;
     Supplier<List<RequirementLine>> otherFiles =
         new Lazy<>(() ->
@@ -110,7 +113,8 @@ final class ExtraneousPackages {
             || manifest.belongsToOtherInput(environment, release)
             || PLUGIN.matcher(readMetadata(environment, release, "entry_points.txt")).find());
     if (!removals.isEmpty()) {
-      Set<ProjectName> needed = findNeeded(environment, Predicate.not(removals::contains));
+      Set<ProjectName> needed =
+          findNeeded(environment, Predicate.not(removals::contains), locked.get().requirements());
       removals.removeIf(release -> needed.contains(release.name()));
     }
     return removals;
@@ -170,6 +174,26 @@ final class ExtraneousPackages {
     return warnings;
   }
 
+  /// Returns the packages that the synced wheels or the user's own projects require, but that are
+  /// not installed.
+  Set<ProjectName> findMissing(VirtualEnvironment environment, WheelsToInstall wanted) {
+    // A lock may name an extra that only a group which is not installed asks for.
+    List<RequirementLine> requested =
+        isLock
+            ? List.of()
+            : wanted.byName().values().stream().map(WheelsToInstall.Entry::line).toList();
+    Set<ProjectName> missing =
+        new HashSet<>(
+            findNeeded(
+                environment,
+                release ->
+                    wanted.has(release.name())
+                        || environment.firstPartyReleases().contains(release),
+                requested));
+    environment.releases().forEach(release -> missing.remove(release.name()));
+    return missing;
+  }
+
   private static boolean isTool(Release release) {
     String name = release.name().value();
     return TOOLS.contains(name)
@@ -179,13 +203,17 @@ final class ExtraneousPackages {
   private record Dependency(ProjectName name, Set<String> extras) {}
 
   /// Returns the kept packages and their transitive dependencies, from the installed metadata.
-  private Set<ProjectName> findNeeded(VirtualEnvironment environment, Predicate<Release> isKept) {
+  ///
+  /// @param requested the requirements that say which extras of each package count
+  private Set<ProjectName> findNeeded(
+      VirtualEnvironment environment, Predicate<Release> isKept, List<RequirementLine> requested) {
     Map<ProjectName, List<Release>> installed =
         environment.releases().stream().collect(Collectors.groupingBy(Release::name));
     Deque<Dependency> queue = new ArrayDeque<>();
     environment.releases().stream()
         .filter(isKept)
-        .forEach(release -> queue.add(new Dependency(release.name(), extras(release.name()))));
+        .forEach(release ->
+            queue.add(new Dependency(release.name(), extras(release.name(), requested))));
     Set<Dependency> seen = new HashSet<>();
     while (!queue.isEmpty()) {
       Dependency next = queue.remove();
@@ -200,8 +228,8 @@ final class ExtraneousPackages {
   }
 
   /// Returns the extras that the user requested, which installed metadata does not record.
-  private Set<String> extras(ProjectName name) {
-    return locked.get().requirements().stream()
+  private static Set<String> extras(ProjectName name, List<RequirementLine> requested) {
+    return requested.stream()
         .flatMap(line ->
             line.target() instanceof RequirementTarget.Named(Requirement named)
                     && named.name().equals(name)

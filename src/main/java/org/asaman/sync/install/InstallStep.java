@@ -191,7 +191,7 @@ public final class InstallStep {
           strays.stream().filter(stray -> !drift.strayDataFiles().contains(stray)).toList());
       manifest.finish(environment, this::isOurs);
       unplanned.warnings(environment, others).forEach(planner.listener()::onEvent);
-      return report(drift, legacy.links(), strays);
+      return report(drift, legacy.links(), strays, unplanned.findMissing(environment, wanted));
     }
   }
 
@@ -204,7 +204,10 @@ public final class InstallStep {
 
   /// Lists the installed packages and files that asaman could not compare with their source.
   private EnvironmentReport report(
-      VenvDifferences drift, List<LegacyEditables.EggLink> links, List<VerificationFinding> data) {
+      VenvDifferences drift,
+      List<LegacyEditables.EggLink> links,
+      List<VerificationFinding> data,
+      Set<ProjectName> missing) {
     Stream<String> packages =
         environment.releases().stream()
             .filter(release ->
@@ -216,7 +219,13 @@ public final class InstallStep {
         venv.folder(),
         Stream.concat(packages, links.stream().map(link -> link.name())).distinct().toList(),
         drift.uncheckedStartupFiles(),
-        data.stream().map(stray -> DisplayTextSanitizer.escape(stray.path())).toList());
+        data.stream().map(stray -> DisplayTextSanitizer.escape(stray.path())).toList(),
+        missing.stream()
+            .map(ProjectName::value)
+            .filter(name ->
+                links.stream().noneMatch(link -> ProjectName.normalize(link.name()).equals(name)))
+            .sorted()
+            .toList());
   }
 
   private void apply(

@@ -1,7 +1,6 @@
 package org.asaman.sync.read;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -12,14 +11,12 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.OutdatedLockCheck;
-import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.requirements.Release;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
@@ -91,18 +88,16 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
       }
       return;
     }
-    PackageManager tool = request.installer();
-    List<String> command = new ArrayList<>(List.of(tool.executableName(), "lock"));
-    InlineScriptMetadata.readForLock(request.input())
-        .ifPresent(script -> command.addAll(List.of("--script", script.file().toString())));
     Message message =
         Message.of("the lock file is out of date")
             .withCause(problem)
             .withHints(
-                tool == PackageManager.PIP
-                    ? Hint.of("regenerate it with the tool that created it")
-                    : Hint.command("to update it, run", command),
-                request.syncHint("then run", List.of()));
+                request
+                    .installer()
+                    .lockAdapter()
+                    .updateLockHints(
+                        request.input(), project.targets().getFirst().languageVersion()))
+            .withHints(request.syncHint("then run", List.of()));
     if (request.locked() || uv.requiresCurrentLock()) {
       throw new AsamanException(
           new Problem.Outdated(request.input().toString(), message, List.of()));

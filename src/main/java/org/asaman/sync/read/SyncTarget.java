@@ -49,4 +49,9 @@ public record SyncTarget(
             repair.strip());
     return Digest.ofUtf8(parts.toString()).hash().substring(0, 16);
   }
+
+  /// The Python version that markers see, such as `3.14`, also for a free-threaded Python.
+  public String languageVersion() {
+    return python().name().languageVersion();
+  }
 }

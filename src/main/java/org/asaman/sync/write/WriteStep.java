@@ -11,6 +11,7 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.PipCompileCommand;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -26,6 +27,7 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFile;
@@ -179,33 +181,38 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
     }
   }
 
-  /// Warns if a hand-written requirements file omits transitive dependencies.
+  /// Warns if a requirements file omits transitive dependencies, for the first Python that lacks
+  /// any.
   private void warnOfMissingDependencies(SyncPlan plan) {
     Path input = plan.request().input();
     if (DependencyFileReader.isLock(input)) {
       return;
     }
-    List<String> names =
-        plan.project().targets().stream()
-            .flatMap(target ->
-                MissingRuntimeDependencyCheck.findMissing(
-                    plan.wheels(target).stream()
-                        .map(planned -> planned.chosenWheel().file())
-                        .toList(),
-                    target.markers())
-                    .values()
-                    .stream())
-            .flatMap(List::stream)
-            .map(ProjectName::value)
-            .distinct()
-            .sorted()
-            .toList();
-    if (!names.isEmpty()) {
-      log.warn(
-          Message.of("your application may not start, because dependencies are missing")
-              .withCause(input + " does not list " + ProblemFormatter.abbreviateList(names, 8))
-              .withHints(
-                  Hint.of("list indirect dependencies too, for example with `uv pip compile`")));
+    for (SyncTarget target : plan.project().targets()) {
+      List<ProjectName> missing =
+          MissingRuntimeDependencyCheck.findMissing(
+                  plan.wheels(target).stream()
+                      .map(planned -> planned.chosenWheel().file())
+                      .toList(),
+                  target.markers())
+              .values()
+              .stream()
+              .flatMap(List::stream)
+              .distinct()
+              .sorted()
+              .toList();
+      if (!missing.isEmpty()) {
+        log.warn(
+            Message.of("your application may not start, because dependencies are missing")
+                .withCause(
+                    input
+                        + " does not list "
+                        + ProblemFormatter.abbreviateList(
+                            missing.stream().map(ProjectName::value).toList(), 8))
+                .withHints(
+                    new PipCompileCommand(input).hintsToAdd(missing, target.languageVersion())));
+        return;
+      }
     }
   }
 }

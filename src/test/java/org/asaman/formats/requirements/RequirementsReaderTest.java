@@ -258,7 +258,9 @@ class RequirementsReaderTest {
 
   private static List<Problem> validateForBuild(
       List<RequirementLine> lines, boolean hashesRequired) {
-    return lines.stream().flatMap(line -> line.validateForBuild(hashesRequired).stream()).toList();
+    return lines.stream()
+        .flatMap(line -> line.validateForBuild(hashesRequired, List::of).stream())
+        .toList();
   }
 
   private RequirementsFile read() {

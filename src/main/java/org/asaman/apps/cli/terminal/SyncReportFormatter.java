@@ -31,6 +31,7 @@ public final class SyncReportFormatter {
         .environment()
         .ifPresent(environment -> {
           lines.add("installed and verified in " + environment.folder());
+          addDetail(lines, "required, but not installed", environment.missingDependencies(), 8);
           addDetail(lines, "packages left unchecked", environment.packages(), 4);
           addDetail(
               lines, "unchecked files that run when Python starts", environment.startup(), 10);
