@@ -67,6 +67,12 @@ public interface LockFileAdapter {
     return new PyprojectToolSection() {};
   }
 
+  /// Returns the key in the package manager's table of `pyproject.toml` that says whether the
+  /// project is built as a package, such as `package` in `[tool.uv]`.
+  default Optional<String> packageModeKey() {
+    return Optional.empty();
+  }
+
   /// Returns the names of the package manager's settings files, such as `uv.toml`. Excludes
   /// `pyproject.toml`.
   List<String> settingsFiles();

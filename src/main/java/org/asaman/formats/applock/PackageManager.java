@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The package managers whose projects asaman reads.
 ///
@@ -100,6 +101,12 @@ public enum PackageManager {
 
   public String executableName() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Returns whether the project is built as a package, if this tool's table says so.
+  public Optional<Boolean> readPackageMode(TomlTableReader pyproject) {
+    TomlTableReader table = pyproject.tableAt("tool." + executableName());
+    return lockAdapter().packageModeKey().filter(table::has).map(table::isTrue);
   }
 
   public Path lockIn(Path project) {

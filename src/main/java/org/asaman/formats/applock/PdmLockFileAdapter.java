@@ -30,6 +30,11 @@ final class PdmLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
+  public Optional<String> packageModeKey() {
+    return Optional.of("distribution");
+  }
+
+  @Override
   public List<String> settingsFiles() {
     return List.of("pdm.toml");
   }

@@ -34,6 +34,11 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
+  public Optional<String> packageModeKey() {
+    return Optional.of("package-mode");
+  }
+
+  @Override
   public List<String> settingsFiles() {
     return List.of("poetry.toml");
   }

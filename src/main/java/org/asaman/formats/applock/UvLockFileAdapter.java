@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
@@ -29,6 +30,11 @@ final class UvLockFileAdapter implements LockFileAdapter {
   @Override
   public ParsedLockFile readLock(Path file) {
     return UvLock.of(LockedPackageSelector.readToml(file));
+  }
+
+  @Override
+  public Optional<String> packageModeKey() {
+    return Optional.of("package");
   }
 
   @Override

@@ -1,5 +1,7 @@
 package org.asaman.proof.buildsystem;
 
+import java.util.List;
+import org.asaman.formats.problem.Hint;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 
 /// Predicts the wheel that a build backend such as hatchling would produce, by reading the
@@ -11,4 +13,10 @@ interface BuildBackendSimulator {
   /// @param context receives the files that the wheel would contain
   /// @return the metadata that the wheel would have, such as its name and requirements
   DeclaredProjectMetadata simulate(BuildSimulationContext context);
+
+  /// Returns the settings that keep a folder out of the project's sdist and wheel. Returns none if
+  /// the backend leaves the folder out already.
+  ///
+  /// @param context has the result of [#simulate]
+  List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder);
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
@@ -78,5 +79,20 @@ final class FlitBackendSimulator implements BuildBackendSimulator {
                                     .orElse("entry_points.txt"))))
                     .flatMap(Function.identity())
                     .toList())));
+  }
+
+  @Override
+  public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
+    ProjectFileReader projectFiles = context.projectFiles();
+    boolean isIncluded =
+        context.pyproject().tableAt("tool.flit.sdist").strings("include").stream()
+            .flatMap(pattern -> projectFiles.glob(pattern, false).stream())
+            .flatMap(path -> projectFiles.listFiles(path).stream())
+            .anyMatch(path ->
+                folder.contains(path)
+                    && !context.predictedContents().sdistOmissionFilter.test(path));
+    return isIncluded
+        ? List.of(folder.patternHint(context, "tool.flit.sdist", "exclude", folder.path()))
+        : List.of();
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.proof.buildsystem;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
@@ -106,6 +108,27 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     return context.buildScripts().hasStringLiteral("dependencies")
         ? metadata.withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()))
         : metadata;
+  }
+
+  @Override
+  public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
+    TomlTableReader hatchToml = context.projectFiles().readToml("hatch.toml");
+    TomlTableReader settings = readHatchSection(hatchToml, context.pyproject(), "build");
+    boolean usesHatchToml = hatchToml.has("build");
+    List<Hint> hints = new ArrayList<>();
+    for (String target : List.of("sdist", "wheel")) {
+      HatchlingFileSelector selector = new HatchlingFileSelector(context, settings, target, false);
+      if (selector.selectFiles().values().stream().anyMatch(folder::contains)) {
+        // A target's list replaces the global one, so the hint must repeat that.
+        hints.add(
+            folder.listHint(
+                usesHatchToml ? hatchToml : context.pyproject(),
+                (usesHatchToml ? "" : "tool.hatch.") + "build.targets." + target,
+                "exclude",
+                UnwantedFolder.append(selector.readListOption("exclude"), "/" + folder.path())));
+      }
+    }
+    return hints;
   }
 
   /// Predicts the wheel's files for a build from the project's checkout. The sdist can have a

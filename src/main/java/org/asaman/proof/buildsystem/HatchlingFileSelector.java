@@ -105,7 +105,7 @@ final class HatchlingFileSelector {
     return targetSettings.has(key) ? targetSettings : globalSettings;
   }
 
-  private List<String> readListOption(String key) {
+  List<String> readListOption(String key) {
     return findTableForOption(key).strings(key);
   }
 

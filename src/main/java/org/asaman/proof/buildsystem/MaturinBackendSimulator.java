@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
@@ -93,6 +94,44 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
     allowGeneratedBindings(predictedContents, settings);
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+  }
+
+  @Override
+  public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
+    ProjectFileReader projectFiles = context.projectFiles();
+    TomlTableReader settings = context.pyproject().tableAt("tool.maturin");
+    // By default, the sdist has the files that Cargo would publish of the crate.
+    TomlTableReader crate = projectFiles.readToml("Cargo.toml").tableAt("package");
+    boolean isRootCrate =
+        !crate.keys().isEmpty()
+            && findConfiguredManifestPath(context.pyproject())
+                .orElse("Cargo.toml")
+                .equals("Cargo.toml");
+    boolean hasIncludeList = !crate.isTable("include") && !crate.strings("include").isEmpty();
+    String listKey = hasIncludeList ? "include" : "exclude";
+    GitignorePatterns crateList =
+        GitignorePatterns.parse(
+            crate.isTable(listKey) ? Stream.empty() : crate.strings(listKey).stream(),
+            projectFiles);
+    boolean usesGit = settings.optionalString("sdist-generator").equals(Optional.of("git"));
+    GitignorePatterns excludes =
+        GitignorePatterns.parse(
+            settings
+                .mapStringsAndTables("exclude", path -> path, entry -> entry.string("path"))
+                .stream(),
+            projectFiles);
+    boolean isIncluded =
+        folder.filesInGit().stream()
+            .anyMatch(path ->
+                (usesGit || (isRootCrate && crateList.matches(path) == hasIncludeList))
+                    && !excludes.matches(path));
+    List<Object> patterns =
+        new ArrayList<>(
+            settings.<Object>mapStringsAndTables("exclude", path -> path, TomlTableReader::toMap));
+    patterns.add(folder.path() + "/*");
+    return isIncluded
+        ? List.of(folder.listHint(context.pyproject(), "tool.maturin", "exclude", patterns))
+        : List.of();
   }
 
   private static String resolveModuleName(

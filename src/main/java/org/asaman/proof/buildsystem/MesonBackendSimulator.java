@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
@@ -84,6 +85,14 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
     CythonAndMypycModuleFinder.markCythonModules(context);
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+  }
+
+  @Override
+  public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
+    // The sdist is made with `git archive`.
+    return folder.exportedFiles(context).isEmpty()
+        ? List.of()
+        : List.of(folder.lineHint(".gitattributes", "/" + folder.path() + " export-ignore"));
   }
 
   /// A `meson.build` file to analyze.

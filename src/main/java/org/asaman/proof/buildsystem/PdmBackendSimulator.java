@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
@@ -98,6 +99,17 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
     predictedContents.nativeBinaries.inferFromNativeSources(projectFiles);
     // A build hook may modify even static metadata, so mark the requirement list as incomplete.
     return metadata.withAdditional(PartiallyKnownList.unknown(), PartiallyKnownList.of(List.of()));
+  }
+
+  @Override
+  public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
+    boolean isIncluded =
+        !context.projectFiles().listFiles(folder.path()).stream()
+            .allMatch(context.predictedContents().sdistOmissionFilter);
+    // A pattern for the folder alone would lose against a longer one that matches its files.
+    return isIncluded
+        ? List.of(folder.patternHint(context, "tool.pdm.build", "excludes", folder.path() + "/*"))
+        : List.of();
   }
 
   private static void addWheelDataFiles(

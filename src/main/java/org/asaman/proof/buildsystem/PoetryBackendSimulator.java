@@ -1,5 +1,6 @@
 package org.asaman.proof.buildsystem;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
@@ -68,6 +70,36 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
     return context.backendModule().equals("poetry_dynamic_versioning")
         ? metadata.withoutVersion()
         : metadata;
+  }
+
+  @Override
+  public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
+    ProjectFileReader projectFiles = context.projectFiles();
+    TomlTableReader settings = context.pyproject().tableAt("tool.poetry");
+    // `include` wins over `exclude` and over git's ignore rules.
+    List<Hint> hints = new ArrayList<>();
+    settings.mapStringsAndTables("include", path -> path, entry -> entry.string("path")).stream()
+        .filter(pattern -> findMatchingFiles(projectFiles, pattern).anyMatch(folder::contains))
+        .forEach(pattern ->
+            hints.add(
+                Hint.of(
+                    folder.purpose()
+                        + ", narrow '"
+                        + pattern
+                        + "' in `include` of `[tool.poetry]`")));
+    Set<String> excluded =
+        settings.strings("exclude").stream()
+            .flatMap(pattern -> findMatchingFiles(projectFiles, pattern))
+            .collect(Collectors.toSet());
+    if (settings.tables("packages").stream()
+        .flatMap(entry ->
+            findMatchingFiles(
+                projectFiles,
+                entry.optionalString("from").orElse("") + "/" + entry.string("include")))
+        .anyMatch(path -> folder.filesInGit().contains(path) && !excluded.contains(path))) {
+      hints.add(folder.patternHint(context, "tool.poetry", "exclude", folder.path()));
+    }
+    return hints;
   }
 
   /// Finds the files that Poetry's `include` option may add to the wheel.

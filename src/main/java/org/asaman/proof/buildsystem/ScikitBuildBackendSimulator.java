@@ -1,6 +1,8 @@
 package org.asaman.proof.buildsystem;
 
+import java.util.List;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
@@ -67,5 +69,13 @@ final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
     CythonAndMypycModuleFinder.markCythonModules(context);
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+  }
+
+  @Override
+  public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
+    return folder.filesInGit().stream().allMatch(context.predictedContents().sdistOmissionFilter)
+        ? List.of()
+        : List.of(
+            folder.patternHint(context, "tool.scikit-build.sdist", "exclude", "/" + folder.path()));
   }
 }

@@ -3,9 +3,11 @@ package org.asaman.proof.buildsystem;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
@@ -82,6 +84,78 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
         .forEach(context.buildScripts()::addImportedModule);
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), readMetadata(context.projectFiles(), options));
+  }
+
+  @Override
+  public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
+    SetuptoolsProjectOptions options =
+        new SetuptoolsProjectOptions(context.projectFiles(), context.pyproject());
+    boolean isInSdist =
+        new SetuptoolsManifestEvaluator(context.projectFiles())
+                .applyTo(
+                    new SetuptoolsFileSelector(context, options, false).hasVcsPlugin()
+                        ? folder.exportedFiles(context)
+                        : List.of())
+                .stream()
+                .anyMatch(folder::contains);
+    if (isInSdist) {
+      return List.of(folder.lineHint("MANIFEST.in", "prune " + folder.path()));
+    }
+    // Only a pattern of `package_data` is left that can select these files.
+    return context.predictedContents().files().values().stream()
+            .anyMatch(file ->
+                folder.contains(file.sourcePath())
+                    && file.presence() == PredictedWheelContents.ExpectedPresence.ALWAYS)
+        ? List.of(Hint.of(folder.purpose() + ", exclude it from the `packages` of setuptools"))
+        : List.of();
+  }
+
+  /// Returns the setting that names the project's packages, if automatic discovery would take the
+  /// folder for one of them. setuptools then refuses to choose, or drops the project's modules.
+  static Optional<Hint> hintToDeclarePackages(
+      BuildSimulationContext context, UnwantedFolder folder) {
+    ProjectFileReader projectFiles = context.projectFiles();
+    SetuptoolsProjectOptions options =
+        new SetuptoolsProjectOptions(projectFiles, context.pyproject());
+    if (options.mayHaveUnknownArguments()
+        || options.hasOption("package_dir")
+        || !new SetuptoolsFileSelector(context, options, false).discoversAutomatically()
+        || projectFiles.hasDirectory("src")) {
+      return Optional.empty();
+    }
+    List<String> packages =
+        SetuptoolsPackageDiscovery.discoverAutomatically(projectFiles, new HashMap<>())
+            .packages()
+            .stream()
+            .filter(name -> !name.contains("."))
+            .toList();
+    if (!packages.contains(folder.path())) {
+      return Optional.empty();
+    }
+    List<String> patterns =
+        packages.stream()
+            .filter(name -> !name.equals(folder.path()))
+            .flatMap(name -> Stream.of(name, name + ".*"))
+            .toList();
+    List<String> modules = SetuptoolsPackageDiscovery.findFlatLayoutModules(projectFiles);
+    if (!context.pyproject().has("project")) {
+      // setuptools reads its table in `pyproject.toml` only together with `[project]`.
+      return Optional.of(
+          Hint.snippet(
+              folder.purpose() + ", add to setup.cfg",
+              patterns.isEmpty()
+                  ? List.of("[options]", "py_modules = " + String.join(", ", modules))
+                  : List.of(
+                      "[options]",
+                      "packages = find_namespace:",
+                      "[options.packages.find]",
+                      "include = " + String.join(", ", patterns))));
+    }
+    return Optional.of(
+        patterns.isEmpty()
+            ? folder.listHint(context.pyproject(), "tool.setuptools", "py-modules", modules)
+            : folder.listHint(
+                context.pyproject(), "tool.setuptools.packages.find", "include", patterns));
   }
 
   private static void addVersionFiles(

@@ -60,8 +60,7 @@ final class SetuptoolsFileSelector {
     }
     PartiallyKnownList<String> modules =
         markIncompleteIfUncertain(converter.flattenToStrings(options.get("py_modules")));
-    if (Stream.of("packages", "py_modules").allMatch(name -> options.get(name).isNoneOrAbsent())
-        && (!options.hasOption("ext_modules") || context.pyproject().has("project"))) {
+    if (discoversAutomatically()) {
       SetuptoolsPackageDiscovery.DiscoveryResult discoveryResult =
           SetuptoolsPackageDiscovery.discoverAutomatically(projectFiles, packageDirs);
       packageNames = PartiallyKnownList.of(discoveryResult.packages());
@@ -96,6 +95,12 @@ final class SetuptoolsFileSelector {
         new Lazy<>(() ->
             new SetuptoolsManifestEvaluator(projectFiles).applyTo(projectFiles.listFiles("")));
     predictedContents.sdistOmissionFilter = path -> !sdistFiles.get().contains(path);
+  }
+
+  /// Whether the project leaves it to setuptools to find its packages and modules.
+  boolean discoversAutomatically() {
+    return Stream.of("packages", "py_modules").allMatch(name -> options.get(name).isNoneOrAbsent())
+        && (!options.hasOption("ext_modules") || context.pyproject().has("project"));
   }
 
   private void addPackage(String name, ExpectedPresence presence) {
@@ -351,18 +356,7 @@ final class SetuptoolsFileSelector {
     // In a Git checkout, a plugin such as setuptools-scm lists every tracked file. An sdist
     // supplies the list in `SOURCES.txt`.
     if (projectFiles.tree instanceof CommitFileTree) {
-      boolean hasVcsPlugin =
-          options.hasOption("use_scm_version")
-              || options.hasOption("pbr")
-              || Stream.concat(
-                      context.buildRequirementNames().stream(),
-                      converter
-                          .flattenToStrings(options.get("setup_requires"))
-                          .possibleItems()
-                          .stream()
-                          .map(line -> DeclaredRequirement.parse(line).requiredPackage().name()))
-                  .anyMatch(requirementName -> requirementName.matches("setuptools-(scm|git)|pbr"));
-      return hasVcsPlugin ? projectFiles.listFiles("") : List.of();
+      return hasVcsPlugin() ? projectFiles.listFiles("") : List.of();
     }
     String eggInfoName =
         context
@@ -379,6 +373,17 @@ final class SetuptoolsFileSelector {
                 : ArchiveMemberPaths.fileName(path).equals(eggInfoName))
         .flatMap(path -> projectFiles.readText(path + "/SOURCES.txt").lines())
         .toList();
+  }
+
+  /// Whether a plugin such as setuptools-scm adds every tracked file to the sdist.
+  boolean hasVcsPlugin() {
+    return options.hasOption("use_scm_version")
+        || options.hasOption("pbr")
+        || Stream.concat(
+                context.buildRequirementNames().stream(),
+                converter.flattenToStrings(options.get("setup_requires")).possibleItems().stream()
+                    .map(line -> DeclaredRequirement.parse(line).requiredPackage().name()))
+            .anyMatch(requirementName -> requirementName.matches("setuptools-(scm|git)|pbr"));
   }
 
   private void addScriptsHeadersAndDataFiles() {

@@ -135,9 +135,11 @@ final class SetuptoolsPackageDiscovery {
             .toList();
     return new DiscoveryResult(
         flatLayoutPackages,
-        flatLayoutPackages.isEmpty()
-            ? findModules(projectFiles, "", FLAT_LAYOUT_EXCLUDED_MODULES)
-            : List.of());
+        flatLayoutPackages.isEmpty() ? findFlatLayoutModules(projectFiles) : List.of());
+  }
+
+  static List<String> findFlatLayoutModules(ProjectFileReader projectFiles) {
+    return findModules(projectFiles, "", FLAT_LAYOUT_EXCLUDED_MODULES);
   }
 
   private static List<String> findModules(

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -217,6 +218,46 @@ public record StaticallyAnalyzedProject(
           scmSettings.optionalString("version_file"),
           scmSettings.optionalString("version_file_template"));
     }
+  }
+
+  /// Returns a warning if the backend would pack this folder into the project's sdist or wheel.
+  public Optional<Message> checkLeavesOut(UnwantedFolder folder) {
+    BuildSimulationContext context = simulatedContext();
+    List<Hint> hints =
+        KNOWN_BACKENDS.stream()
+            .filter(backend -> backend.name().equals(backendName))
+            .flatMap(backend -> backend.simulator().hintsToExclude(context, folder).stream())
+            .toList();
+    return Optional.of(
+            Message.of(
+                    backendName
+                        + " would pack "
+                        + folder.path()
+                        + "/ into your project's own sdist"
+                        + (folder.isInWheel(context) ? " and wheel" : ""))
+                .withHints(hints))
+        .filter(_ -> !hints.isEmpty());
+  }
+
+  /// Returns a warning if setuptools would mistake this folder for a Python package.
+  public Optional<Message> checkPackageDiscovery(UnwantedFolder folder) {
+    return Optional.of(folder)
+        .filter(_ -> usesAnyBackend(SetuptoolsBackendSimulator.BACKEND_NAME))
+        .flatMap(_ -> SetuptoolsBackendSimulator.hintToDeclarePackages(simulatedContext(), folder))
+        .map(hint ->
+            Message.of(folder.path() + "/ breaks your project's own sdist and wheel", hint)
+                .withCause(
+                    "the automatic discovery of setuptools takes that directory for a package"));
+  }
+
+  private BuildSimulationContext simulatedContext() {
+    return new BuildSimulationContext(
+        new ProjectFileReader(files, release),
+        pyproject,
+        backendName,
+        buildRequirementNames().collect(Collectors.toSet()),
+        predictedContents,
+        buildScripts);
   }
 
   /// Returns a copy that uses the given file tree, without analyzing the settings again.

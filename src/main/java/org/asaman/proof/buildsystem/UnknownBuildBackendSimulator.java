@@ -1,5 +1,7 @@
 package org.asaman.proof.buildsystem;
 
+import java.util.List;
+import org.asaman.formats.problem.Hint;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 
 /// Predicts the wheel contents of a project whose build backend asaman does not recognize. Looks
@@ -14,5 +16,10 @@ final class UnknownBuildBackendSimulator implements BuildBackendSimulator {
     PythonPackageAutoDiscovery.addDiscoveredPackages(context);
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+  }
+
+  @Override
+  public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
+    return List.of();
   }
 }

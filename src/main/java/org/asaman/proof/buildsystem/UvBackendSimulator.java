@@ -3,15 +3,18 @@ package org.asaman.proof.buildsystem;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 
 /// Predicts the wheel that `uv_build` builds: the configured modules and data directories, minus
 /// the excluded files.
 final class UvBackendSimulator implements BuildBackendSimulator {
+  private static final String SETTINGS_TABLE = "tool.uv.build-backend";
+
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
-    TomlTableReader settings = context.pyproject().tableAt("tool.uv.build-backend");
+    TomlTableReader settings = context.pyproject().tableAt(SETTINGS_TABLE);
     boolean usesDefaultExcludes =
         !settings.has("default-excludes") || settings.isTrue("default-excludes");
     List<PathGlobMatcher> excludeGlobs =
@@ -20,10 +23,7 @@ final class UvBackendSimulator implements BuildBackendSimulator {
                 settings.strings("wheel-exclude"),
                 settings.strings("source-exclude"))
             .flatMap(List::stream)
-            .map(pattern ->
-                context
-                    .projectFiles()
-                    .compileGlob(pattern.startsWith("/") ? pattern : "**/" + pattern))
+            .map(pattern -> compileExclude(context, pattern))
             .toList();
     Predicate<String> isIncluded =
         path -> excludeGlobs.stream().noneMatch(glob -> glob.matchesPathOrAncestor(path));
@@ -45,5 +45,31 @@ final class UvBackendSimulator implements BuildBackendSimulator {
             context.addFilesToWheel(sourceDirectory, ".data/" + scheme, isIncluded));
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
+  }
+
+  @Override
+  public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
+    TomlTableReader settings = context.pyproject().tableAt(SETTINGS_TABLE);
+    List<PathGlobMatcher> includes =
+        settings.strings("source-include").stream()
+            .map(context.projectFiles()::compileGlob)
+            .toList();
+    List<PathGlobMatcher> excludes =
+        settings.strings("source-exclude").stream()
+            .map(pattern -> compileExclude(context, pattern))
+            .toList();
+    boolean isInSdist =
+        context.projectFiles().listFiles(folder.path()).stream()
+            .anyMatch(path ->
+                includes.stream().anyMatch(glob -> glob.matches(path))
+                    && excludes.stream().noneMatch(glob -> glob.matchesPathOrAncestor(path)));
+    return isInSdist || folder.isInWheel(context)
+        ? List.of(
+            folder.patternHint(context, SETTINGS_TABLE, "source-exclude", "/" + folder.path()))
+        : List.of();
+  }
+
+  private static PathGlobMatcher compileExclude(BuildSimulationContext context, String pattern) {
+    return context.projectFiles().compileGlob(pattern.startsWith("/") ? pattern : "**/" + pattern);
   }
 }

@@ -58,13 +58,13 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
   }
 
   /// Whether the project has a name, and `[tool.<tool>]` does not declare it to be an application.
-  ///
-  /// @param key the tool's boolean setting that says whether the project is a package
-  static boolean isPackage(Path project, String tool, String key) {
+  static boolean isPackage(Path project, PackageManager tool) {
     if (FirstPartyProjectDetector.readName(project).isEmpty()) {
       return false;
     }
-    TomlTableReader settings = PackageManagerConfigReader.readToolTable(project, tool);
+    TomlTableReader settings =
+        PackageManagerConfigReader.readToolTable(project, tool.executableName());
+    String key = tool.lockAdapter().packageModeKey().orElseThrow();
     return settings.has(key)
         ? settings.isTrue(key)
         : !settings.optionalString("package-type").equals(Optional.of("application"));

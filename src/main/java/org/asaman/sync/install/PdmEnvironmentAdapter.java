@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.ProjectDependencyFiles;
 
 /// The virtual environment of a PDM project.
@@ -57,7 +58,7 @@ final class PdmEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public boolean installsUnlistedRoot(Path project) {
-    return LocalPackages.isPackage(project, "pdm", "distribution");
+    return LocalPackages.isPackage(project, PackageManager.PDM);
   }
 
   private static Optional<Path> environmentOf(String program) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The virtual environment of a Poetry project.
@@ -54,7 +55,7 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public boolean installsUnlistedRoot(Path project) {
-    return LocalPackages.isPackage(project, "poetry", "package-mode");
+    return LocalPackages.isPackage(project, PackageManager.POETRY);
   }
 
   @Override

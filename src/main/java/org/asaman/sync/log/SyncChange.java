@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lock.file.BuildLockDiff;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 
@@ -22,7 +23,8 @@ public sealed interface SyncChange {
   /// The new files that git ignores.
   ///
   /// @param rules the file and line of each ignore rule, such as `.gitignore:17`
-  record Ignored(List<Path> paths, List<String> rules) {}
+  /// @param packagingHints the build settings that the project needs once it commits its wheels
+  record Ignored(List<Path> paths, List<String> rules, List<Hint> packagingHints) {}
 
   record Removed(Path wheel) implements SyncChange {}
 

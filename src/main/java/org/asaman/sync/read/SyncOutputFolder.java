@@ -214,7 +214,8 @@ public record SyncOutputFolder(
     return found;
   }
 
-  private static List<Path> outputs(Path root) {
+  /// Returns the wheel folders that the settings in `root` name. They need not exist.
+  public static List<Path> outputs(Path root) {
     return ProjectFinder.settingsIn(root).stream()
         .flatMap(config ->
             config.syncConfigs().stream()

@@ -39,6 +39,11 @@ final class FilesToCommit {
             : Optional.of(
                 new SyncChange.Ignored(
                     ignored.keySet().stream().map(displayed::get).distinct().toList(),
-                    ignored.values().stream().distinct().toList())));
+                    ignored.values().stream().distinct().toList(),
+                    ignored.keySet().stream().map(displayed::get).anyMatch(request.output()::equals)
+                        ? OwnPackageCheck.of(request.output(), environment)
+                            .map(OwnPackageCheck::hintsBeforeCommitting)
+                            .orElse(List.of())
+                        : List.of())));
   }
 }

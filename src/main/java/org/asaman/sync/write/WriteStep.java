@@ -87,6 +87,10 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
       warnOfUploads(plan, wheels.stream().filter(wheel -> !listed.has(wheel)).toList());
     }
     folder.warnOfStrays(wheels);
+    if (!request.locked() && !log.isQuiet()) {
+      OwnPackageCheck.of(request.output(), engine.environment())
+          .ifPresent(check -> check.warnAfterSync(rewrites, engine.store(), log));
+    }
     if (listed.text().isEmpty()) {
       log.report(FilesToCommit.of(request, wheels, engine.environment()));
     }

@@ -26,6 +26,8 @@ import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.stress.BuildConditionVariation;
 import org.asaman.proof.stress.ReproducibilityCheckRunner;
 import org.asaman.proof.stress.WheelReproducibilityResult;
+import org.asaman.sync.read.SyncOutputFolder;
+import org.asaman.sync.write.OwnPackageCheck;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -119,6 +121,7 @@ public final class BuildCommand extends AbstractCliCommand {
     BuildRequest request = createRequest();
     repairOptions.requireRepairForPlat(request, BuildLockOptions.DEFAULT);
     adaptHintsToProject(request);
+    warnOfPackedWheels(request);
     Optional<SigningKey> key = signingOptions.readKey(console);
     throwUsageIf(
         checkReproducibility && key.isPresent(),
@@ -152,6 +155,17 @@ public final class BuildCommand extends AbstractCliCommand {
           .forEach(console::printLine);
     }
     return exitCode;
+  }
+
+  /// Warns if a project's backend would pack the wheels that `asaman sync` keeps in that project.
+  private void warnOfPackedWheels(BuildRequest request) {
+    if (!commonOptions.quiet) {
+      request.projects().stream()
+          .flatMap(project -> SyncOutputFolder.outputs(project).stream())
+          .flatMap(folder -> OwnPackageCheck.of(folder, console.environment()).stream())
+          .flatMap(check -> check.warnings().stream())
+          .forEach(console::warning);
+    }
   }
 
   /// Writes a signed attestation for each built wheel.

@@ -142,6 +142,7 @@ public final class SyncChangeFormatter {
                     Hint.of(
                         "change the ignore rule at "
                             + ProblemFormatter.abbreviateList(ignoredFiles.rules(), 3)))
+                .withHints(ignoredFiles.packagingHints())
                 .withHints(
                     Hint.onlyIf(
                         ignoredFiles.paths().stream().allMatch(Files::isDirectory),
