@@ -75,6 +75,8 @@ final class SyncedProjectFixture implements AutoCloseable {
         (autoBuildTag ? "build-tag = 'auto'\n" : "")
             + "[sync.\"requirements.txt\"]\nhermetic = false\n");
     assertExitCode(0, sync("--only-binary", "closed"));
+    // Commit the build records too, so that tests can change them as a pull request could.
+    runShell("rm wheels/.gitignore");
     runShell("git init -q -b main; git config user.name t; git config user.email t@example.org");
     commit();
   }
