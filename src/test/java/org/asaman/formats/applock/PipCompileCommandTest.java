@@ -83,10 +83,10 @@ class PipCompileCommandTest {
       assertThat(
               text(
                   commandFor(header + "\n--index-url https://example.org/simple")
-                      .hintsToAddHashes(Optional.of("3.12"))))
+                      .hintsToAddHashes(Optional.of("3.10"))))
           .as(header)
           .matches(
-              "uv pip compile --python-version 3.12 --generate-hashes --universal --emit-index-url \\S+/prod.txt -o \\S+/prod.txt");
+              "uv pip compile --python-version 3.10 --generate-hashes --universal --emit-index-url \\S+/prod.txt -o \\S+/prod.txt");
     }
   }
 
