@@ -1,7 +1,6 @@
 package org.asaman.sync.plan;
 
 import java.util.List;
-import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -45,11 +44,9 @@ public final class PlanRestrictions {
     SyncProject project = plan.project();
     SyncRequest request = plan.request();
     if (!project.outdated().isEmpty()) {
-      AsamanException error =
-          request.wouldChange(
-              request.lockFile(),
-              project.committedLock().isEmpty() ? List.of() : project.lockDifferences());
-      throw isForAnotherMachine(project) ? error.asIncompatibleMachine() : error;
+      throw request.wouldChange(
+          request.lockFile(),
+          project.committedLock().isEmpty() ? List.of() : project.lockDifferences());
     }
     List<String> unlisted =
         plan.wheels().stream()
@@ -69,16 +66,6 @@ public final class PlanRestrictions {
           List.of(),
           request.updateHint());
     }
-  }
-
-  /// Whether a lock that builds with the installed Python was made for another Python or platform,
-  /// although the settings are unchanged.
-  private static boolean isForAnotherMachine(SyncProject project) {
-    List<BuildLockStalenessReport.Reason> reasons =
-        project.outdated().stream().map(BuildLockStalenessReport.Difference::reason).toList();
-    return !project.request().kind().hermetic()
-        && reasons.contains(BuildLockStalenessReport.Reason.PYTHON)
-        && !reasons.contains(BuildLockStalenessReport.Reason.LOCK_OPTIONS);
   }
 
   /// Throws if these packages need a build, and `--no-build` forbids it.
