@@ -57,7 +57,7 @@ def test_a_project_that_commits_its_records_goes_on_doing_so(app):
 def test_records_that_a_pull_leaves_behind_cause_no_build_and_are_removed(app):
     other = clone(app)
     declare(other, "uv", ["base==1"])
-    other.write({"asaman.toml": "source-date-epoch = 1700000000\n" + other.read("asaman.toml")})
+    other.write({"asaman.toml": 'source-date-epoch = "1700000000"\n' + other.read("asaman.toml")})
     assert "replacing" not in other.run("asaman sync --no-install", "1 built")
     other.commit()
     app.run("git pull -q ../clone main; asaman verify wheels --since HEAD; asaman-generate; asaman sbom -o ../sbom.json")
@@ -101,11 +101,11 @@ def test_the_hook_syncs_after_a_merge_a_checkout_and_a_rewrite(shared, app, repo
 
 
 def test_the_hook_passes_on_a_machine_that_the_wheels_do_not_fit(shared, app, repository):
-    app.write({"uv.lock.build.toml": re.sub(r"linux-\w+", "macosx-14.0-arm64", app.read("uv.lock.build.toml"))})
+    app.write({name: app.read(name).replace(f'"{MINOR}', '"3.29') for name in ("asaman.toml", "uv.lock.build.toml")})
     other = install_hook(shared, app, repository)
-    other.run("git checkout -qb next", "Passed", "warning: skipped the sync", "macosx")
+    other.run("git checkout -qb next", "Passed", "warning: skipped the sync", "Python 3.29")
     assert not (other / ".venv").exists()
-    other.run("asaman sync --locked", "macosx", code=1)
+    other.run("asaman sync --locked", "no matching interpreter", code=2)
 
 
 def test_a_sync_warns_that_uv_isolated_bypasses_the_environment(app):
