@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `poetry.lock`, and supplies the Poetry commands to suggest to the user.
