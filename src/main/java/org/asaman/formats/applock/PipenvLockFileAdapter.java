@@ -48,7 +48,7 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
                 + ", first run `pipenv uninstall` with its name"),
         Hint.command(
             "to update it, run",
-            Stream.concat(location.stream(), Stream.of("pipenv", "upgrade", "--all")).toList()));
+            Stream.concat(location.stream(), Stream.of("pipenv", "upgrade", "--dev")).toList()));
   }
 
   @Override
