@@ -33,7 +33,7 @@ def records(project):
 
 
 def suggested(output):
-    return re.search(r"^hint: to .*, run:\n  (.*)", output, re.M)[1]
+    return "; ".join(re.findall(r"^hint: (?:first|to) .*:\n  (.*)", output, re.M))
 
 
 def test_a_new_project_commits_no_record_and_its_clone_needs_none(app):

@@ -42,10 +42,11 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
     List<String> location =
         lock.getParent() == null ? List.of() : List.of("env", "PIPENV_PIPFILE=" + pipfile);
     return List.of(
+        Hint.command(
+            "first install the locked packages, or Pipenv may drop their dependencies",
+            Stream.concat(location.stream(), Stream.of("pipenv", "sync", "--dev")).toList()),
         Hint.of(
-            "if you deleted a package from "
-                + pipfile
-                + ", first run `pipenv uninstall` with its name"),
+            "if you deleted a package from " + pipfile + ", run `pipenv uninstall` with its name"),
         Hint.command(
             "to update it, run",
             Stream.concat(location.stream(), Stream.of("pipenv", "upgrade", "--dev")).toList()));
