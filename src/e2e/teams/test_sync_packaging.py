@@ -13,7 +13,8 @@ MORE_BACKENDS = ["setuptools-scm", "meson-python", "ninja", "scikit-build-core"]
 BUILD = "import importlib, sys; getattr(importlib.import_module(sys.argv[1]), 'build_' + sys.argv[2])(sys.argv[3])"
 WARNING = re.compile(r"^warning: .*your project's own sdist", re.M)
 SNIPPET = re.compile(r"^hint: to keep wheels/ out of your own package, (?:set in `(.*)` of|add to(?: the end of)?) (\S+):\n((?:  .*\n)+)", re.M)
-MODULES = {"hatchling": "hatchling.build", "setuptools": "setuptools.build_meta", "setuptools-scm": "setuptools.build_meta", "flit_core": "flit_core.buildapi",
+MODULES = {"hatchling": "hatchling.build", "setuptools": "setuptools.build_meta", "setuptools-scm": "setuptools.build_meta",
+           "flit_core": "flit_core.buildapi",
            "poetry-core": "poetry.core.masonry.api", "pdm-backend": "pdm.backend", "uv_build": "uv_build", "meson-python": "mesonpy",
            "scikit-build-core": "scikit_build_core.build"}
 SOURCE = {"src/app/__init__.py": ""}
@@ -52,8 +53,8 @@ CASES = {
 def library(shared, project, index, backend, settings, files):
     team(shared, project, index, "pip").run("rm app.py backend.py; git init -qb main")
     system = f'[build-system]\nrequires = ["{backend}"]\nbuild-backend = "{MODULES[backend]}"\n'
-    project.write({"pyproject.toml": f'{system}[project]\nname = "app"\nversion = "1"\ndescription = ""\n{settings}\n', "requirements.in": "web==2\n"} | files)
-    project.run("uv pip compile -q --generate-hashes requirements.in -o requirements.txt")
+    project.write({"pyproject.toml": f'{system}[project]\nname = "app"\nversion = "1"\ndescription = ""\n{settings}\n'} | files)
+    project.write({"requirements.in": "web==2\n"}).run("uv pip compile -q --generate-hashes requirements.in -o requirements.txt")
     return project
 
 
