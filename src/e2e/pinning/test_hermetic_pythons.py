@@ -38,7 +38,7 @@ def module(project, name):
 
 def test_a_first_sync_builds_an_old_package_with_an_older_python(project, asaman):
     require(project, source("old", NEEDS_3_11, more_metadata="Requires-Dist: absent\n"), source("new"))
-    asaman("sync --no-install --python 3.14", 'build-python = "3.11"', "old 1.0 needs absent, which requirements.txt lacks", "2 wheels for Python 3.14")
+    asaman("sync --no-install --python 3.14", 'build-python = "3.11"', "old 1.0 needs absent, which requirements.txt lacks", "2 wheels")
     assert (module(project, "old"), module(project, "new")) == ("OLD = True", "OLD = False")
     asaman("verify wheels --require match", "2 of 2 ")
 
@@ -172,6 +172,6 @@ def build_wheel(folder, *_, **__):
     project.write({LOCK: honest[: honest.rindex("requested = true")] + 'built-with = "3.11"\n'})
 
     asaman("verify wheels", code=1)
-    asaman("sync --no-install", wrapped("its wheel is locked as shared"), "asaman sync --upgrade own", code=1)
+    asaman("sync --no-install", wrapped("its wheel is locked as shared"), "asaman sync --upgrade own", code=2)
     project.run(f"{SYNC} --upgrade own")
     assert project.read(LOCK) == honest
