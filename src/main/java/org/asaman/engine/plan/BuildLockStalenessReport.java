@@ -177,15 +177,18 @@ public record BuildLockStalenessReport(
     BuildLock builder = lock.builderOf(release);
     Optional<String> python = config.forPackage(release.name(), release.version()).buildPython();
     // A bundle has only one target, and lists the builders of its shared wheels separately.
+    boolean isTarget = file.locks().contains(builder) || request.bundle().isPresent();
     boolean isExpected =
-        python.isEmpty() || !lock.rules().supportsMultiTargetLock()
-            ? file.locks().contains(builder) || request.bundle().isPresent()
-            : builder
-                .toolchain()
-                .map(PinnedToolchain::spec)
-                .equals(
-                    lock.toolchain()
-                        .map(toolchain -> toolchain.spec().forBuildPython(python.get())));
+        python
+            .filter(_ -> lock.rules().supportsMultiTargetLock())
+            .map(version ->
+                builder
+                    .toolchain()
+                    .map(PinnedToolchain::spec)
+                    .equals(
+                        lock.toolchain()
+                            .map(toolchain -> toolchain.spec().forBuildPython(version))))
+            .orElse(isTarget);
     if (!isExpected) {
       addDifference(
           Reason.SETTINGS,

@@ -82,12 +82,14 @@ public record InterpreterFilteredRequirements(
   /// Returns the package's tables in the settings. For a requirement without an exact version,
   /// these include the tables of single versions.
   private Stream<PackageBuildConfig> possibleSettings(RequirementLine line) {
-    Optional<Version> version = switch (line.target()) {
- case RequirementTarget.Named(Requirement requirement) -> requirement.specifier().pinnedVersion();
- case RequirementTarget.Archive archive -> archive.version();
- case RequirementTarget.Git git -> git.version();
- default -> Optional.empty();
-};
+    Optional<Version> version =
+        switch (line.target()) {
+          case RequirementTarget.Named(Requirement requirement) ->
+              requirement.specifier().pinnedVersion();
+          case RequirementTarget.Archive archive -> archive.version();
+          case RequirementTarget.Git git -> git.version();
+          default -> Optional.empty();
+        };
     return config.packageEntries().stream()
         .filter(entry ->
             line.project().equals(Optional.of(entry.name()))
