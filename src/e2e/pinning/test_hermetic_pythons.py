@@ -15,12 +15,12 @@ ROWS = [line.split(" | ") for line in FIELDS.splitlines() if " | pythons | " in 
 NEEDS_3_11 = "import imp\n"
 
 
-def source(name, script="", **details):
+def source(name, script="", requires=(), **details):
     """An sdist whose backend runs `script`. Its module says whether Python 3.11 built it."""
     (file, old), (_, new) = (wheel(name, "1.0", {f"{name}.py": f"OLD = {old}"}, **details).popitem() for old in (True, False))
     content = f"{old} if sys.version_info < (3, 12) else {new}"
     backend = f"import sys\n{script}def build_wheel(folder, *_, **__):\n    open(folder + '/{file}', 'wb').write({content})\n    return '{file}'\n"
-    return sdist(name, "1.0", {"pyproject.toml": OWN_BACKEND, "backend.py": backend})
+    return sdist(name, "1.0", {"pyproject.toml": OWN_BACKEND.replace("[]", repr(list(requires))), "backend.py": backend})
 
 
 def require(project, *sources, settings=""):
@@ -79,6 +79,21 @@ def test_the_other_commands_use_the_older_python_too(project, asaman):
 def test_the_wheel_must_be_pure_and_fit_every_target(project, asaman, details, cause):
     require(project, source("old", **details), settings=build_python("old"))
     asaman("sync --no-install --python 3.14", "`build-python` needs a pure wheel", wrapped(cause), code=1)
+
+
+@pytest.mark.heavy
+def test_the_wheel_must_also_fit_a_python_that_is_added_later(project, asaman):
+    require(project, source("old", more_metadata="Requires-Python: <3.13\n"), settings=build_python("old"))
+    project.run(f"{SYNC} --python 3.11")
+    asaman("sync --no-install --python 3.11 --python 3.14", wrapped("the wheel requires Python <3.13"), code=1)
+
+
+@pytest.mark.heavy
+def test_a_build_dependency_with_an_older_python_needs_it_for_its_user_too(project, asaman):
+    require(project, source("old", NEEDS_3_11), source("new", requires=["old"]), settings=build_python("old"))
+    asaman("sync --no-install --python 3.14", wrapped("set `build-python` for that one too"), code=1)
+    project.write({"asaman.toml": project.read("asaman.toml") + build_python("new")})
+    asaman("sync --no-install", "2 wheels")
 
 
 @pytest.mark.heavy

@@ -10,7 +10,6 @@ import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.SkippedDependencyReport;
-import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -69,32 +68,37 @@ public record InterpreterFilteredRequirements(
 
   /// Returns true if the settings have a patch that may apply to this requirement.
   public boolean isPatched(RequirementLine line) {
-    return possibleSettings(line).anyMatch(settings -> !settings.patches().isEmpty());
+    return tablesOf(line)
+        .anyMatch(entry ->
+            !entry.settings().patches().isEmpty()
+                && exactVersion(line).map(entry.versions()::contains).orElse(true));
   }
 
-  /// Returns the `build-python` setting of this requirement.
+  /// Returns the `build-python` setting of this requirement. The Python is chosen before any
+  /// download, so a table for some versions counts only if the requirement has an exact one.
   public Optional<String> buildPython(RequirementLine line) {
-    return possibleSettings(line)
-        .flatMap(settings -> settings.buildPython().stream())
+    return tablesOf(line)
+        .filter(entry ->
+            exactVersion(line)
+                .map(entry.versions()::contains)
+                .orElse(entry.versions().clauses().isEmpty()))
+        .flatMap(entry -> entry.settings().buildPython().stream())
         .reduce((_, later) -> later);
   }
 
-  /// Returns the package's tables in the settings. For a requirement without an exact version,
-  /// these include the tables of single versions.
-  private Stream<PackageBuildConfig> possibleSettings(RequirementLine line) {
-    Optional<Version> version =
-        switch (line.target()) {
-          case RequirementTarget.Named(Requirement requirement) ->
-              requirement.specifier().pinnedVersion();
-          case RequirementTarget.Archive archive -> archive.version();
-          case RequirementTarget.Git git -> git.version();
-          default -> Optional.empty();
-        };
+  private Stream<ProjectConfig.PackageEntry> tablesOf(RequirementLine line) {
     return config.packageEntries().stream()
-        .filter(entry ->
-            line.project().equals(Optional.of(entry.name()))
-                && version.map(entry.versions()::contains).orElse(true))
-        .map(ProjectConfig.PackageEntry::settings);
+        .filter(entry -> line.project().equals(Optional.of(entry.name())));
+  }
+
+  private static Optional<Version> exactVersion(RequirementLine line) {
+    return switch (line.target()) {
+      case RequirementTarget.Named(Requirement requirement) ->
+          requirement.specifier().pinnedVersion();
+      case RequirementTarget.Archive archive -> archive.version();
+      case RequirementTarget.Git git -> git.version();
+      default -> Optional.empty();
+    };
   }
 
   InterpreterFilteredRequirements withLines(List<RequirementLine> newLines) {

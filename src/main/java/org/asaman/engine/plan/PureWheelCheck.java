@@ -4,7 +4,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.LockedInterpreter;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.formats.wheel.WheelName;
@@ -12,6 +16,14 @@ import org.asaman.formats.wheel.WheelName;
 /// Checks that a wheel which one Python has built can serve another Python.
 public final class PureWheelCheck {
   private PureWheelCheck() {}
+
+  /// Returns the error for a wheel of `build-python` that [#findMismatch] rejects.
+  public static Message buildPythonError(
+      ProjectName project, PackageSettingsFile settings, String reason) {
+    return Message.of("`build-python` needs a pure wheel that fits each of your Pythons")
+        .withCause(reason)
+        .withHints(Hint.of("remove `build-python` of " + project + " from " + settings.path()));
+  }
 
   /// Returns why `python` cannot use this wheel, or empty if the wheel is pure and fits.
   public static Optional<String> findMismatch(

@@ -74,7 +74,11 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
           replanner);
     }
     List<PackageBuildOutcome.Failed> failures =
-        Stream.of(results.failures(), unloadable, ReproducibilityCheck.failures(results.plan()))
+        Stream.of(
+                results.failures(),
+                unloadable,
+                BuildPythonCheck.failures(results.plan()),
+                ReproducibilityCheck.failures(results.plan()))
             .flatMap(List::stream)
             .toList();
     if (!failures.isEmpty()) {
@@ -83,7 +87,7 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
           .of(failures);
     }
 
-    BuildPythonDependencyCheck.run(results.plan(), log);
+    BuildPythonCheck.warnOfMissingDependencies(results.plan(), log);
     new WheelSdistComparison(engine, log).run(results.plan());
     return new BuildTagStep(engine.store()).run(results.plan());
   }

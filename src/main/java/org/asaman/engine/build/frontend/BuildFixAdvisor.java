@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PythonVersionName;
@@ -80,6 +81,25 @@ record BuildFixAdvisor(
     return toolSource == BuildToolSource.PROJECT ? "YOUR-PROJECT" : release.name().value();
   }
 
+  /// Returns the name of the table for settings that suit only this version, such as `demo==1.0`.
+  private String releaseTable() {
+    return isVersionUnknown() ? projectName() : release.toString();
+  }
+
+  /// Whether this build runs to find the version of an archive or a git commit.
+  private boolean isVersionUnknown() {
+    return release.version().equals(SourcePackage.PLACEHOLDER_RELEASE.version());
+  }
+
+  /// Whether the application requires one version, so that a table for it applies before the
+  /// download.
+  private boolean hasExactVersion() {
+    return applicationPackages
+        .getOrDefault(release.name(), VersionSpecifierSet.ANY)
+        .pinnedVersion()
+        .isPresent();
+  }
+
   /// Suggests the system or conda package that provides a missing header, library, pkg-config
   /// module or program.
   BuildFailureHint suggestSystemPackage(DistroPackageLookup.Kind kind, String name) {
@@ -151,7 +171,7 @@ record BuildFixAdvisor(
             && !isLibraryConfigured(PackageBuildConfig.libraryName(requirement))
         ? toHint(
             new SuggestedBuildSettings(
-                release.toString(),
+                releaseTable(),
                 message,
                 Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(requirement)),
                 Map.of()))
@@ -201,7 +221,7 @@ record BuildFixAdvisor(
     return toHint(
         message,
         new SuggestedBuildSettings(
-            release.toString(),
+            hasExactVersion() ? releaseTable() : projectName(),
             "the build script needs an older Python",
             Map.of(),
             Map.of(),
@@ -318,13 +338,19 @@ record BuildFixAdvisor(
 
   /// Suggests setting the version explicitly, for a backend that failed to read it from git.
   BuildFailureHint suggestVersionOverride() {
+    if (toolSource != BuildToolSource.PROJECT && isVersionUnknown()) {
+      return BuildFailureHint.of(
+          "the build asks git for its version",
+          settingHint(
+              "to state the version", "environment", Map.of(PRETEND_VERSION_VARIABLE, "VERSION")));
+    }
     return toolSource == BuildToolSource.PROJECT
         ? BuildFailureHint.of(
             "the build cannot get its version from git",
             Hint.of("commit and tag the project, or set `SETUPTOOLS_SCM_PRETEND_VERSION`"))
         : toHint(
             new SuggestedBuildSettings(
-                release.toString(),
+                releaseTable(),
                 "the build asks git for its version",
                 Map.of(),
                 environment.containsKey(PRETEND_VERSION_VARIABLE)
@@ -415,7 +441,7 @@ record BuildFixAdvisor(
           if (compatibleRequirements.size() == requirements.size()) {
             return toHint(
                 new SuggestedBuildSettings(
-                    release.toString(),
+                    releaseTable(),
                     message,
                     Map.of(
                         SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
@@ -426,7 +452,7 @@ record BuildFixAdvisor(
           return compatibleRequirements.stream().allMatch(this::isSafeToCopy)
               ? toHint(
                   new SuggestedBuildSettings(
-                      release.toString(),
+                      releaseTable(),
                       reason,
                       Map.of(
                           SuggestedBuildSettings.Setting.BUILD_REQUIRES,

@@ -71,8 +71,7 @@ public record SourceCodePreparer(
     return skipPythonCheck ? source : requireCompatiblePython(source);
   }
 
-  /// Throws if `build-python` names another Python than this build has. Only a hermetic lock can
-  /// supply that Python.
+  /// Throws if `build-python` names another Python than this build has.
   private void requireBuildPython(SourcePackage source) {
     String python = system.python().name().minor();
     source
@@ -80,15 +79,24 @@ public record SourceCodePreparer(
         .buildPython()
         .filter(wanted -> !wanted.equals(python))
         .ifPresent(wanted -> {
+          Message message =
+              Message.of(
+                  "`build-python` asks for Python " + wanted + ", but this build has " + python);
           throw BuildLogReporter.errorWithoutLog(
               source,
-              Message.of(
-                      "`build-python` asks for Python " + wanted + ", but this build has " + python)
-                  .withCause(
-                      "asaman downloads another Python only for the requirements of a hermetic lock")
-                  .withHints(
-                      BuildHints.hermeticUpgrade("to lock Python too"),
-                      Hint.of("or remove `build-python` from " + source.config().file().path())));
+              system.rules().supportsMultiTargetLock()
+                  ? message.withHints(
+                      Hint.of(
+                          "if you require no exact version of it, remove the version from the table's name"),
+                      Hint.of(
+                          "if it is a build dependency of another package, set `build-python` for that one too"))
+                  : message
+                      .withCause(
+                          "asaman downloads another Python only for the requirements of a hermetic lock")
+                      .withHints(
+                          BuildHints.hermeticUpgrade("to lock Python too"),
+                          Hint.of(
+                              "or remove `build-python` from " + source.config().file().path())));
         });
   }
 

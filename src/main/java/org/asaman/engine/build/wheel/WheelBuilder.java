@@ -91,15 +91,7 @@ public record WheelBuilder(
       PackageBuildPlan plan, SourcePackage source, String reason) {
     if (source.config().buildPython().isPresent()) {
       return BuildLogReporter.errorWithoutLog(
-          source,
-          Message.of("`build-python` needs a pure wheel that fits each of your Pythons")
-              .withCause(reason)
-              .withHints(
-                  Hint.of(
-                      "remove `build-python` of "
-                          + source.name()
-                          + " from "
-                          + source.config().file().path())));
+          source, PureWheelCheck.buildPythonError(source.name(), source.config().file(), reason));
     }
     return new AsamanException(
         new Problem.StaleLock(

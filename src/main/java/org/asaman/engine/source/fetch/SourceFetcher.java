@@ -325,17 +325,16 @@ public record SourceFetcher(
     // If the sdist has no PKG-INFO, its version is parsed from its file name. An attacker could
     // forge that name in the build lock file. So prefer the name from the URL or path in the user's
     // requirement.
-    String fileName =
-        line.filter(_ -> metadata.release().isEmpty())
-            .flatMap(SourceFetcher::archiveName)
-            .orElse(file.fileName());
+    String requestedName = line.flatMap(SourceFetcher::archiveName).orElse(file.fileName());
     if (name.isPresent()
         && line.isPresent()
         && line.get().target() instanceof RequirementTarget.Archive archive) {
       // The top directory's PKG-INFO says nothing about a project in a subdirectory.
       Optional<Release> release =
           new ArchiveReleaseIdentifier(
-                  file, fileName, metadata.release().filter(_ -> archive.subdirectory().isEmpty()))
+                  file,
+                  requestedName,
+                  metadata.release().filter(_ -> archive.subdirectory().isEmpty()))
               .identify(name.get(), archive);
       return configurePackage(
           release.isPresent() ? kind : Kind.UNVERSIONED_ARCHIVE,
@@ -345,6 +344,7 @@ public record SourceFetcher(
           config,
           line);
     }
+    String fileName = metadata.release().isEmpty() ? requestedName : file.fileName();
     Release release =
         new ArchiveReleaseIdentifier(file, fileName, metadata.release()).identify(name, version);
     return configurePackage(kind, release, file, metadata, config, line);

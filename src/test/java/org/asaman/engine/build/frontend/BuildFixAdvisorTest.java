@@ -67,6 +67,31 @@ final class BuildFixAdvisorTest {
         .applyTo(SETTINGS_FILE, settings);
   }
 
+  @Test
+  void doesNotSuggestThePlaceholderAsTheVersionOfAnArchive() {
+    BuildFixAdvisor advisor =
+        new BuildFixAdvisor(
+            Release.parse("demo==0"),
+            PackageBuildConfig.NONE,
+            Map.of(),
+            List.of(),
+            BuildFixAdvisor.BuildToolSource.PACKAGE,
+            DistroPackageLookup.CONDA_FORGE,
+            Map.of(DEMO_RELEASE.name(), VersionSpecifierSet.ANY),
+            List.of("3.11"));
+
+    assertThat(advisor.suggestVersionOverride().suggestedSettings()).isEmpty();
+    assertThat(
+            advisor.suggestOlderPython().suggestedSettings().map(SuggestedBuildSettings::packages))
+        .contains("demo");
+    assertThat(
+            advisor
+                .suggestOlderProgram("swig<4.4")
+                .suggestedSettings()
+                .map(SuggestedBuildSettings::packages))
+        .contains("demo");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -1,15 +1,20 @@
 package org.asaman.sync.build;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.plan.PureWheelCheck;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -18,21 +23,52 @@ import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.WheelFile;
 
-/// Warns if a new wheel of `build-python` needs a package that the application's lock lacks.
-///
-/// An old `setup.py` may choose its dependencies by the Python that runs it. The application was
-/// locked with the dependencies of the published wheel, or of another Python.
-final class BuildPythonDependencyCheck {
-  private BuildPythonDependencyCheck() {}
+/// Checks the wheels of `build-python` against the targets that install them.
+final class BuildPythonCheck {
+  private BuildPythonCheck() {}
 
-  static void run(SyncPlan plan, ProgressListener listener) {
-    Map<Release, Set<String>> missing = new TreeMap<>();
-    for (PlannedWheel planned : plan.wheels()) {
+  /// Returns a failure for each wheel that a target cannot use. A build checks this too, but a new
+  /// target gets the wheel without a build.
+  static List<PackageBuildOutcome.Failed> failures(SyncPlan plan) {
+    Map<Release, PackageBuildOutcome.Failed> failures = new TreeMap<>();
+    for (PlannedWheel planned : wheels(plan)) {
+      WheelFile wheel = planned.chosenWheel();
       Release release = planned.lockedRelease();
-      if (planned.entry().isPresent()
-          && planned.target().input().buildPython(planned.line()).isPresent()
-          && !plan.project().listed().has(planned.chosenWheel())) {
+      PureWheelCheck.findMismatch(wheel.name(), wheel.file(), planned.target().lock().interpreter())
+          .map(reason ->
+              PureWheelCheck.buildPythonError(
+                  release.name(), planned.target().input().config().settingsFile(), reason))
+          .map(message ->
+              new Problem.BuildFailed(
+                  release.displayName(), message, List.of(), "", Optional.empty()))
+          .ifPresent(problem ->
+              failures.putIfAbsent(
+                  release,
+                  new PackageBuildOutcome.Failed(
+                      release.displayName(), Optional.of(release.name()), problem, Duration.ZERO)));
+    }
+    return List.copyOf(failures.values());
+  }
+
+  private static List<PlannedWheel> wheels(SyncPlan plan) {
+    return plan.wheels().stream()
+        .filter(planned ->
+            !planned.isMissing()
+                && planned.entry().isPresent()
+                && planned.buildLock().hermeticToolchain().isPresent()
+                && planned.target().input().buildPython(planned.line()).isPresent())
+        .toList();
+  }
+
+  /// Warns if a new wheel needs a package that the application's lock lacks. An old `setup.py` may
+  /// choose its dependencies by the Python that runs it.
+  static void warnOfMissingDependencies(SyncPlan plan, ProgressListener listener) {
+    Map<Release, Set<String>> missing = new TreeMap<>();
+    for (PlannedWheel planned : wheels(plan)) {
+      Release release = planned.lockedRelease();
+      if (!plan.project().listed().has(planned.chosenWheel())) {
         missingDependencies(plan, planned)
             .forEach(
                 name -> missing.computeIfAbsent(release, _ -> new TreeSet<>()).add(name.value()));
