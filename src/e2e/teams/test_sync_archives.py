@@ -4,7 +4,7 @@ import json
 
 import pytest
 from harness import locktools
-from harness.packages import OWN_BACKEND, wheel, wheels
+from harness.packages import OWN_BACKEND, metadata, wheel, wheels
 from harness.project import wrapped
 
 SYNC = "asaman sync --no-install"
@@ -35,6 +35,8 @@ def host(project, index, name, file, subdirectory=""):
     repository = project.at(project.path.with_name(f"repository-{name}"))
     pyproject = f'[project]\nname = "{name}"\ndynamic = ["version"]\n{OWN_BACKEND}'
     repository.at(subdirectory or ".").write({"pyproject.toml": pyproject, "backend.py": backend})
+    if subdirectory:
+        repository.write({"PKG-INFO": metadata("monorepo", "9")})
     repository.commit()
     repository.run(f"git archive --prefix=repo-main/ -o {file} HEAD")
     index.files[file] = (repository / file).read_bytes()
@@ -86,3 +88,9 @@ def test_the_build_lock_cannot_choose_the_version(project, index):
     lock(project, index, "pip", {"branch": host(project, index, "branch", "main.zip")})
     project.run(f"""{SYNC}; sed -i 's/"1.2.0"/"1.2"/' requirements.build.toml""")
     project.run("asaman verify wheels", wrapped("main.zip has version 1.2.0 of branch, not 1.2 as locked"), code=1)
+
+
+def test_the_build_lock_cannot_choose_the_version_by_renaming_the_archive(project, index):
+    lock(project, index, "pip", {"nested": host(project, index, "nested", *ARCHIVES["nested"])})
+    project.run(f"""{SYNC}; sed -i 's/"1.2.0"/"1.2"/; s/name = "mono.tar.gz"/name = "nested-1.2.tar.gz"/' requirements.build.toml""")
+    project.run("asaman verify wheels", wrapped("has version 1.2.0 of nested, not 1.2 as locked"), code=1)
