@@ -23,7 +23,9 @@ import org.asaman.sync.plan.SyncPlan;
 public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> command) {
   private static final int MAX_NAMED_PACKAGES = 4;
 
-  /// @param builds the wheels that no wheelhouse is expected to supply
+  /// Returns the notes about these builds.
+///
+/// @param builds the wheels that no wheelhouse is expected to supply
   public List<Message> of(List<PlannedWheel> builds) throws InterruptedException {
     DiskCacheStore store = planner.resources().store();
     PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
