@@ -3,7 +3,7 @@
 
     first_runs.py FOLDER [--only PATTERN] [--sample first-runs-newer.toml]
 
-FOLDER has a checkout of each, under its name in lower case. If the plan names long compilations, the run starts again with the option that it prints.
+FOLDER has a checkout of each, under its name in lower case. The first sync is the command that `--dry-run` suggests, if any.
 After a failure, the command that asaman prints runs too. Then the application must start.
 """
 
@@ -18,23 +18,15 @@ from packages import sync
 HERE = Path(__file__).resolve().parent
 
 
-def skipped(asaman: Path, project: Path, words: list[str]) -> list[str]:
-    """The option below the plan. The line after it is the first of the work."""
-    option: list[str] = []
-    with subprocess.Popen([asaman, *words, "--verbose"], cwd=project, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as process:
-        for line in process.stderr or []:
-            if line.startswith("  --only-binary"):
-                option += line.split()
-            elif line.startswith(("fetch ", "error: ")):
-                break
-        process.terminate()
-    return option
+def first_command(asaman: Path, project: Path, words: list[str]) -> list[str]:
+    """Returns the arguments that `--dry-run` suggests, which take the long compilations as published wheels."""
+    return sync(asaman, project, [*words, "--dry-run"], 5).way_on() or words
 
 
 def row(asaman: Path, project: Path, start: str) -> str:
     lock = next(name for name in ("uv.lock", "poetry.lock", "pdm.lock", "requirements.txt") if (project / name).exists())
     words = ["sync", *(["--no-hash"] if "hash" not in (project / lock).read_text() else [])]
-    runs = [sync(asaman, project, words + skipped(asaman, project, words), 20)]
+    runs = [sync(asaman, project, first_command(asaman, project, words), 20)]
     if added := runs[0].way_on():
         runs.append(sync(asaman, project, added, 20))
     with (project / "log").open("a") as log:
