@@ -68,8 +68,8 @@ final class PackageSettingsTest {
             "environment CC=gcc",
             "config-settings args = [\"-v\"]",
             "allow-network",
-            "build-python 3.11",
             "libraries [\"zlib\"]",
+            "build-python 3.11",
             "include \"share\" = \"demo/data\"",
             "system-libraries [\"libodbc\"]",
             "build-tag 1");
