@@ -69,6 +69,7 @@ def test_each_lock_names_its_archives(shared, project, index, tool):
     assert versions.items() >= dict.fromkeys(names, "1.2.0").items()
 
 
+@pytest.mark.heavy
 def test_uv_keeps_the_installed_wheels(project, index):
     lock(project, index, "uv", {name: host(project, index, name, *ARCHIVES[name]) for name in ("renamed", "nested")})
     project.run("asaman sync; uv sync --check; asaman verify .venv --wheels wheels")

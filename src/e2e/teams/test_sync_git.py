@@ -100,6 +100,7 @@ def test_the_hook_syncs_after_a_merge_a_checkout_and_a_rewrite(shared, app, repo
     other.run("git commit -qam unsynced; git checkout -qb next", "Failed", "is not up to date", code=1)
 
 
+@pytest.mark.heavy
 def test_the_hook_passes_on_a_machine_that_the_wheels_do_not_fit(shared, app, repository):
     app.write({name: app.read(name).replace(f'"{MINOR}', '"3.29') for name in ("asaman.toml", "uv.lock.build.toml")})
     other = install_hook(shared, app, repository)
@@ -114,6 +115,7 @@ def test_a_sync_warns_that_uv_isolated_bypasses_the_environment(app):
     isolated.run("uv run python -c 'import web; print(web.ORIGIN)'", "published")
 
 
+@pytest.mark.heavy
 def test_a_project_whose_backend_is_unavailable_gets_a_hint_that_helps(app):
     app.write({"pyproject.toml": app.read("pyproject.toml").replace("requires = []", 'requires = ["absent"]')})
     app.run("asaman sync --locked --no-build", "or pass `--no-install-project`", code=1)
@@ -133,6 +135,7 @@ def test_the_command_that_updates_a_lock_keeps_its_pins(shared, project, index, 
     assert "out of date" not in app.run("asaman sync --no-install", " + extra==1", "2 kept")
 
 
+@pytest.mark.heavy
 def test_the_summary_names_a_missing_dependency_until_the_suggested_command_adds_it(shared, project, index):
     app = team(shared, project, index, "pip").write({"requirements.txt": "web==1\n"})
     command = suggested(app.run("asaman sync --no-hash", "required, but not installed: base"))

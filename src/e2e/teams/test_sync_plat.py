@@ -56,6 +56,7 @@ def test_the_published_wheel_follows_the_tag(app):
     assert platforms_of(app) == ["manylinux_2_24_x86_64"]
 
 
+@pytest.mark.heavy
 def test_a_lock_without_the_tag_stays_until_its_wheel_is_too_new(app):
     """Released versions wrote such locks."""
     app.run(f"{SYNC} --only-binary demo --repair")
