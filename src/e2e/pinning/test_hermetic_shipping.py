@@ -146,7 +146,7 @@ def test_the_advice_gives_wheels_that_work_and_a_lock_that_takes_no_other_archiv
     asaman("build", "no .wrap file that names", code=1)
 
 
-def test_fix_mends_c_code_and_a_terminal_breaks_no_word(shared, project):
+def test_a_first_sync_fixes_c_code_and_a_terminal_breaks_no_word(shared, project):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     # No scan finds this header. It also brings conda's iconv.h, whose functions need their library.
     code = "#if 1\n#include <libxml/parser.h>\n#endif\n#include <iconv.h>\n"
@@ -156,11 +156,11 @@ def test_fix_mends_c_code_and_a_terminal_breaks_no_word(shared, project):
     offered |= shell_sdist("broken", "false", {}) | wheel("broken", "1.0", {"broken.py": "", "broken.abi3.so": "no library"})
     project.write({"requirements.txt": "old==1.0\nbroken==1.0\n"}).at("a-folder-with-a-long-name").write(offered)
     typed = "stty cols 80 rows 24; asaman sync --python 3.11 --no-hash --find-links a-folder-with-a-long-name"
-    screen = project.at(TERM="xterm").run(["script", "-qec", typed, "/dev/null"], "reading requirements.txt", "2 packages failed", code=1)
+    screen = project.at(TERM="xterm").run(["script", "-qec", typed, "/dev/null"], "reading requirements.txt", "old 1.0: trying again", code=1)
     lines = re.split(r"[\r\n]", re.sub(r"\x1b\[[0-9;?]*[A-Za-z]", "\r", screen))
     assert not [line for line in lines if len(line) > 80 and " " in line[8:].strip()]
-    hint = next(number for number, line in enumerate(lines) if line.endswith("fix the build settings and use the published wheel, run:"))
+    hint = next(number for number, line in enumerate(lines) if line.endswith("to use the published wheel instead, run:"))
     command = "\n".join(filter(None, lines[hint + 1 :]))
-    project.run(command, "old 1.0: trying again", "broken 1.0: the published wheel does not load", "wheel: broken-1.0-py3-none-any.whl")
+    project.run(command, "broken 1.0: the published wheel does not load", "wheel: broken-1.0-py3-none-any.whl")
     assert re.findall(r"-I\S+libxml2|-fpermissive|-liconv", project.read("asaman.toml")) == ["-I/usr/include/libxml2", "-fpermissive", "-liconv"]
     project.run([".venv/bin/python", "-c", "import old; assert old.library.works()"])
