@@ -19,8 +19,8 @@ import org.asaman.sync.read.SyncRequest;
 /// @param notes name the packages without an sdist, and the long compilations
 public record DryRun(SyncPreview preview, List<Message> notes) {
   /// Plans a sync, and judges the builds that it would run.
-///
-/// @param command the command line, for hints that add an option to it
+  ///
+  /// @param command the command line, for hints that add an option to it
   public static DryRun of(
       SyncRequest options,
       List<String> command,

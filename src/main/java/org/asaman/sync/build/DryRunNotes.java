@@ -24,8 +24,8 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
   private static final int MAX_NAMED_PACKAGES = 4;
 
   /// Returns the notes about these builds.
-///
-/// @param builds the wheels that no wheelhouse is expected to supply
+  ///
+  /// @param builds the wheels that no wheelhouse is expected to supply
   public List<Message> of(List<PlannedWheel> builds) throws InterruptedException {
     DiskCacheStore store = planner.resources().store();
     PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
