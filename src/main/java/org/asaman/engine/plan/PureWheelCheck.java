@@ -25,12 +25,16 @@ public final class PureWheelCheck {
         .withHints(Hint.of("remove `build-python` of " + project + " from " + settings.path()));
   }
 
+  public static String describeImpure(String fileName) {
+    return fileName + " is not a pure Python wheel";
+  }
+
   /// Returns why `python` cannot use this wheel, or empty if the wheel is pure and fits.
   public static Optional<String> findMismatch(
       WheelName name, Path wheel, LockedInterpreter python) {
     if (!name.isForAnyPlatform()
         || !name.tags().stream().allMatch(tag -> tag.abi().equals("none"))) {
-      return Optional.of(name.fileName() + " is not a pure Python wheel");
+      return Optional.of(describeImpure(name.fileName()));
     }
     if (!python.canInstall(name)) {
       return Optional.of("Python " + python.minor() + " cannot install " + name.fileName());

@@ -36,9 +36,6 @@ record ToolchainPlanner(
     BuildRequest request,
     List<ParsedProjectFileCache.LazyLock> locks,
     PythonDiscovery pythonDiscovery) {
-  /// The oldest Python that `--hermetic` supports. Tools such as auditwheel do not run on older
-  /// versions.
-  private static final String MIN_PYTHON = "3.10";
 
   private static final String MIN_FREE_THREADED_PYTHON = "3.13t";
 
@@ -343,7 +340,9 @@ record ToolchainPlanner(
     String python = target.python();
     ToolchainSpec compilers = requestedSpec.orElse(ToolchainSpec.DEFAULT);
     String minVersion =
-        PythonVersionName.of(python).freeThreaded() ? MIN_FREE_THREADED_PYTHON : MIN_PYTHON;
+        PythonVersionName.of(python).freeThreaded()
+            ? MIN_FREE_THREADED_PYTHON
+            : PythonVersionName.HERMETIC_VERSIONS.getFirst();
     throwUsageIf(
         PythonVersionName.OLDEST_FIRST.compare(python, minVersion) < 0,
         "hermetic builds (with locked Python and compilers) need Python "

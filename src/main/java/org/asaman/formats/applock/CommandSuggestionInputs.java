@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
+import org.asaman.formats.requirements.RequirementLine;
 
 /// Describes the user's shell and project, so that messages can suggest commands that work as
 /// typed.
@@ -23,13 +24,25 @@ public record CommandSuggestionInputs(
   /// Suggests a command that updates a lock. It gets `projectOption` and the lock's folder, unless
   /// that is the working directory.
   static Hint updateLockHint(Path lock, String projectOption, String... command) {
+    return Hint.command("to update it, run", commandFor(lock, projectOption, command));
+  }
+
+  /// Suggests a command such as `pdm add` that adds the package of `line` from a git URL.
+  static Hint addFromGitHint(
+      String purpose, List<String> command, RequirementLine line, String url) {
     return Hint.command(
-        "to update it, run",
-        Stream.concat(
-                Stream.of(command),
-                Stream.ofNullable(lock.getParent())
-                    .flatMap(folder -> Stream.of(projectOption, folder.toString())))
+        purpose + ", run",
+        Stream.concat(command.stream(), Stream.of(line.project().orElseThrow() + " @ " + url))
             .toList());
+  }
+
+  /// Returns `command` with `option` and the folder of `lock`, unless that is the working
+  /// directory.
+  static List<String> commandFor(Path lock, String option, String... command) {
+    Path folder = lock.getParent();
+    return folder == null
+        ? List.of(command)
+        : Stream.concat(Stream.of(command), Stream.of(option, folder.toString())).toList();
   }
 
   boolean isInProject() {
@@ -40,11 +53,5 @@ public record CommandSuggestionInputs(
   /// if the project is the working directory.
   String withProjectOption(String command, String option) {
     return isInProject() ? command : command + " " + option + " " + ShellQuoter.quote(project);
-  }
-
-  /// Returns `option` and the folder of `lock`, or nothing if that is the working directory.
-  static List<String> projectOption(String option, Path lock) {
-    Path folder = lock.getParent();
-    return folder == null ? List.of() : List.of(option, folder.toString());
   }
 }

@@ -1,7 +1,6 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -52,10 +51,11 @@ final class PdmLockFileAdapter implements LockFileAdapter {
 
   @Override
   public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
-    List<String> command = new ArrayList<>(List.of("pdm", "add", "--no-sync"));
-    command.addAll(CommandSuggestionInputs.projectOption("-p", lock));
-    command.add(line.project().orElseThrow() + " @ " + url);
-    return Hint.command(purpose + ", run", command);
+    return CommandSuggestionInputs.addFromGitHint(
+        purpose,
+        CommandSuggestionInputs.commandFor(lock, "-p", "pdm", "add", "--no-sync"),
+        line,
+        url);
   }
 
   @Override

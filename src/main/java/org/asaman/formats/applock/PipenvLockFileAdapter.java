@@ -1,7 +1,6 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -39,17 +38,14 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
     // `pipenv lock` upgrades every package. Without names, `pipenv upgrade` resolves only the
     // changed entries.
     Path pipfile = lock.resolveSibling("Pipfile");
-    List<String> location =
-        lock.getParent() == null ? List.of() : List.of("env", "PIPENV_PIPFILE=" + pipfile);
+
     return List.of(
         Hint.command(
             "first install the locked packages, or Pipenv may drop their dependencies",
-            Stream.concat(location.stream(), Stream.of("pipenv", "sync", "--dev")).toList()),
+            commandFor(lock, "sync", "--dev")),
         Hint.of(
             "if you deleted a package from " + pipfile + ", run `pipenv uninstall` with its name"),
-        Hint.command(
-            "to update it, run",
-            Stream.concat(location.stream(), Stream.of("pipenv", "upgrade", "--dev")).toList()));
+        Hint.command("to update it, run", commandFor(lock, "upgrade", "--dev")));
   }
 
   @Override
@@ -59,12 +55,7 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
 
   @Override
   public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
-    List<String> command = new ArrayList<>();
-    if (lock.getParent() != null) {
-      command.addAll(List.of("env", "PIPENV_PIPFILE=" + lock.resolveSibling("Pipfile")));
-    }
-    command.addAll(List.of("pipenv", "upgrade", line.project().orElseThrow() + " @ " + url));
-    return Hint.command(purpose + ", run", command);
+    return CommandSuggestionInputs.addFromGitHint(purpose, commandFor(lock, "upgrade"), line, url);
   }
 
   @Override
@@ -91,6 +82,15 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
   public void comparePylock(Path file, OutdatedLockCheck lockCheck) {
     Pipfile.readForCheck(file, lockCheck)
         .ifPresent(pipfile -> pipfile.dependencies().forEach(lockCheck::checkLocked));
+  }
+
+  /// Returns a Pipenv command that finds the `Pipfile` beside `lock`.
+  private static List<String> commandFor(Path lock, String... arguments) {
+    Stream<String> program =
+        lock.getParent() == null
+            ? Stream.of("pipenv")
+            : Stream.of("env", "PIPENV_PIPFILE=" + lock.resolveSibling("Pipfile"), "pipenv");
+    return Stream.concat(program, Stream.of(arguments)).toList();
   }
 
   private static String baseCommand(CommandSuggestionInputs inputs) {

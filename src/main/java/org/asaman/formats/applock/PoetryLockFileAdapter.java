@@ -1,7 +1,6 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -61,10 +60,11 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
 
   @Override
   public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
-    List<String> command = new ArrayList<>(List.of("poetry", "add", "--lock"));
-    command.addAll(CommandSuggestionInputs.projectOption("-P", lock));
-    command.add(line.project().orElseThrow() + " @ " + url);
-    return Hint.command(purpose + ", run", command);
+    return CommandSuggestionInputs.addFromGitHint(
+        purpose,
+        CommandSuggestionInputs.commandFor(lock, "-P", "poetry", "add", "--lock"),
+        line,
+        url);
   }
 
   @Override

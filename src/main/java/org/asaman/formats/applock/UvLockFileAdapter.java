@@ -2,7 +2,6 @@ package org.asaman.formats.applock;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -59,17 +58,13 @@ final class UvLockFileAdapter implements LockFileAdapter {
 
   @Override
   public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
-    List<String> command = new ArrayList<>(List.of("uv", "add"));
-    InlineScriptMetadata.scriptPath(lock)
-        .filter(_ -> !lock.endsWith(lockName()))
-        .ifPresentOrElse(
-            script -> command.addAll(List.of("--script", script.toString())),
-            () -> {
-              command.add("--no-sync");
-              command.addAll(CommandSuggestionInputs.projectOption("--project", lock));
-            });
-    command.add(line.project().orElseThrow() + " @ " + url);
-    return Hint.command(purpose + ", run", command);
+    List<String> command =
+        InlineScriptMetadata.scriptPath(lock)
+            .filter(_ -> !lock.endsWith(lockName()))
+            .map(script -> List.of("uv", "add", "--script", script.toString()))
+            .orElseGet(() ->
+                CommandSuggestionInputs.commandFor(lock, "--project", "uv", "add", "--no-sync"));
+    return CommandSuggestionInputs.addFromGitHint(purpose, command, line, url);
   }
 
   @Override

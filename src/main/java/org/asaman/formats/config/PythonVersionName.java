@@ -1,9 +1,11 @@
 package org.asaman.formats.config;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.asaman.formats.requirements.Version;
 
 /// A Python version in uv's notation: `3.14`, `3.14.2`, or `3.14t` for the free-threaded build.
@@ -15,6 +17,11 @@ public record PythonVersionName(String version, boolean freeThreaded) {
   public static final Comparator<String> OLDEST_FIRST =
       Comparator.comparing((String name) -> Version.parse(of(name).version))
           .thenComparing(name -> of(name).freeThreaded);
+
+  /// The minor versions that hermetic builds support, oldest first, with those of the coming years.
+  /// Tools such as auditwheel do not run on older ones.
+  public static final List<String> HERMETIC_VERSIONS =
+      IntStream.range(10, 40).mapToObj(minor -> "3." + minor).toList();
 
   private static final Pattern EXECUTABLE_NAME_PATTERN =
       Pattern.compile("(?:python)?(3\\.\\d{1,2}(?:\\.\\d+)?t?)");

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
@@ -22,6 +21,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -35,8 +35,6 @@ import org.asaman.proof.check.venv.VirtualEnvironment;
 public record CommandLineOptions(
     SyncRequest request, BuildPlanner planner, Supplier<Optional<Path>> environment)
     implements ProjectOptions {
-  private static final int OLDEST_MINOR = 10;
-  private static final int HIGHEST_MINOR = 40;
 
   @Override
   public ParsedProjectFileCache files() {
@@ -224,10 +222,7 @@ public record CommandLineOptions(
       return python.minor();
     }
     List<String> supported =
-        IntStream.range(OLDEST_MINOR, HIGHEST_MINOR)
-            .mapToObj(minor -> "3." + minor)
-            .filter(this::isSupported)
-            .toList();
+        PythonVersionName.HERMETIC_VERSIONS.stream().filter(this::isSupported).toList();
     try {
       String installed = pythons().defaultPython().minorVersion();
       return supported.isEmpty() || supported.contains(installed)

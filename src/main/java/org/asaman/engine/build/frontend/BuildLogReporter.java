@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -39,9 +38,6 @@ public record BuildLogReporter(
     Supplier<Map<ProjectName, VersionSpecifierSet>> applicationPackages,
     NativeOrCrossBuildStrategy buildStrategy,
     Optional<PythonVersionName> replaceablePython) {
-
-  /// Hermetic builds need Python 3.10 or later.
-  private static final int OLDEST_PYTHON_MINOR = 10;
 
   public String read(BuildActionResult result) {
     return store.readText(result.log());
@@ -81,8 +77,7 @@ public record BuildLogReporter(
       return List.of();
     }
     String current = replaceablePython.get().languageVersion();
-    return IntStream.iterate(OLDEST_PYTHON_MINOR, minor -> minor + 1)
-        .mapToObj(minor -> "3." + minor)
+    return PythonVersionName.HERMETIC_VERSIONS.stream()
         .takeWhile(python -> PythonVersionName.OLDEST_FIRST.compare(python, current) < 0)
         .filter(python ->
             source

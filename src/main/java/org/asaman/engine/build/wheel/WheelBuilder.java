@@ -79,7 +79,7 @@ public record WheelBuilder(
                   WheelName.parse(wheel.fileName()),
                   resources.store().verifiedPath(wheel.digest()),
                   target)
-              : Optional.of(wheel.fileName() + " is not a pure Python wheel");
+              : Optional.of(PureWheelCheck.describeImpure(wheel.fileName()));
       if (mismatch.isPresent()) {
         throw unfitWheelError(plan, wheel.source(), mismatch.get());
       }
