@@ -44,6 +44,15 @@ def test_a_first_sync_builds_an_old_package_with_an_older_python(project, asaman
 
 
 @pytest.mark.heavy
+def test_a_first_sync_builds_an_old_package_from_git_with_an_older_python(project, asaman, repository):
+    checkout = repository("old").write(source("old", NEEDS_3_11))
+    checkout.run("tar xf old-1.0.tar.gz --strip-components=1; rm old-1.0.tar.gz")
+    project.write({"requirements.txt": f"old @ git+https://code.example/team/old@{checkout.commit()}\n"})
+    asaman("sync --no-install --python 3.14", 'build-python = "3.11"')
+    assert module(project, "old") == "OLD = True"
+
+
+@pytest.mark.heavy
 def test_the_other_commands_use_the_older_python_too(project, asaman):
     require(project, source("old", NEEDS_3_11), tiny("new"), settings=build_python("old"))
     project.run(f"{SYNC} --python 3.14")

@@ -103,10 +103,16 @@ public enum PackageManager {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Returns whether the project is built as a package, if this tool's table says so.
-  public Optional<Boolean> readPackageMode(TomlTableReader pyproject) {
-    TomlTableReader table = pyproject.tableAt("tool." + executableName());
-    return lockAdapter().packageModeKey().filter(table::has).map(table::isTrue);
+  /// Returns whether the project is built as a package, if `table` says so.
+  ///
+  /// @param table this tool's table of `pyproject.toml`, such as `[tool.uv]`
+  public Optional<Boolean> readPackageMode(TomlTableReader table) {
+    // Old versions of PDM have `package-type` instead.
+    return lockAdapter()
+        .packageModeKey()
+        .filter(table::has)
+        .map(table::isTrue)
+        .or(() -> table.optionalString("package-type").map(type -> !type.equals("application")));
   }
 
   public Path lockIn(Path project) {

@@ -38,12 +38,17 @@ public final class PipCompileCommand {
   private static final Pattern OUTPUT_OPTION = Pattern.compile("(?:-o=?|--output-file=)(.+)");
   private static final Pattern PYTHON_OPTION = Pattern.compile("-p.*|--python(-version)?(=.*)?");
   private static final Set<String> OPTIONS_WITH_VALUE =
-      Set.of("--output-file", "-o", "--upgrade-package", "-P");
+      Set.of("--output-file", "-o", "--upgrade-package", "-P", "--python", "-p");
 
   /// The options that move pins. Some versions of pip-tools also write unset options into the
   /// header, as in `--cert=None`.
   private static final Pattern UNWANTED_OPTION =
       Pattern.compile("-U|--upgrade|(-P|--upgrade-package=).*|--[\\w-]+=None");
+
+  /// A Python that is named by its path. uv would run that program, so a comment must not choose
+  /// it.
+  private static final Pattern PYTHON_PATH_OPTION =
+      Pattern.compile("(?s)(-p|--python=).*[/\\\\].*");
 
   private final PipCompileOutputReader requirements;
   private final Path file;
@@ -193,6 +198,7 @@ public final class PipCompileCommand {
             .filter(argument ->
                 !OUTPUT_OPTION.matcher(argument).matches()
                     && !UNWANTED_OPTION.matcher(argument).matches()
+                    && !PYTHON_PATH_OPTION.matcher(argument).matches()
                     && !(needsIndex && argument.equals("--no-index")))
             .map(SecretRedactor::redact)
             .toList();

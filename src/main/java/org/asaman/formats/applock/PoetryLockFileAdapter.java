@@ -46,7 +46,7 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
   public List<Hint> updateLockHints(Path lock, String python) {
     // Poetry 1 upgrades every package unless it gets `--no-update`, which Poetry 2 rejects.
     Hint current = CommandSuggestionInputs.updateLockHint(lock, "-P", "poetry", "lock");
-    return VERSION_2_LOCK.matcher(ProjectDependencyFiles.readText(lock)).find()
+    return isVersion2(lock)
         ? List.of(current)
         : List.of(
             CommandSuggestionInputs.updateLockHint(lock, "-C", "poetry", "lock", "--no-update"),
@@ -62,9 +62,14 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
   public Hint lockFromGitHint(String purpose, Path lock, RequirementLine line, String url) {
     return CommandSuggestionInputs.addFromGitHint(
         purpose,
-        CommandSuggestionInputs.commandFor(lock, "-P", "poetry", "add", "--lock"),
+        CommandSuggestionInputs.commandFor(
+            lock, isVersion2(lock) ? "-P" : "-C", "poetry", "add", "--lock"),
         line,
         url);
+  }
+
+  private static boolean isVersion2(Path lock) {
+    return VERSION_2_LOCK.matcher(ProjectDependencyFiles.readText(lock)).find();
   }
 
   @Override

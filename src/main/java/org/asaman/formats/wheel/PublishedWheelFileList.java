@@ -29,6 +29,8 @@ public record PublishedWheelFileList(List<String> paths) {
   public List<String> librariesNotIn(List<String> otherPaths) {
     List<String> otherStems = libraryStems(otherPaths).toList();
     return libraryStems(paths.stream().filter(path -> path.contains(".libs/")).toList())
+        // libmvec is a part of glibc, which some publishers bundle.
+        .filter(stem -> !stem.equals("libmvec"))
         .filter(stem -> otherStems.stream().noneMatch(otherStem -> isSameLibrary(stem, otherStem)))
         .distinct()
         .sorted()

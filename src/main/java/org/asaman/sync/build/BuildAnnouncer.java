@@ -2,6 +2,7 @@ package org.asaman.sync.build;
 
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +25,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.sync.build.BuildEffortEstimator.Downloads;
+import org.asaman.sync.build.BuildEffortEstimator.DownloadPolicy;
 import org.asaman.sync.build.BuildEffortEstimator.Effort;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
@@ -88,13 +89,16 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
   /// Prints the opening line unless nothing is left to do, and starts to look for long builds.
   void announce() throws InterruptedException {
     // This loads, concurrently, the index pages that the builds need.
-    long compiledCount =
+    List<Optional<PlannedWheel>> compiled =
         ParallelTasks.mapIo(
-                plan.wheels(PlannedWheel.Action.BUILD),
-                planned -> Optional.of(planned).filter(publishedWheels::compiles))
-            .stream()
+            plan.wheels(PlannedWheel.Action.BUILD),
+            planned -> Optional.of(planned).filter(publishedWheels::compiles));
+    Map<PlannedWheel, Work> work = new IdentityHashMap<>();
+    plan.wheels().forEach(planned -> work.put(planned, predictWork(planned)));
+    long compiledCount =
+        compiled.stream()
             .flatMap(Optional::stream)
-            .filter(planned -> predictWork(planned) == Work.BUILD)
+            .filter(planned -> work.get(planned) == Work.BUILD)
             .map(PlannedWheel::subject)
             .distinct()
             .count();
@@ -103,16 +107,20 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
             .collect(
                 Collectors.toMap(
                     PlannedWheel::subject,
-                    this::predictWork,
+                    work::get,
                     BinaryOperator.maxBy(Comparator.<Work>naturalOrder())));
     if (!plan.hasAllWheels() || workByPackage.containsValue(Work.RELOCK)) {
       listener.onEvent(new ProgressEvent.Overview(formatCounts(workByPackage, compiledCount)));
     }
     hasAnnouncedBuilds.set(workByPackage.containsValue(Work.BUILD));
-    List<PlannedWheel> withoutSdist = wheelsWith(Work.NO_SDIST);
+    List<PlannedWheel> withoutSdist = wheelsWith(Work.NO_SDIST, work);
     BuildEffortEstimator efforts =
         new BuildEffortEstimator(
-            plan, wheelsWith(Work.BUILD), publishedWheels, store, Downloads.REUSED_BY_BUILDS);
+            plan,
+            wheelsWith(Work.BUILD, work),
+            publishedWheels,
+            store,
+            DownloadPolicy.REUSED_BY_BUILDS);
     estimator = Optional.of(efforts);
     Runnable task =
         () -> {
@@ -131,10 +139,8 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
     }
   }
 
-  private List<PlannedWheel> wheelsWith(Work work) {
-    return plan.wheels(PlannedWheel.Action.BUILD).stream()
-        .filter(planned -> predictWork(planned) == work)
-        .toList();
+  private List<PlannedWheel> wheelsWith(Work wanted, Map<PlannedWheel, Work> work) {
+    return plan.wheels().stream().filter(planned -> work.get(planned) == wanted).toList();
   }
 
   private Work predictWork(PlannedWheel planned) {

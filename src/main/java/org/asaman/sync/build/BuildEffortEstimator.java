@@ -64,7 +64,7 @@ final class BuildEffortEstimator {
   }
 
   /// Which sdists may be downloaded.
-  enum Downloads {
+  enum DownloadPolicy {
     ANY,
     /// Only those that the builds will not download again.
     REUSED_BY_BUILDS
@@ -73,7 +73,7 @@ final class BuildEffortEstimator {
   private final SyncPlan plan;
   private final PublishedWheelFinder publishedWheels;
   private final DiskCacheStore store;
-  private final Downloads downloads;
+  private final DownloadPolicy downloads;
   private final SortedMap<ProjectName, List<PlannedWheel>> builds;
   private final ComputeOnceMap<ProjectName, Effort> efforts = new ComputeOnceMap<>();
 
@@ -86,7 +86,7 @@ final class BuildEffortEstimator {
       List<PlannedWheel> builds,
       PublishedWheelFinder publishedWheels,
       DiskCacheStore store,
-      Downloads downloads) {
+      DownloadPolicy downloads) {
     this.plan = plan;
     this.publishedWheels = publishedWheels;
     this.store = store;
@@ -182,7 +182,7 @@ final class BuildEffortEstimator {
     SdistPrefetcher sdists = new SdistPrefetcher(store, publishedWheels.index());
     if (indexFailed
         || !SdistPrefetcher.hasArchive(planned.line())
-        || (downloads == Downloads.REUSED_BY_BUILDS && !sdists.isReusedByBuild(planned))) {
+        || (downloads == DownloadPolicy.REUSED_BY_BUILDS && !sdists.isReusedByBuild(planned))) {
       return Effort.UNKNOWN;
     }
     LongBuildDetector detector = new LongBuildDetector(sdists.fetch(planned), store);

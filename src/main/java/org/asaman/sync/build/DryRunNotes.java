@@ -11,7 +11,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.sync.build.BuildEffortEstimator.Downloads;
+import org.asaman.sync.build.BuildEffortEstimator.DownloadPolicy;
 import org.asaman.sync.build.BuildEffortEstimator.Effort;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -43,7 +43,7 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
             uncached.stream().filter(planned -> !withoutSdist.contains(planned)).toList(),
             published,
             store,
-            Downloads.ANY);
+            DownloadPolicy.ANY);
     List<Message> notes = new ArrayList<>();
     List<ProjectName> unknown = estimator.find(Effort.UNKNOWN);
     if (!unknown.isEmpty()) {

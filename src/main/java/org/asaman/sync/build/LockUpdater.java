@@ -112,9 +112,7 @@ public record LockUpdater(WheelBuildService engine, BuildPlanner planner) {
         .filter(wheel ->
             listed.has(wheel)
                 && !outdated.contains(wheel)
-                && (wheel.record().isPresent()
-                    || listed.notesOf(wheel.release()).stream()
-                        .anyMatch(note -> note.fileName().equals(wheel.fileName()))))
+                && (wheel.record().isPresent() || listed.hasName(wheel)))
         .forEach(wheel -> wheels.put(wheel.release(), wheel.file()));
     PackageBuildOutcome.builtWheels(results.outcomes())
         .forEach(wheel -> wheels.put(WheelName.of(wheel.file()).release(), wheel.file()));

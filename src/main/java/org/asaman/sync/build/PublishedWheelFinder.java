@@ -184,8 +184,7 @@ final class PublishedWheelFinder {
   /// Whether a package has an extension module, judging by its compilers or published wheels.
   boolean compiles(PlannedWheel wheel) {
     if (wheel.entry().isPresent() && plan.request().kind().hermetic()) {
-      return wheel.entry().get().pins().packages().stream()
-          .anyMatch(planned -> planned.name().startsWith("gcc"));
+      return wheel.entry().get().pins().hasCompiler();
     }
     return publishedFor(wheel.line()).orElse(List.of()).stream()
         .anyMatch(name -> !name.isForAnyPlatform());

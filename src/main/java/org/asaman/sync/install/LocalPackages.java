@@ -18,7 +18,6 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.check.venv.InstalledUserProject;
 import org.asaman.proof.check.venv.VenvDifferences;
 import org.asaman.proof.check.venv.VirtualEnvironment;
@@ -59,15 +58,10 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
 
   /// Whether the project has a name, and `[tool.<tool>]` does not declare it to be an application.
   static boolean isPackage(Path project, PackageManager tool) {
-    if (FirstPartyProjectDetector.readName(project).isEmpty()) {
-      return false;
-    }
-    TomlTableReader settings =
-        PackageManagerConfigReader.readToolTable(project, tool.executableName());
-    String key = tool.lockAdapter().packageModeKey().orElseThrow();
-    return settings.has(key)
-        ? settings.isTrue(key)
-        : !settings.optionalString("package-type").equals(Optional.of("application"));
+    return FirstPartyProjectDetector.readName(project).isPresent()
+        && tool.readPackageMode(
+                PackageManagerConfigReader.readToolTable(project, tool.executableName()))
+            .orElse(true);
   }
 
   /// Throws if only the package manager can install the root project, and it is not on `PATH`.

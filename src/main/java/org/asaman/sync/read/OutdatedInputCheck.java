@@ -12,6 +12,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.OutdatedLockCheck;
 import org.asaman.formats.applock.SkippedDependencyReport;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -92,17 +93,21 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
         Message.of("the lock file is out of date")
             .withCause(problem)
             .withHints(
-                request
-                    .installer()
-                    .lockAdapter()
-                    .updateLockHints(
-                        request.input(), project.targets().getFirst().languageVersion()))
+                request.installer().lockAdapter().updateLockHints(request.input(), oldestPython()))
             .withHints(request.syncHint("then run", List.of()));
     if (request.locked() || uv.requiresCurrentLock()) {
       throw new AsamanException(
           new Problem.Outdated(request.input().toString(), message, List.of()));
     }
     listener.warn(message.at(request.input()));
+  }
+
+  /// The oldest Python usually needs the most packages, such as backports.
+  private String oldestPython() {
+    return project.targets().stream()
+        .map(SyncTarget::languageVersion)
+        .min(PythonVersionName.OLDEST_FIRST)
+        .orElseThrow();
   }
 
   /// The folders of the uv workspace whose root has the lock.

@@ -162,7 +162,8 @@ public final class OwnPackageCheck {
             ? TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)
             : TomlTableReader.parse("", "");
     return Stream.of(PackageManager.values())
-        .flatMap(manager -> manager.readPackageMode(pyproject).stream())
+        .flatMap(manager ->
+            manager.readPackageMode(pyproject.tableAt("tool." + manager.executableName())).stream())
         .findFirst()
         .orElseGet(() ->
             pyproject.has("build-system") || Files.isRegularFile(project.resolve("setup.py")));

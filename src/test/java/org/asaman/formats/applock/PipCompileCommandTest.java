@@ -44,6 +44,16 @@ class PipCompileCommandTest {
   }
 
   @Test
+  void letsNoCommentChooseTheProgramThatRunsAsPython() throws IOException {
+    for (String option : List.of("--python ./x", "--python=bin/x", "-p ./x", "-p./x")) {
+      assertThat(
+              text(commandFor(UV + "uv pip compile " + option + " prod.in").hintsToUpdate("3.14")))
+          .isEqualTo(
+              "uv pip compile --directory PROJECT/deps --python-version 3.14 prod.in -o prod.txt");
+    }
+  }
+
+  @Test
   void addsTheProjectsPythonToUvsHeader() throws IOException {
     assertThat(
             text(

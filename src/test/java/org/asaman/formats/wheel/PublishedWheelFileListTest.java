@@ -14,6 +14,7 @@ final class PublishedWheelFileListTest {
             Stream.of(
                     "libbrotlidec-1a2b3c4d.so.1",
                     "libpng16-1a2b3c4d.so.16",
+                    "libmvec-2-1a2b3c4d.28.so",
                     "libscipy_openblas64_-1a2b3c4d.so",
                     "libldap_r-2-1a2b3c4d.4.so.2")
                 .map("a.libs/"::concat)

@@ -28,6 +28,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -183,10 +184,13 @@ public final class CommonCommandOptions {
   void checkUsage() {
     OperatingSystem system = OperatingSystem.current();
 
-    throwUsageIf(
-        rootfs.isPresent() && system != OperatingSystem.LINUX,
-        "`--root` is only supported on Linux, not on " + system,
-        Hint.of("remove `--root`"));
+    if (rootfs.isPresent() && system != OperatingSystem.LINUX) {
+      throw new AsamanException(
+              new Problem.Usage(
+                  "`--root` is only supported on Linux, not on " + system,
+                  Hint.of("remove `--root`")))
+          .asIncompatibleMachine();
+    }
     throwUsageIf(jobs < 1, "`--jobs` must be at least 1, but is " + jobs);
     long seconds = timeoutSeconds.orElse(1L);
     throwUsageIf(seconds < 1, "`--timeout` must be at least 1 second, but is " + seconds);

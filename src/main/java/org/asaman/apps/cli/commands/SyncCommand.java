@@ -155,6 +155,20 @@ public final class SyncCommand extends AbstractCliCommand {
 
   @Override
   public Integer call() throws InterruptedException {
+    try {
+      return sync();
+    } catch (AsamanException e) {
+      if (!(isPreCommitHook() && e.problem() instanceof Problem.IncompatibleMachine)) {
+        throw e;
+      }
+      console.warning(
+          Message.of("skipped the sync, because the project's wheels do not fit this machine")
+              .withCause(ProblemFormatter.message(e.problem())));
+      return ExitCode.OK;
+    }
+  }
+
+  private int sync() throws InterruptedException {
     upgradeOption.moveFileArgumentsTo(inputFileOption);
     repairOptions.checkUsage(false);
     throwUsageIf(
@@ -210,14 +224,6 @@ public final class SyncCommand extends AbstractCliCommand {
                               spec.commandLine().getParseResult().originalArgs(),
                               commonOptions.excludeNewer)));
       finished = true;
-    } catch (AsamanException e) {
-      if (!(isPreCommitHook() && e.problem() instanceof Problem.IncompatibleMachine)) {
-        throw e;
-      }
-      console.warning(
-          Message.of("skipped the sync, because the project's wheels do not fit this machine")
-              .withCause(ProblemFormatter.message(e.problem())));
-      return ExitCode.OK;
     } finally {
       if (!commonOptions.quiet) {
         SyncChangeFormatter.formatChanges(changes, finished).forEach(console::printWrapped);

@@ -15,7 +15,9 @@ import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.python.LinuxPlatformTag;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Problem;
 import picocli.CommandLine.Option;
 
 /// The `--repair`, `--plat` and `--strip` options, which post-process Linux wheels as auditwheel
@@ -100,15 +102,17 @@ final class WheelRepairOptions {
         platformTag.isPresent() && LinuxPlatformTag.tryParse(tag).isEmpty(),
         "invalid value '" + tag + "' for `--plat`",
         Hint.of("pass a manylinux or musllinux tag, such as manylinux_2_28"));
-    throwUsageIf(
-        !isDisabled && system != OperatingSystem.LINUX,
-        "`--repair` and `--strip` are only supported on Linux",
-        Hint.of("remove these options on " + system));
+    String option = repair ? "`--repair`" : strip ? "`--strip`" : "`--plat`";
+    if (!isDisabled && system != OperatingSystem.LINUX) {
+      throw new AsamanException(
+              new Problem.Usage(
+                  option + " is only supported on Linux",
+                  Hint.of("run this command on Linux, or remove the option")))
+          .asIncompatibleMachine();
+    }
     throwUsageIf(
         !isDisabled && keepRawWheels,
-        "`--raw` and `"
-            + (repair ? "--repair" : strip ? "--strip" : "--plat")
-            + "` cannot be combined",
+        "`--raw` and " + option + " cannot be combined",
         Hint.of("remove `--raw`, which keeps wheels exactly as the build backend wrote them"));
   }
 }

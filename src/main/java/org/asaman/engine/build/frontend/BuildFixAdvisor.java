@@ -88,7 +88,11 @@ record BuildFixAdvisor(
 
   /// Whether this build runs to find the version of an archive or a git commit.
   private boolean isVersionUnknown() {
-    return release.version().equals(SourcePackage.PLACEHOLDER_RELEASE.version());
+    // Compare strings, as a real version 0.0.0 equals the placeholder.
+    return release
+        .version()
+        .toString()
+        .equals(SourcePackage.PLACEHOLDER_RELEASE.version().toString());
   }
 
   /// Whether the application requires one version, so that a table for it applies before the
@@ -369,6 +373,20 @@ record BuildFixAdvisor(
     if (manualHint.isPresent()) {
       return manualHint.get();
     }
+    if (isDeclared(name)) {
+      // A tool can resolve to an ancient version if the dependencies of its newer ones have no
+      // wheel for this Python.
+      String cause = "the selected version of " + name + " lacks a module that the build needs";
+      return preferredPython(olderPythons)
+          .map(python -> suggestBuildPython(cause, python))
+          .orElseGet(() ->
+              BuildFailureHint.of(
+                  cause,
+                  settingHint(
+                      "to select another version",
+                      "extra-build-requires",
+                      List.of("PACKAGE>=VERSION"))));
+    }
     ProjectName tool =
         findProjectForModule(name).filter(project -> !project.equals(release.name())).orElse(null);
     if (tool == null) {
@@ -393,6 +411,14 @@ record BuildFixAdvisor(
                         tool.value()
                             + applicationPackages.getOrDefault(tool, VersionSpecifierSet.ANY))),
                 Map.of()));
+  }
+
+  /// Whether the build always installs a package with this module's name.
+  private boolean isDeclared(String module) {
+    return config.buildRequires().orElse(declaredRequirements).stream()
+        .filter(text -> !text.contains(";"))
+        .map(Requirement::parse)
+        .anyMatch(requirement -> requirement.name().value().equals(ProjectName.normalize(module)));
   }
 
   private Optional<ProjectName> findProjectForModule(String module) {

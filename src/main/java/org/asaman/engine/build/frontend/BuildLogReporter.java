@@ -69,11 +69,13 @@ public record BuildLogReporter(
   }
 
   /// Returns the Pythons that `build-python` may name for this package, oldest first. A package
-  /// that has compilers gets none, as its wheel will not be pure.
+  /// that has compilers gets none, as its wheel will not be pure. Nor does a build tool, which runs
+  /// on the Python of the build that needs it.
   private List<String> olderPythons(SourcePackage source) {
     if (replaceablePython.isEmpty()
         || source.isLocalProject()
-        || !source.pins().packages().isEmpty()) {
+        || source.pins().hasCompiler()
+        || !applicationPackages.get().containsKey(source.name())) {
       return List.of();
     }
     String current = replaceablePython.get().languageVersion();

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -32,6 +33,7 @@ public final class DependencyWheelFinder {
       Map.of("psycopg-c", "psycopg", "psycopg-binary", "psycopg");
 
   private final Map<Release, Digest> wheels = new ConcurrentSkipListMap<>();
+  private final ComputeOnceMap<Digest, List<String>> fileNames = new ComputeOnceMap<>();
   private final DiskCacheStore store;
   private final Map<String, String> markers;
 
@@ -108,7 +110,9 @@ public final class DependencyWheelFinder {
                 + Pattern.quote(module.replace('.', '/'))
                 + "(/.+|\\.py|(\\.[^/.]+)?\\.so)");
     return ProjectName.normalize(module).equals(release.name().value())
-        || ZipArchive.listFileNames(store.verifiedPath(wheel)).orElse(List.of()).stream()
+        || fileNames
+            .get(wheel, () -> ZipArchive.listFileNames(store.verifiedPath(wheel)).orElse(List.of()))
+            .stream()
             .anyMatch(pathPattern.asMatchPredicate());
   }
 

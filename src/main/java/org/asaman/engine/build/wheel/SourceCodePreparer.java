@@ -126,8 +126,8 @@ public record SourceCodePreparer(
 
   /// Returns the version of an archive that neither it nor the user's files state.
   ///
-  /// The build lock saves finding it again. A verification does not trust that, because the version
-  /// decides which settings and patches apply.
+  /// A sync reuses the locked version. A verification finds the version again, because it decides
+  /// which settings and patches apply.
   private Version findVersion(SourcePackage source, PackageBuildPlan plan)
       throws InterruptedException {
     if (plan.lockedPins().isEmpty()) {

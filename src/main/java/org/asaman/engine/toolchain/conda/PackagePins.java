@@ -37,6 +37,11 @@ public record PackagePins(
     this(packages, switches, List.of());
   }
 
+  /// Whether the build gets a compiler. A pure package may have other pins, such as git.
+  public boolean hasCompiler() {
+    return packages.stream().anyMatch(pinned -> pinned.name().startsWith("gcc"));
+  }
+
   public List<String> wrapLines() {
     return wraps.stream().map(MesonWrapArchive::toString).toList();
   }

@@ -23,8 +23,8 @@ public record ReleaseRepositoryFinder(
     PackageIndexClient index, DiskCacheStore store, GitHostAllowlist allowedHosts) {
   private static final int MAX_METADATA_BYTES = 8 << 20;
 
-  /// The largest wheel that [#find] downloads only to read its metadata.
-  private static final long MAX_WHEEL_BYTES = 32L << 20;
+  /// The largest file that [#find] downloads only to read its metadata.
+  private static final long MAX_DOWNLOAD_BYTES = 32L << 20;
 
   /// A repository as the uploader declared it. Nothing confirms that claim.
   ///
@@ -38,7 +38,7 @@ public record ReleaseRepositoryFinder(
   public Optional<Repository> find(ProjectName project, List<DistributionFile> files) {
     Optional<DistributionFile> wheel =
         files.stream()
-            .filter(file -> file.isWheel() && hasCheapMetadata(file))
+            .filter(file -> file.isWheel() && (isSmall(file) || file.metadataHash().isPresent()))
             .min(
                 Comparator.comparing((DistributionFile file) -> file.metadataHash().isEmpty())
                     .thenComparingLong(file -> file.size().orElse(0)));
@@ -52,14 +52,16 @@ public record ReleaseRepositoryFinder(
   }
 
   /// A wheel with machine code may have gigabytes, so its size must be known.
-  private static boolean hasCheapMetadata(DistributionFile wheel) {
-    return wheel.metadataHash().isPresent()
-        || (wheel.size().isPresent()
-            ? wheel.size().getAsLong() <= MAX_WHEEL_BYTES
-            : wheel.filename().endsWith("-any.whl"));
+  private static boolean isSmall(DistributionFile file) {
+    return file.size().isPresent()
+        ? file.size().getAsLong() <= MAX_DOWNLOAD_BYTES
+        : !file.isWheel() || file.filename().endsWith("-any.whl");
   }
 
   private Optional<Repository> find(ProjectName project, DistributionFile file) {
+    if (!isSmall(file) && ExceptionTranslator.tryFind(() -> fetchMetadataFile(file)).isEmpty()) {
+      return Optional.empty();
+    }
     // If the two differ, prefer the metadata: an attestation may name a repository that only
     // builds the wheels.
     return ExceptionTranslator.tryFind(() ->
@@ -111,12 +113,17 @@ public record ReleaseRepositoryFinder(
             }));
   }
 
-  private byte[] fetchMetadata(ProjectName project, DistributionFile file) {
+  /// Returns the metadata that the index serves beside a file (PEP 658).
+  private Optional<byte[]> fetchMetadataFile(DistributionFile file) {
     return file.metadataHash()
         .flatMap(hash ->
             index
                 .fetchBytes(URI.create(file.url() + ".metadata"), MAX_METADATA_BYTES)
-                .filter(content -> Digest.of(content).hash().equals(hash.hex())))
+                .filter(content -> Digest.of(content).hash().equals(hash.hex())));
+  }
+
+  private byte[] fetchMetadata(ProjectName project, DistributionFile file) {
+    return fetchMetadataFile(file)
         .orElseGet(() -> {
           try (SdistOrWheelWithGitBlobIds files =
               SdistOrWheelWithGitBlobIds.read(

@@ -68,6 +68,16 @@ final class BuildFixAdvisorTest {
   }
 
   @Test
+  void suggestsAnOlderPythonIfADeclaredToolLacksItsModule() {
+    String log = "ModuleNotFoundError: No module named 'some_tool.backend'";
+    assertThat(
+            suggestFix(log, "", List.of("3.11"), "some-tool")
+                .flatMap(SuggestedBuildSettings::buildPython))
+        .contains("3.11");
+    assertThat(suggestFix(log, "", List.of("3.11"), "other-tool")).isEmpty();
+  }
+
+  @Test
   void doesNotSuggestThePlaceholderAsTheVersionOfAnArchive() {
     BuildFixAdvisor advisor =
         new BuildFixAdvisor(
@@ -108,6 +118,7 @@ final class BuildFixAdvisorTest {
           AttributeError: module 'inspect' has no attribute 'getargspec' | 3.10 | 3.10
           KeyError: '__version__' | 3.10 3.11 3.12 | 3.11
           KeyError: '__version__' | 3.10 |
+          flit_core.config.ConfigError: unknown key | 3.10 3.11 | 3.11
           RuntimeError: this package is discontinued | 3.10 3.11 |
           ModuleNotFoundError: No module named 'django' | 3.10 3.11 |
           """)
@@ -141,6 +152,9 @@ final class BuildFixAdvisorTest {
           ModuleNotFoundError: No module named 'slugify' | extra-build-requires = ["python-slugify"]
           ModuleNotFoundError: No module named 'Cython.Build' | extra-build-requires = ["cython"]
           ModuleNotFoundError: No module named 'pkg_resources' | extra-build-requires = ["setuptools<81"]
+          flit_core.config.ConfigError: The [tool.flit.metadata] table is no longer supported. | extra-build-requires = ["flit-core<4"]
+          Could not find the compiler specified in the environment variable CXX: | libraries = ["gxx"]
+          Could not find compiler set in environment variable CC: | libraries = ["gxx"]
           error in demo setup command: use_2to3 is invalid. | [packages."demo==1.0"]
           AttributeError: module 'pkgutil' has no attribute 'ImpImporter'. | extra-build-requires = ["setuptools>=66.1"]
           wrap.c:4468:5: error: unknown type name '$function'; did you mean 'PyCFunction'? | libraries = ["swig<4.4"]
