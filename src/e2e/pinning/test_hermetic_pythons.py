@@ -130,6 +130,13 @@ def test_a_shared_wheel_runs_its_backend_only_on_the_python_that_builds_it(proje
 
 
 @pytest.mark.heavy
+def test_a_shared_wheel_stays_shared_when_another_package_fails(project, asaman):
+    require(project, source("old", NEEDS_3_11), source("broken", "raise SystemExit(1)\n"))
+    printed = asaman("sync --no-install --python 3.11 --python 3.14", "cannot build broken", code=1)
+    assert "old 1.0" not in printed and "build-python" not in project.read("asaman.toml")
+
+
+@pytest.mark.heavy
 def test_a_merge_keeps_the_old_packages_of_both_branches(project, asaman):
     require(project, source("one", NEEDS_3_11), source("two", NEEDS_3_11), tiny("new"), settings=build_python("one") + build_python("two"))
     project.run(f"{SYNC} --python 3.14")

@@ -60,6 +60,8 @@ def test_each_lock_names_its_archives(shared, project, index, tool):
     # Poetry cannot lock a subdirectory of such an archive, and Pipenv writes no hash for a URL.
     names = [name for name in ARCHIVES if (tool, name) != ("poetry", "nested")]
     lock(project, index, tool, {name: host(project, index, name, *ARCHIVES[name]) for name in names})
+    if tool == "uv":
+        project.run(f"{SYNC} --dry-run", *(f" + {name}==1.2.0" for name in names))
     project.run(SYNC + (" --no-hash" if tool == "pipenv" else ""))
     assert set(wheels(project)) == {f"{name}-1.2.0-py3-none-any.whl" for name in names}
 

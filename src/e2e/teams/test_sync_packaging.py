@@ -11,7 +11,7 @@ from teams.environments import team
 pytestmark = pytest.mark.heavy
 MORE_BACKENDS = ["setuptools-scm", "meson-python", "ninja", "scikit-build-core"]
 BUILD = "import importlib, sys; getattr(importlib.import_module(sys.argv[1]), 'build_' + sys.argv[2])(sys.argv[3])"
-WARNING = re.compile(r"^warning: .*your project's own sdist", re.M)
+WARNING = re.compile(r"^warning: .*(your project's own sdist|wheels/ breaks)", re.M)
 SNIPPET = re.compile(r"^hint: to keep wheels/ out of your own package, (?:set in `(.*)` of|add to(?: the end of)?) (\S+):\n((?:  .*\n)+)", re.M)
 MODULES = {"hatchling": "hatchling.build", "setuptools": "setuptools.build_meta", "setuptools-scm": "setuptools.build_meta",
            "flit_core": "flit_core.buildapi",
@@ -94,6 +94,16 @@ def test_a_sync_warns_exactly_if_the_backend_takes_the_wheels_and_its_advice_hel
         follow(app, output)
         assert not is_affected(app, tools, backend)
         assert not WARNING.search(app.run("asaman sync --no-install"))
+
+
+@pytest.mark.heavy
+def test_the_advice_repairs_an_editable_install_that_python_has_used(project):
+    system = '[build-system]\nrequires = ["setuptools"]\nbuild-backend = "setuptools.build_meta"\n'
+    project.write({"pyproject.toml": f'{system}[project]\nname = "app"\nversion = "1"\ndependencies = ["six"]\n', "app.py": ""})
+    project.write({"asaman.toml": '[sync."uv.lock"]\nhermetic = false\n'})
+    follow(project, project.run("uv lock; asaman sync", "wheels/ breaks the build and the installation"))
+    project.run(".venv/bin/python -I -c 'import app'", code=1)
+    assert "warning" not in project.run("asaman sync; .venv/bin/python -I -c 'import app'")
 
 
 def test_the_warning_returns_only_after_a_change(shared, project, index):

@@ -75,7 +75,8 @@ def test_only_a_wheel_that_fits_is_suggested_or_taken(app, index):
     app.write({"requirements.txt": app.read("requirements.txt") + publish(index, "newer", "manylinux_2_24_x86_64")})
     printed = app.run(f"{SYNC} --repair --plat manylinux2014", "newer 1.0 has no compatible published wheel", code=1)
     assert set(re.findall(r"--only-binary (\S+)", printed)) == {"demo"}
-    app.run(f"{SYNC} --only-binary newer", wrapped("that fits manylinux_2_17"), code=1)
+    for option in ("--dry-run", ""):
+        app.run(f"{SYNC} --only-binary newer {option}", wrapped("that fits manylinux_2_17"), code=1)
     assert "newer" not in app.read("asaman.toml")
 
 

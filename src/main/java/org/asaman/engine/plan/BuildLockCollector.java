@@ -4,9 +4,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -63,7 +65,27 @@ public final class BuildLockCollector {
   /// @param wheels the wheels that the earlier locks give, as far as they are known
   public Step next(LockfileUpdatePlan plan, Map<Release, Path> wheels) {
     Map<RequirementLine, Entry> shared = plan.isTarget() ? findShared(plan, wheels) : Map.of();
-    return new Step(plan.without(shared.keySet()), shared.values());
+    Set<RequirementLine> skipped = new HashSet<>(shared.keySet());
+    if (hasFailed && plan.isTarget()) {
+      skipped.addAll(findBuilt(plan.unlockedPlan(), wheels));
+    }
+    return new Step(plan.without(skipped), shared.values());
+  }
+
+  /// Returns the requirements that already have a pure wheel which fits. After a failure no lock
+  /// has their entries, but running their backends again could only add misleading errors.
+  private static List<RequirementLine> findBuilt(BuildPlan plan, Map<Release, Path> wheels) {
+    LockedInterpreter python = LockedInterpreter.of(plan.python());
+    return plan.inputs().stream()
+        .flatMap(input -> input.lines().stream())
+        .filter(line ->
+            wheels.entrySet().stream()
+                .anyMatch(wheel ->
+                    line.allows(wheel.getKey())
+                        && PureWheelCheck.findMismatch(
+                                WheelName.of(wheel.getValue()), wheel.getValue(), python)
+                            .isEmpty()))
+        .toList();
   }
 
   /// Returns the new lock, unless a package could not be pinned.

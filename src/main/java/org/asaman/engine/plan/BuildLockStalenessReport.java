@@ -325,7 +325,13 @@ public record BuildLockStalenessReport(
                 || input.lines().stream().anyMatch(entry::matchesName);
         addDifference(
             isInInput ? Reason.UNSELECTED : Reason.PACKAGES,
-            entry.release().displayName() + " is locked, but is not in the selected requirements");
+            entry.release().displayName()
+                + (input.lines().stream()
+                        .anyMatch(line ->
+                            entry.matchesName(line)
+                                && input.usesPublishedWheel(line, selection, target))
+                    ? " is locked for a build, but you selected its published wheel"
+                    : " is locked, but is not in the selected requirements"));
       }
     }
     lock.publishedWheels().stream()

@@ -70,6 +70,11 @@ public record RequirementLine(
                 .flatMap(ProjectName::tryParse));
   }
 
+  /// Returns true if this line names the release's project and accepts its version.
+  public boolean allows(Release release) {
+    return project().equals(Optional.of(release.name())) && target.allows(release.version());
+  }
+
   /// Returns true if the requirement identifies exactly which source archive to build.
   ///
   /// `foo==1.0` with several `--hash` options does not: it is unknown which hash belongs to the

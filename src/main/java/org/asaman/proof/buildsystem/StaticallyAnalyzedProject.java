@@ -245,9 +245,12 @@ public record StaticallyAnalyzedProject(
         .filter(_ -> usesAnyBackend(SetuptoolsBackendSimulator.BACKEND_NAME))
         .flatMap(_ -> SetuptoolsBackendSimulator.hintToDeclarePackages(simulatedContext(), folder))
         .map(hint ->
-            Message.of(folder.path() + "/ breaks your project's own sdist and wheel", hint)
+            Message.of(
+                    folder.path() + "/ breaks the build and the installation of your own project",
+                    hint)
                 .withCause(
-                    "the automatic discovery of setuptools takes that directory for a package"));
+                    "the automatic discovery of setuptools takes that directory for a package")
+                .withDetail("so setuptools fails, or leaves out your own modules"));
   }
 
   private BuildSimulationContext simulatedContext() {

@@ -62,9 +62,7 @@ record BuildForecast(SyncPlan plan, DiskCacheStore store) {
   void markCached(WheelName name, Digest digest) {
     plan.wheels(PlannedWheel.Action.BUILD).stream()
         .filter(planned ->
-            planned.line().project().equals(Optional.of(name.name()))
-                && planned.line().target().allows(name.release().version())
-                && planned.target().python().canInstall(name))
+            planned.line().allows(name.release()) && planned.target().python().canInstall(name))
         .forEach(planned -> store.putValue(markerKey(planned), digest));
   }
 

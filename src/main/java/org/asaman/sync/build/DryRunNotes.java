@@ -23,12 +23,14 @@ import org.asaman.sync.plan.SyncPlan;
 public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> command) {
   private static final int MAX_NAMED_PACKAGES = 4;
 
-  /// Returns the notes about these builds.
+  /// Returns the notes about these builds. Like a sync, it rejects a new `--only-binary` package
+  /// that has no wheel.
   ///
   /// @param builds the wheels that no wheelhouse is expected to supply
   public List<Message> of(List<PlannedWheel> builds) throws InterruptedException {
     DiskCacheStore store = planner.resources().store();
     PublishedWheelFinder published = new PublishedWheelFinder(plan, planner);
+    published.requireForNewNames();
     BuildForecast forecast = new BuildForecast(plan, store);
     List<PlannedWheel> uncached = builds.stream().filter(forecast::needsBuild).toList();
     List<PlannedWheel> withoutSdist =

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -146,17 +145,12 @@ public record LockUpdater(WheelBuildService engine, BuildPlanner planner) {
         });
     // The load test must not see the wheel of a package that has left the application's lock.
     List<RequirementLine> lines = lock.unlockedPlan().inputs().getFirst().lines();
-    existing.keySet().removeIf(release -> lines.stream().noneMatch(line -> allows(line, release)));
+    existing.keySet().removeIf(release -> lines.stream().noneMatch(line -> line.allows(release)));
     return SingleTargetBuildPlan.forLock(
         lock,
         line ->
             !results.hasFailed(line)
-                && existing.keySet().stream().noneMatch(release -> allows(line, release)),
+                && existing.keySet().stream().noneMatch(release -> line.allows(release)),
         existing);
-  }
-
-  private static boolean allows(RequirementLine line, Release release) {
-    return line.project().equals(Optional.of(release.name()))
-        && line.target().allows(release.version());
   }
 }

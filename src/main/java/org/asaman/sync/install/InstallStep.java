@@ -177,6 +177,11 @@ public final class InstallStep {
         apply(obsolete, wheels, folders);
         continue;
       }
+      if (round < MAX_ROUNDS && !drift.staleBytecode().isEmpty()) {
+        // That bytecode is deleted by now, but its findings are still in `drift`.
+        environment = readEnvironment();
+        continue;
+      }
       cleanup.removeEmptyFolders();
       LegacyEditables.find(environment.sitePackages())
           .remove(local.folders().stream().map(LocalProjectFolder::path).toList());

@@ -20,6 +20,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.DependencyToVerify;
@@ -91,8 +92,18 @@ public record PlannedWheel(
   public String subject() {
     return release()
         .or(() -> DependencyToVerify.of(line).map(DependencyToVerify::release))
+        .or(this::archiveRelease)
         .map(Release::toString)
         .orElse(line.target().toString());
+  }
+
+  /// Returns the name and version that the application's lock gives an archive such as `main.zip`.
+  private Optional<Release> archiveRelease() {
+    return line.target() instanceof RequirementTarget.Archive archive
+        ? archive
+            .name()
+            .flatMap(name -> archive.version().map(version -> new Release(name, version)))
+        : Optional.empty();
   }
 
   /// Returns the sdist, tools and settings that this wheel must have been built with.

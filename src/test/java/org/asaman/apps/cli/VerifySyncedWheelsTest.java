@@ -200,6 +200,7 @@ final class VerifySyncedWheelsTest {
         0,
         fixture.sync("--dry-run", "--only-binary", "demo"),
         "would write to",
+        "demo 1.0 is locked for a build, but you selected its published wheel",
         "would download the published wheel of\n + demo==1.0");
     assertExitCode(1, fixture.sync("--locked", "--only-binary", "demo"), "asaman.toml");
     fixture.runShell("test -z \"$(git status --porcelain)\"");
