@@ -155,6 +155,7 @@ final class BuildFixAdvisorTest {
           flit_core.config.ConfigError: The [tool.flit.metadata] table is no longer supported. | extra-build-requires = ["flit-core<4"]
           Could not find the compiler specified in the environment variable CXX: | libraries = ["gxx"]
           Could not find compiler set in environment variable CC: | libraries = ["gxx"]
+          /env/mypyc/lib-rt/misc_ops.c:926:13: error: implicit declaration of function '_PyErr_FormatFromCause' | extra-build-requires = ["mypy>=1.19"]
           error in demo setup command: use_2to3 is invalid. | [packages."demo==1.0"]
           AttributeError: module 'pkgutil' has no attribute 'ImpImporter'. | extra-build-requires = ["setuptools>=66.1"]
           wrap.c:4468:5: error: unknown type name '$function'; did you mean 'PyCFunction'? | libraries = ["swig<4.4"]
