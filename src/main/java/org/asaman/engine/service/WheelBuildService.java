@@ -4,6 +4,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +67,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -122,8 +124,19 @@ public final class WheelBuildService implements AutoCloseable {
       return build(target, List.of(), planner);
     }
     List<PackageBuildOutcome> outcomes = new ArrayList<>();
-    for (BuildPlan part : planner.splitByPython(target.buildPlan())) {
+    List<BuildPlan> parts = planner.splitByPython(target.buildPlan());
+    for (BuildPlan part : parts) {
       outcomes.addAll(build(target.withPlan(part), outcomes, planner).outcomes());
+    }
+    if (parts.size() > 1) {
+      // Reports list the packages in the order of the requirements, whichever Python built them.
+      List<Optional<ProjectName>> order =
+          target.buildPlan().packages().stream()
+              .map(plan -> plan.sdistRequest().project())
+              .toList();
+      outcomes.sort(
+          Comparator.comparingInt(outcome ->
+              order.contains(outcome.project()) ? order.indexOf(outcome.project()) : order.size()));
     }
     return new LockAndBuildResult(Optional.empty(), outcomes);
   }

@@ -17,6 +17,9 @@ public sealed interface PackageBuildOutcome {
   /// Returns the text that identifies the package in messages, such as `numpy 2.0.0`.
   String subject();
 
+  /// Returns the package's name. A failed requirement may have none.
+  Optional<ProjectName> project();
+
   Duration time();
 
   /// A built wheel in the output folder.
@@ -58,6 +61,11 @@ public sealed interface PackageBuildOutcome {
     public String subject() {
       return name + " " + version;
     }
+
+    @Override
+    public Optional<ProjectName> project() {
+      return Optional.of(ProjectName.of(name));
+    }
   }
 
   /// A published wheel that was downloaded to the output folder because of `only-binary`.
@@ -66,6 +74,11 @@ public sealed interface PackageBuildOutcome {
     @Override
     public String subject() {
       return release.displayName();
+    }
+
+    @Override
+    public Optional<ProjectName> project() {
+      return Optional.of(release.name());
     }
   }
 
