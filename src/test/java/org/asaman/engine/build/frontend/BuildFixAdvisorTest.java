@@ -119,6 +119,8 @@ final class BuildFixAdvisorTest {
           KeyError: '__version__' | 3.10 3.11 3.12 | 3.11
           KeyError: '__version__' | 3.10 |
           flit_core.config.ConfigError: unknown key | 3.10 3.11 | 3.11
+          Sorry, only Python 3.7 - 3.13 are supported at this time. | 3.10 3.11 | 3.11
+          could not import xdrlib: No module named 'xdrlib' | 3.10 3.11 |
           RuntimeError: this package is discontinued | 3.10 3.11 |
           ModuleNotFoundError: No module named 'django' | 3.10 3.11 |
           """)
