@@ -194,7 +194,9 @@ record CrateFetcher(
   private static Message diagnose(String log) {
     Message failure = Message.of("failed to fetch its Rust crates");
     if (log.contains("asaman: cargo is not installed")) {
-      return failure.withHints(Hint.of("unless the build is hermetic, install Rust so that `cargo` and `rustc` are on PATH"));
+      return failure.withHints(
+          Hint.of(
+              "unless the build is hermetic, install Rust so that `cargo` and `rustc` are on PATH"));
     }
     if (log.contains("--locked")) {
       return failure
