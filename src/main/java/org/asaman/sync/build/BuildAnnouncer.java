@@ -93,7 +93,7 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
         ParallelTasks.mapIo(
             plan.wheels(PlannedWheel.Action.BUILD),
             planned -> Optional.of(planned).filter(publishedWheels::compiles));
-    Map<PlannedWheel, Work> work = new IdentityHashMap<>();
+    IdentityHashMap<PlannedWheel, Work> work = new IdentityHashMap<>();
     plan.wheels().forEach(planned -> work.put(planned, predictWork(planned)));
     long compiledCount =
         compiled.stream()
@@ -139,7 +139,7 @@ final class BuildAnnouncer implements ProgressListener, AutoCloseable {
     }
   }
 
-  private List<PlannedWheel> wheelsWith(Work wanted, Map<PlannedWheel, Work> work) {
+  private List<PlannedWheel> wheelsWith(Work wanted, IdentityHashMap<PlannedWheel, Work> work) {
     return plan.wheels().stream().filter(planned -> work.get(planned) == wanted).toList();
   }
 
