@@ -74,7 +74,7 @@ def test_a_lock_without_the_tag_stays_until_its_wheel_is_too_new(app):
 def test_only_a_wheel_that_fits_is_suggested_or_taken(app, index):
     app.write({"requirements.txt": app.read("requirements.txt") + publish(index, "newer", "manylinux_2_24_x86_64")})
     printed = app.run(f"{SYNC} --repair --plat manylinux2014", "newer 1.0 has no compatible published wheel", code=1)
-    assert set(re.findall(r"--only-binary (\S+)", printed)) == {"demo"}
+    assert re.findall(r"--only-binary (\S+)", printed) == ["demo", "demo"]  # at the start, and after the errors
     for option in ("--dry-run", ""):
         app.run(f"{SYNC} --only-binary newer {option}", wrapped("that fits manylinux_2_17"), code=1)
     assert "newer" not in app.read("asaman.toml")
