@@ -78,7 +78,7 @@ def test_uv_keeps_the_installed_wheels(project, index):
 
 
 @pytest.mark.parametrize(
-    ("edit", "cause"), [("s/1.2.0/1.3.0/", "is of version 1.2.0, not 1.3.0"), ('s/"branch"/"other"/', "is a wheel of branch, not other")]
+    ("edit", "cause"), [("s/1[.]2[.]0/1.3.0/", "is of version 1.2.0, not 1.3.0"), ('s/"branch"/"other"/', "is a wheel of branch, not other")]
 )
 def test_a_wheel_that_contradicts_the_lock_fails(project, index, edit, cause):
     lock(project, index, "pylock", {"branch": host(project, index, "branch", "main.zip")})
@@ -89,11 +89,11 @@ def test_a_wheel_that_contradicts_the_lock_fails(project, index, edit, cause):
 
 def test_the_build_lock_cannot_choose_the_version(project, index):
     lock(project, index, "pip", {"branch": host(project, index, "branch", "main.zip")})
-    project.run(f"""{SYNC}; sed -i 's/"1.2.0"/"1.2"/' requirements.build.toml""")
+    project.run(f"""{SYNC}; sed -i 's/"1[.]2[.]0"/"1.2"/' requirements.build.toml""")
     project.run("asaman verify wheels", wrapped("main.zip has version 1.2.0 of branch, not 1.2 as locked"), code=1)
 
 
 def test_the_build_lock_cannot_choose_the_version_by_renaming_the_archive(project, index):
     lock(project, index, "pip", {"nested": host(project, index, "nested", *ARCHIVES["nested"])})
-    project.run(f"""{SYNC}; sed -i 's/"1.2.0"/"1.2"/; s/name = "mono.tar.gz"/name = "nested-1.2.tar.gz"/' requirements.build.toml""")
+    project.run(f"""{SYNC}; sed -i 's/"1[.]2[.]0"/"1.2"/; s/name = "mono.tar.gz"/name = "nested-1.2.tar.gz"/' requirements.build.toml""")
     project.run("asaman verify wheels", wrapped("has version 1.2.0 of nested, not 1.2 as locked"), code=1)
