@@ -36,7 +36,9 @@ public record PackageBuildConfig(
   ///
   /// @param name the path as written in the settings
   /// @param digest the digest of the patch at the time when the settings were read
-  public record Patch(String name, Path file, Digest digest) {
+  /// @param fixes the advisories that the user says it fixes, such as `CVE-2025-27516`. They do not
+  ///   affect the wheel, so the build lock omits them
+  public record Patch(String name, Path file, Digest digest, List<String> fixes) {
     /// Reads a patch file. On Windows, git may have changed the patch's line endings to CRLF, which
     /// would not match source files that use LF. This method then restores the LF endings.
     public static byte[] read(Path file) throws IOException {

@@ -65,12 +65,27 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
     return settings;
   }
 
+  /// Reads patches, each of which is a path, or a table with its `path` and the advisories that it
+  /// `fixes`.
   List<PackageBuildConfig.Patch> parsePatches(String key) {
-    return toml.parseEach(key, this::readPatch);
+    return toml.mapStringsAndTables(key, name -> readPatch(name, List.of()), this::parsePatch);
   }
 
-  private PackageBuildConfig.Patch readPatch(String name) {
-    Path file = reader.resolvePath(name);
+  private PackageBuildConfig.Patch parsePatch(TomlTableReader table) {
+    table.rejectUnknownKeys("path fixes");
+    return readPatch(
+        table.string("path"),
+        table.parseEach(
+            "fixes",
+            text ->
+                requireMatch(
+                    text,
+                    "[A-Z][A-Za-z0-9]{1,20}(-[A-Za-z0-9:.]{1,40}){1,5}",
+                    "the ID of an advisory, such as \"CVE-2025-27516\"")));
+  }
+
+  private PackageBuildConfig.Patch readPatch(String name, List<String> fixes) {
+    Path file = toml.parseValue("patches", name, reader::resolvePath);
     try {
       if (!Files.isRegularFile(file)) {
         throw toml.error(
@@ -85,7 +100,7 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
             Hint.of("split it into smaller patches"));
       }
       return new PackageBuildConfig.Patch(
-          name, file, Digest.of(PackageBuildConfig.Patch.read(file)));
+          name, file, Digest.of(PackageBuildConfig.Patch.read(file)), fixes);
     } catch (IOException e) {
       throw toml.error(
           "patches",
