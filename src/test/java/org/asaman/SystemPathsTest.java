@@ -59,7 +59,7 @@ class SystemPathsTest {
               Map.entry("remote.RemoteWorkerProbe", "files of a worker"),
               Map.entry("plan.PythonDiscovery", "where a root has more of them"),
               Map.entry("sdist.SourceTreeEditor", "what stands in patches for no file"),
-              Map.entry("sdist.UnifiedDiff", "what stands in patches for no file"),
+              Map.entry("patch.PatchPaths", "what stands in patches for no file"),
               Map.entry("cache.PerRunTempDirectory", "tells machines apart that share a folder"),
               Map.entry("files.FilePermissions", "tells on Linux who runs this, if it is there"),
               Map.entry(

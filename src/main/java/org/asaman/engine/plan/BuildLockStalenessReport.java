@@ -33,6 +33,7 @@ import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SettingsListSorter;
 import org.asaman.formats.problem.AsamanException;
@@ -385,20 +386,23 @@ public record BuildLockStalenessReport(
       BuildSettings settings) {
     Release release = entry.release();
 
-    List<String> currentSettings =
+    PackageBuildConfig config =
         new SettingsListSorter(entry.settings())
             .applyTo(
                 lock.defaults()
                     .mergeWithUserConfig(
-                        input.config().forDependency(release, line), entry.installer(), release))
-            .lockLines();
+                        input.config().forDependency(release, line), entry.installer(), release));
+    List<String> currentSettings = config.lockLines();
     if (!entry.settings().equals(currentSettings)) {
       addDifference(
           Reason.SETTINGS,
           entry,
           release.displayName()
               + " has different settings: "
-              + LockedSettingsTamperCheck.describeChanges(entry.settings(), currentSettings));
+              + (config.patches().stream()
+                      .anyMatch(patch -> patch.differsInLineEndsFrom(entry.settings()))
+                  ? "a patch has CRLF line ends, which `*.patch -text` in .gitattributes prevents"
+                  : LockedSettingsTamperCheck.describeChanges(entry.settings(), currentSettings)));
     }
     compareBuildTools(
         entry, input.installer(), input.installer().forPackage(release.name()), settings);

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.PackageSettingDefinition.Stage;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -35,18 +36,57 @@ public record PackageBuildConfig(
   /// A unified diff that is applied to the source before the build.
   ///
   /// @param name the path as written in the settings
-  /// @param digest the digest of the patch at the time when the settings were read
+  /// @param digest what the build lock pins. If the patch edits files, this is the same whether or
+  ///   not git has converted its line ends
+  /// @param content the digest of the file when the settings were read
   /// @param fixes the advisories that the user says it fixes, such as `CVE-2025-27516`. They do not
   ///   affect the wheel, so the build lock omits them
-  public record Patch(String name, Path file, Digest digest, List<String> fixes) {
-    /// Reads a patch file. On Windows, git may have changed the patch's line endings to CRLF, which
-    /// would not match source files that use LF. This method then restores the LF endings.
+  public record Patch(String name, Path file, Digest digest, Digest content, List<String> fixes) {
+    private static final Pattern CRLF_HEADER_PATTERN = Pattern.compile("\n\\+\\+\\+ [^\n]*\r\n");
+    private static final Pattern EDITING_HUNK_PATTERN = Pattern.compile("\n@@ -[1-9]");
+
+    static Patch of(String name, Path file, List<String> fixes) throws IOException {
+      byte[] bytes = read(file);
+      // Only an existing file can show which line ends a patch is meant to have.
+      boolean editsFiles = EDITING_HUNK_PATTERN.matcher(new String(bytes, ISO_8859_1)).find();
+      return new Patch(
+          name,
+          file,
+          Digest.of(editsFiles ? withoutConvertedLineEnds(bytes) : bytes),
+          Digest.of(bytes),
+          fixes);
+    }
+
+    /// Reads a patch file. On Windows, where git usually converts line ends, it restores them.
     public static byte[] read(Path file) throws IOException {
-      String text = new String(FileAccessTracker.read(file, Integer.MAX_VALUE), ISO_8859_1);
-      boolean hasCrlfHeaders =
-          file.getFileSystem().getSeparator().equals("\\")
-              && Pattern.compile("\n\\+\\+\\+ [^\n]*\r\n").matcher(text).find();
-      return (hasCrlfHeaders ? text.replace("\r\n", "\n") : text).getBytes(ISO_8859_1);
+      byte[] bytes = FileAccessTracker.read(file, Integer.MAX_VALUE);
+      return file.getFileSystem().getSeparator().equals("\\")
+          ? withoutConvertedLineEnds(bytes)
+          : bytes;
+    }
+
+    /// Replaces CRLF with LF if even the patch's headers have it, as after a checkout with
+    /// `core.autocrlf`.
+    public static byte[] withoutConvertedLineEnds(byte[] patch) {
+      String text = new String(patch, ISO_8859_1);
+      return CRLF_HEADER_PATTERN.matcher(text).find()
+          ? text.replace("\r\n", "\n").getBytes(ISO_8859_1)
+          : patch;
+    }
+
+    /// Returns a copy that pins the file with its line ends, if the build lock does. Older versions
+    /// of asaman wrote such locks.
+    Patch asLockedIn(List<String> lockLines) {
+      Patch exactPatch = new Patch(name, file, content, content, fixes);
+      return lockLines.contains(exactPatch.lockLine()) ? exactPatch : this;
+    }
+
+    /// Whether the build lock pins this patch with LF line ends, but the file counts with its CRLF.
+    public boolean differsInLineEndsFrom(List<String> lockLines) {
+      Digest converted =
+          Digest.of(withoutConvertedLineEnds(ExceptionTranslator.read(file, () -> read(file))));
+      return !converted.equals(digest)
+          && lockLines.contains(new Patch(name, file, converted, content, fixes).lockLine());
     }
 
     String lockLine() {

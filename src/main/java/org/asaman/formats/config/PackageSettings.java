@@ -92,7 +92,10 @@ public final class PackageSettings {
           List.of(),
           PackageSettingsParser::parsePatches,
           PackageSettings::append,
-          new Locked<>(patches -> patches.stream().map(Patch::lockLine)));
+          new Locked<>(
+              patches -> patches.stream().map(Patch::lockLine),
+              (sorter, patches) ->
+                  patches.stream().map(patch -> patch.asLockedIn(sorter.lockLines())).toList()));
 
   public static final PackageSettingDefinition<List<ExtraSource>> SOURCES =
       declare(

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -99,8 +98,7 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
             "the patch '%s' is larger than %d MiB".formatted(name, MAX_PATCH_BYTES >> 20),
             Hint.of("split it into smaller patches"));
       }
-      return new PackageBuildConfig.Patch(
-          name, file, Digest.of(PackageBuildConfig.Patch.read(file)), fixes);
+      return PackageBuildConfig.Patch.of(name, file, fixes);
     } catch (IOException e) {
       throw toml.error(
           "patches",

@@ -216,7 +216,7 @@ final class PerPackageBuildSettingsTest {
       Path _ = fixture.writeFile("patches/answer.patch", patch.replace("42", "41"));
       assertThat(fixture.build().err())
           .contains("failed to apply the patch 'patches/answer.patch' to demo-1.0.tar.gz")
-          .contains("'module.py': hunk 1 (line 1) does not match the file");
+          .contains("hunk 1 does not match 'module.py' at line 1");
     }
   }
 
@@ -301,7 +301,7 @@ final class PerPackageBuildSettingsTest {
           [packages.demo]\\ntimeuot = 3 | :2:1: unknown key 'timeuot'\\nhint: use 'timeout'
           [packages.demo]\\ntimeout = "3" | :2:1: 'timeout' must be a number
           [packages.demo]\\ntimeout = 0 | :2:1: `timeout` must be between
-          [packages.demo]\\npatches = ["a", 3] | :2:17: 'patches' must hold strings
+          [packages.demo]\\npatches = [3] | :2:1: 'patches' must be an array of strings and tables
           [packages.demo]\\npatches = ["nope"] | :2:1: the patch 'nope' is missing\\nhint: check the path
           [packages.demo]\\nextra-build-requires = ["a =="] | :2:1: 'extra-build-requires':
           [packages.demo]\\nenvironment = { PATH = "/" } | :2:17: cannot set PATH, which asaman keeps the same in every build

@@ -132,6 +132,10 @@ public record WheelBuilder(
       throw BuildLogReporter.nativeCodeError(source);
     }
     requireTargetPlatform(source, canonicalForm.wheel(), canonicalForm);
+    if (!source.patchReports().isEmpty()) {
+      new PatchedWheelCheck(source, listener)
+          .run(resources.store().verifiedPath(canonicalForm.digest()));
+    }
     BuildAction action = frontend.cacheResult(attempt, canonicalForm.pure());
     ProcessedWheel processedWheel =
         postProcess(

@@ -1,6 +1,9 @@
 package org.asaman.engine.source.fetch;
 
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.asaman.engine.source.patch.PatchReport;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.digest.Digest;
@@ -17,7 +20,12 @@ record SdistMetadata(
     Optional<String> stated,
     Optional<String> requiresPython,
     PyprojectBuildSystem buildSystem,
-    CargoFilePaths cargo) {
+    CargoFilePaths cargo,
+    List<PatchReport> patches) {
+  /// Cached JSON without `patches` is that of an unpatched sdist.
+  SdistMetadata {
+    patches = Objects.requireNonNullElse(patches, List.of());
+  }
 
   Optional<Release> release() {
     return stated.map(Release::parse);

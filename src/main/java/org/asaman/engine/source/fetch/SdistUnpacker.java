@@ -1,6 +1,7 @@
 package org.asaman.engine.source.fetch;
 
-import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.execution.action.LazyBuildInputDirectory;
@@ -10,6 +11,9 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
+import org.asaman.engine.source.patch.PatchApplier;
+import org.asaman.engine.source.patch.PatchException;
+import org.asaman.engine.source.patch.PatchReport;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.PkgInfoReader;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
@@ -22,6 +26,7 @@ import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
 import org.asaman.formats.config.PackageBuildConfig.Patch;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -94,38 +99,50 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
         .map(tarball -> {
           Digest treeDigest = SourceFetcher.toMerkleTree(tarball.files()).storeTopLevel(store);
           store.putValue(tarKey(treeDigest), tarball.tar());
-          return parseAndCacheMetadata(sdist, PackageBuildConfig.NONE, tarball.files(), treeDigest);
+          return parseAndCacheMetadata(
+              sdist, PackageBuildConfig.NONE, tarball.files(), treeDigest, List.of());
         });
   }
 
   private static Digest metadataKey(SdistFile sdist, PackageBuildConfig config) {
     return Digest.ofUtf8(
         config.changesSource()
-            ? "changed source 5\n"
+            ? "changed source 6\n"
                 + sdist.digest()
                 + "\n"
                 + String.join("\n", config.sourceLockLines())
+                + config.patches().stream().map(Patch::content).toList()
             : "source 6\n" + sdist.digest());
   }
 
   private SdistMetadata unpack(SdistFile sdist, PackageBuildConfig config, String settingsFile) {
-    SourceTreeEditor editor =
-        new SourceTreeEditor(readTree(sdist.fileName(), sdist.digest()), store);
+    SourceTreeEditor editor = new SourceTreeEditor(readTree(sdist.fileName(), sdist.digest()));
     config.sources().forEach(source -> addExtraSource(editor, source, sdist, settingsFile));
-    config.patches().forEach(patch -> applyPatch(editor, patch, sdist, settingsFile));
     SourceTree tree = editor.build();
-    return parseAndCacheMetadata(sdist, config, tree, SourceFetcher.storeTree(tree, store));
+    List<PatchReport> reports = new ArrayList<>();
+    for (Patch patch : config.patches()) {
+      PatchApplier.Result result = applyPatch(tree, patch, sdist, settingsFile);
+      tree = result.tree();
+      reports.add(result.report());
+    }
+    return parseAndCacheMetadata(
+        sdist, config, tree, SourceFetcher.storeTree(tree, store), reports);
   }
 
   private SdistMetadata parseAndCacheMetadata(
-      SdistFile sdist, PackageBuildConfig config, SourceTree tree, Digest treeDigest) {
+      SdistFile sdist,
+      PackageBuildConfig config,
+      SourceTree tree,
+      Digest treeDigest,
+      List<PatchReport> patches) {
     SdistMetadata metadata =
         new SdistMetadata(
             treeDigest,
             PkgInfoReader.readRelease(tree, store, sdist.fileName()).map(Release::toString),
             PkgInfoReader.readRequiresPython(tree, store),
             PyprojectBuildSystem.read(tree.subtree(config.directory()), store, sdist.fileName()),
-            CargoFilePaths.find(tree, ""));
+            CargoFilePaths.find(tree, ""),
+            patches);
     JsonCache.put(store, metadataKey(sdist, config), metadata);
     return metadata;
   }
@@ -138,39 +155,45 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
         editor.addTree(
             source.destination(), readTree(SourceFetcher.safeFileName(source.url()), digest));
       } else {
-        editor.addFile(source.destination(), digest);
+        editor.addFile(source.destination(), new SourceTree.Entry.File(digest));
       }
     } catch (IllegalArgumentException e) {
-      throw cannotApply(settingsFile, "the extra source '" + source.destination() + "'", sdist, e);
+      throw cannotApply(
+          settingsFile,
+          "the extra source '" + source.destination() + "'",
+          sdist,
+          Message.of(
+              String.valueOf(e.getMessage()),
+              Hint.of("correct the part that the cause names, or remove it from the settings")));
     }
   }
 
-  private void applyPatch(
-      SourceTreeEditor editor, Patch patch, SdistFile sdist, String settingsFile) {
+  private PatchApplier.Result applyPatch(
+      SourceTree tree, Patch patch, SdistFile sdist, String settingsFile) {
+    String description = "the patch '" + patch.name() + "'";
+    byte[] bytes = ExceptionTranslator.read(patch.file(), () -> Patch.read(patch.file()));
+    if (!Digest.of(bytes).equals(patch.content())) {
+      throw cannotApply(
+          settingsFile,
+          description,
+          sdist,
+          Message.of(
+              "the patch file changed while asaman was running", Hint.of("run the command again")));
+    }
     try {
-      byte[] bytes = Patch.read(patch.file());
-      if (!Digest.of(bytes).equals(patch.digest())) {
-        throw new IllegalArgumentException("the patch file changed while asaman was running");
-      }
-      editor.applyPatch(bytes);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(patch.file(), e);
-    } catch (IllegalArgumentException e) {
-      throw cannotApply(settingsFile, "the patch '" + patch.name() + "'", sdist, e);
+      return PatchApplier.apply(patch.name(), bytes, tree, store);
+    } catch (PatchException e) {
+      throw cannotApply(settingsFile, description, sdist, e.explanation());
     }
   }
 
   private static AsamanException cannotApply(
-      String settingsFile, String description, SdistFile sdist, IllegalArgumentException cause) {
+      String settingsFile, String description, SdistFile sdist, Message cause) {
     return new AsamanException(
         new Problem.BadFile(
             settingsFile,
-            Message.of(
-                    "failed to apply " + description + " to " + sdist.fileName(),
-                    Hint.of(
-                        "correct the part that the cause names, or remove it from the settings"))
-                .withCause(String.valueOf(cause.getMessage()))),
-        cause);
+            Message.of("failed to apply " + description + " to " + sdist.fileName())
+                .withCause(cause)));
   }
 
   private SourceTree readTree(String fileName, Digest content) {

@@ -133,7 +133,8 @@ public record SourceFetcher(
             Optional.empty(),
             Optional.empty(),
             PyprojectBuildSystem.readFromCheckout(files, packageConfig.directory(), store, folder),
-            CargoFilePaths.find(files, packageConfig.directory())),
+            CargoFilePaths.find(files, packageConfig.directory()),
+            List.of()),
         packageConfig);
   }
 
@@ -407,6 +408,7 @@ public record SourceFetcher(
         metadata.requiresPython(),
         metadata.buildSystem(),
         metadata.cargo(),
+        metadata.patches(),
         packageConfig,
         /* lockedUploadTime= */ Optional.empty(),
         kind,

@@ -12,6 +12,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.source.patch.PatchReport;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.SourceTextFileReader;
@@ -43,6 +44,7 @@ public record SourcePackage(
     Optional<String> requiresPython,
     PyprojectBuildSystem buildSystem,
     CargoFilePaths cargo,
+    List<PatchReport> patchReports,
     PackageBuildConfig config,
     Optional<Instant> lockedUploadTime,
     Kind kind,
@@ -115,6 +117,7 @@ public record SourcePackage(
         requiresPython,
         buildSystem,
         cargo,
+        patchReports,
         newConfig,
         newUploadTime,
         kind,

@@ -1,5 +1,5 @@
 /// Reads sdist archives into cached source trees without running their code, and parses their
-/// PKG-INFO and `[build-system]` table. Also patches source trees and writes reproducible source
+/// PKG-INFO and `[build-system]` table. Also edits source trees and writes reproducible source
 /// archives.
 ///
 /// Start at [SdistReader].

@@ -33,6 +33,7 @@ final class CrossPythonWheelCacheTest {
         Optional.empty(),
         new PyprojectBuildSystem(List.of(), "own", List.of(), /* canonical= */ false),
         new CargoFilePaths(List.of(), List.of(), List.of()),
+        List.of(),
         PackageBuildConfig.NONE,
         Optional.empty(),
         SourcePackage.Kind.ARCHIVE,

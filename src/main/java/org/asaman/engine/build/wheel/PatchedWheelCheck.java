@@ -1,0 +1,94 @@
+package org.asaman.engine.build.wheel;
+
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.asaman.engine.build.frontend.BuildLogReporter;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.patch.PatchReport;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipMember;
+// was skipped.
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+
+/// Tells the user how patches were applied, and rejects a wheel that installs a file whose change
+record PatchedWheelCheck(SourcePackage source, ProgressListener listener) {
+  void run(Path wheel) {
+    for (PatchReport report : source.patchReports()) {
+      if (!report.skippedFiles().isEmpty()) {
+        requireNotInstalled(report, wheel);
+        listener.note(
+            Message.of("skipped the changes of '" + report.patch() + "' to these files")
+                .at(source.subject())
+                .withCause(
+                    "they do not fit this version, and the wheel does not install these files")
+                .withDetails(
+                    report.skippedFiles().stream().map(PatchReport.SkippedFile::path).toList()));
+      }
+      if (!report.movedFiles().isEmpty()) {
+        listener.verbose(
+            Message.of("the source has other paths than '" + report.patch() + "'")
+                .at(source.subject())
+                .withDetails(
+                    report.movedFiles().entrySet().stream()
+                        .map(file -> file.getKey() + " is " + file.getValue())
+                        .toList()));
+      }
+      if (!report.doubts().isEmpty()) {
+        listener.warn(
+            Message.of(
+                    "'" + report.patch() + "' may not do what you expect",
+                    Hint.of(
+                        "adapt the patch to this version, or remove it if this version has the fix"))
+                .at(source.subject())
+                .withDetails(report.doubts()));
+      }
+    }
+  }
+
+  private void requireNotInstalled(PatchReport report, Path wheel) {
+    try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
+      for (ZipMember member : archive.members()) {
+        if (member.name().matches("[^/]+\\.dist-info/.*")) {
+          continue;
+        }
+        String installedPath = member.name().replaceFirst("^[^/]+\\.data/[^/]+/", "");
+        Supplier<Digest> content =
+            new Lazy<>(() ->
+                ExceptionTranslator.read(
+                    wheel,
+                    () -> {
+                      try (InputStream in = archive.read(member)) {
+                        return Digest.of(in.readAllBytes());
+                      }
+                    }));
+        for (PatchReport.SkippedFile file : report.skippedFiles()) {
+          if (file.isInstalledAs(installedPath, content)) {
+            throw installedError(report, file, installedPath);
+          }
+        }
+      }
+    }
+  }
+
+  private AsamanException installedError(
+      PatchReport report, PatchReport.SkippedFile file, String installedPath) {
+    return BuildLogReporter.errorWithoutLog(
+        source,
+        Message.of("the change of '%s' to %s does not fit".formatted(report.patch(), file.path()))
+            .withCause(
+                "it cannot be skipped, because the wheel installs "
+                    + (file.sourceFiles().isEmpty() ? "its directory" : installedPath))
+            .withOutput(file.conflict())
+            .withHints(
+                Hint.of(
+                    "adapt that part of the patch to this version, or remove it if the fix does not need it")));
+  }
+}

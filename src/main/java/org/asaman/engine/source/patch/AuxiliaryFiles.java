@@ -1,0 +1,53 @@
+package org.asaman.engine.source.patch;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Recognizes changelogs, documentation and tests by their paths. Only changes to these files may
+/// be skipped.
+///
+/// A path proves little, as `django/test/client.py` is code. So [PatchReport.SkippedFile] also
+/// looks into the built wheel.
+
+final class AuxiliaryFiles {
+  private static final Pattern FILE_PATTERN =
+      Pattern.compile(
+          "(?i).*\\.(md|rst|adoc)|(change(s|log)|history|news|release[-_]?notes|readme|authors|contributors|credits|thanks)([-_.][\\d.]+)?(\\.txt)?|test_.*\\.py|.*_tests?\\.py|(conftest|tests)\\.py");
+  private static final Pattern TEST_DIRECTORY_PATTERN =
+      Pattern.compile("(?i)(\\w+[-_]|unit)?tests?|test[-_]?(suite|data|cases)");
+
+  /// Inside a package, these are also ordinary names for code, as in `botocore/docs`.
+  private static final Pattern OTHER_DIRECTORY_PATTERN =
+      Pattern.compile(
+          "(?i)docs?|documentation|examples|change(s|logs?)(\\.d)?|\\.change(s|set)|news(\\.d|fragments)?|release[-_]?notes|testing|t");
+
+  private static final Pattern PYTHON_PATTERN = Pattern.compile(".*\\.pyi?");
+  private static final Pattern COMPILED_PATTERN =
+      Pattern.compile(
+          "(?i).*\\.([ch](pp|xx)?|cc|cu|hh|inc|s|asm|pyx|px[di]|rs|go|zig|f(90)?)(\\.in)?");
+
+  private AuxiliaryFiles() {}
+
+  static boolean contains(String path) {
+    return FILE_PATTERN.matcher(PatchPaths.fileName(path)).matches()
+        || isInAuxiliaryDirectory(path);
+  }
+
+  static boolean isInAuxiliaryDirectory(String path) {
+    List<String> directories = List.of(PatchPaths.parent(path).split("/", -1));
+    return directories.stream().anyMatch(TEST_DIRECTORY_PATTERN.asMatchPredicate())
+        || directories.stream()
+            .limit(isPython(path) || isCompiled(path) ? 1 : directories.size())
+            .anyMatch(OTHER_DIRECTORY_PATTERN.asMatchPredicate());
+  }
+
+  static boolean isPython(String path) {
+    return PYTHON_PATTERN.matcher(path).matches();
+  }
+
+  /// Whether a compiler reads such a file. A wheel does not show which files its machine code came
+  /// from.
+  static boolean isCompiled(String path) {
+    return COMPILED_PATTERN.matcher(path).matches();
+  }
+}

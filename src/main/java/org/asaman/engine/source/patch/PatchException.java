@@ -1,0 +1,24 @@
+package org.asaman.engine.source.patch;
+
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+
+/// Says why a patch cannot be read or applied. The caller adds the names of the patch and the
+/// sdist.
+
+public final class PatchException extends RuntimeException {
+  private final transient Message explanation;
+
+  PatchException(Message explanation) {
+    super(explanation.summary());
+    this.explanation = explanation;
+  }
+
+  PatchException(String summary, Hint... hints) {
+    this(Message.of(summary, hints));
+  }
+
+  public Message explanation() {
+    return explanation;
+  }
+}

@@ -1,0 +1,79 @@
+package org.asaman.engine.source.patch;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Reads the file names in the headers of a patch.
+final class PatchPaths {
+  private static final Pattern EPOCH_DATE_PATTERN = Pattern.compile("(1970-01-01|1969-12-31) ");
+  private static final Pattern ESCAPE_PATTERN = Pattern.compile("\\\\([0-3][0-7]{2}|[\"\\\\])");
+
+  private PatchPaths() {}
+
+  /// Returns the path of a `---` or `+++` line without its first directory, as `patch -p1` does.
+  ///
+  /// Returns empty if the line marks the file as absent, with `/dev/null` or with the 1970
+  /// timestamp that `diff -N` writes.
+  static Optional<String> ofFileHeader(String line) {
+    String[] parts = line.substring(4).split("\t", 2);
+    String name = parts[0].strip();
+    return name.equals("/dev/null")
+            || (parts.length == 2 && EPOCH_DATE_PATTERN.matcher(parts[1]).lookingAt())
+        ? Optional.empty()
+        : Optional.of(withoutFirstDirectory(name));
+  }
+
+  /// Returns the path in `a/NAME b/NAME`. Only the equal lengths separate names that have spaces.
+  static String ofGitHeader(String names) {
+    return withoutFirstDirectory(names.substring(0, names.length() / 2));
+  }
+
+  /// Returns the path of a line such as `rename from NAME`.
+  static String ofPlainName(String name) {
+    return requireInsideSource(decode(name), name);
+  }
+
+  static String withoutFirstDirectory(String name) {
+    return requireInsideSource(decode(name).replaceFirst("^[^/]*/", ""), name);
+  }
+
+  /// Removes git's quotes and escapes, and reads the bytes as UTF-8.
+  private static String decode(String name) {
+    String bytes = name;
+    if (name.length() > 1 && name.startsWith("\"") && name.endsWith("\"")) {
+      bytes =
+          ESCAPE_PATTERN
+              .matcher(name.substring(1, name.length() - 1))
+              .replaceAll(escape ->
+                  Matcher.quoteReplacement(
+                      escape.group(1).length() == 1
+                          ? escape.group(1)
+                          : Character.toString(Integer.parseInt(escape.group(1), 8))));
+    }
+    return new String(bytes.getBytes(ISO_8859_1), UTF_8);
+  }
+
+  private static String requireInsideSource(String path, String name) {
+    if (path.chars().anyMatch(Character::isISOControl)
+        || Stream.of(path.split("/", -1)).anyMatch(Set.of("", ".", "..")::contains)) {
+      throw new IllegalArgumentException(
+          "'" + name + "' must be a path inside the source, without '.' or '..'");
+    }
+    return path;
+  }
+
+  static String fileName(String path) {
+    return path.substring(path.lastIndexOf('/') + 1);
+  }
+
+  /// Returns the directory of a path, which is empty at the top.
+  static String parent(String path) {
+    return path.substring(0, Math.max(0, path.lastIndexOf('/')));
+  }
+}

@@ -1,0 +1,199 @@
+package org.asaman.engine.source.patch;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+// `bindings/python` of the repository.
+import java.util.function.Predicate;
+import org.asaman.engine.source.sdist.SourceTree;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+
+/// Finds the files of a patch in an sdist whose layout differs from the repository's.
+///
+/// For example, the sdist may have `src/demo/core.py` as `demo/core.py`, or hold only the directory
+final class SourcePathFinder {
+  private final Set<String> entries;
+  private final Set<String> directories = new HashSet<>();
+  private final Map<String, List<String>> pathsByName = new HashMap<>();
+
+  /// The path in the sdist, by the path in the patch, of each file that is somewhere else.
+  private final Map<String, String> movedFiles = new HashMap<>();
+
+  private final Map<String, Set<String>> movedDirectories = new HashMap<>();
+  private final Set<String> filesOfPatch = new HashSet<>();
+  private final Set<String> createdFiles = new HashSet<>();
+  private final Map<String, List<String>> ambiguousFiles = new HashMap<>();
+
+  /// Looks up all existing files first, as their places decide where the new ones go.
+  SourcePathFinder(SourceTree source, List<FileChange> changes) {
+    entries = source.entries().keySet();
+    for (String path : entries) {
+      for (String directory = PatchPaths.parent(path);
+          !directory.isEmpty() && directories.add(directory);
+          directory = PatchPaths.parent(directory)) {
+        addName(directory);
+      }
+      addName(path);
+    }
+    for (FileChange change : changes) {
+      change
+          .oldPath()
+          .filter(path -> !createdFiles.contains(path) && filesOfPatch.add(path))
+          .filter(path -> !entries.contains(path))
+          .ifPresent(this::search);
+      change.newPath().filter(path -> !filesOfPatch.contains(path)).ifPresent(createdFiles::add);
+    }
+  }
+
+  private void addName(String path) {
+    pathsByName.computeIfAbsent(PatchPaths.fileName(path), _ -> new ArrayList<>()).add(path);
+  }
+
+  private void search(String path) {
+    if (entries.contains(PatchPaths.parent(path) + "/__init__.py")) {
+      return; // The file's package is in its place, so this release lacks the file.
+    }
+    List<String> candidates =
+        findSimilar(
+            path,
+            candidate ->
+                !directories.contains(candidate)
+                    && AuxiliaryFiles.contains(candidate) == AuxiliaryFiles.contains(path));
+    if (candidates.size() > 1) {
+      ambiguousFiles.put(path, candidates);
+    } else if (candidates.size() == 1) {
+      String candidate = candidates.getFirst();
+      movedFiles.put(path, candidate);
+      if (!AuxiliaryFiles.contains(path)) {
+        addMovedDirectories(path, candidate);
+      }
+    }
+  }
+
+  private void addMovedDirectories(String path, String sourcePath) {
+    for (int levels = commonSuffixLength(path, sourcePath); levels > 0; levels--) {
+      // The top of a repository holds more than code, so only a module at the top says where it
+      // went.
+      if (levels == 1 || !ancestor(path, levels).isEmpty()) {
+        movedDirectories
+            .computeIfAbsent(ancestor(path, levels), _ -> new HashSet<>())
+            .add(ancestor(sourcePath, levels));
+      }
+    }
+  }
+
+  /// Returns the paths with the longest common end. One path must end with the other, or they must
+  /// share a directory as well as the name.
+  private List<String> findSimilar(String path, Predicate<String> filter) {
+    SortedMap<Integer, List<String>> candidatesByLength = new TreeMap<>();
+    for (String candidate : pathsByName.getOrDefault(PatchPaths.fileName(path), List.of())) {
+      int length = commonSuffixLength(path, candidate);
+      if (filter.test(candidate)
+          && (length > 1 || !path.contains("/") || !candidate.contains("/"))) {
+        candidatesByLength.computeIfAbsent(length, _ -> new ArrayList<>()).add(candidate);
+      }
+    }
+    return candidatesByLength.isEmpty()
+        ? List.of()
+        : candidatesByLength.lastEntry().getValue().stream().distinct().toList();
+  }
+
+  /// Returns where a file of the patch is in the sdist, or where it goes if the patch creates it.
+  ///
+  /// @throws PatchException if that is not certain
+  String find(String path) {
+    if (createdFiles.contains(path)) {
+      return movedDirectories.isEmpty() ? path : placeNewFile(path);
+    }
+    List<String> candidates = ambiguousFiles.get(path);
+    if (candidates != null) {
+      throw new PatchException(
+          Message.of(
+                  "the source has no file '" + path + "', but several like it",
+                  Hint.of("in the patch, replace that path with the right one"))
+              .withAbbreviatedDetails(candidates));
+    }
+    String sourcePath = movedFiles.get(path);
+    if (sourcePath == null) {
+      return path;
+    }
+    if (filesOfPatch.contains(sourcePath)
+        || Collections.frequency(movedFiles.values(), sourcePath) > 1) {
+      throw new PatchException(
+          "the source has no file '%s', and '%s' could also be another file of the patch"
+              .formatted(path, sourcePath),
+          Hint.of("remove from the patch the changes to files that this package does not have"));
+    }
+    return sourcePath;
+  }
+
+  /// Places a new file by the nearest of its directories that the sdist has.
+  private String placeNewFile(String path) {
+    String directory = PatchPaths.parent(path);
+    while (!directory.isEmpty()
+        && !movedDirectories.containsKey(directory)
+        && !directories.contains(directory)) {
+      directory = PatchPaths.parent(directory);
+    }
+    Set<String> places = movedDirectories.getOrDefault(directory, Set.of());
+    if (places.isEmpty() && !directory.isEmpty()) {
+      return path;
+    }
+    if (places.size() != 1
+        || (directory.isEmpty() && (path.contains("/") || AuxiliaryFiles.contains(path)))) {
+      throw new PatchException(
+          "the source has another layout, and no certain place for the new file '" + path + "'",
+          Hint.of("in the patch, replace all paths with those of the source distribution"));
+    }
+    return (places.iterator().next() + "/" + path.substring(directory.length()))
+        .replace("//", "/")
+        .replaceFirst("^/", "");
+  }
+
+  /// Returns the files of the sdist that a path of the patch may stand for.
+  List<String> candidates(String path) {
+    return ambiguousFiles.getOrDefault(path, List.of(movedFiles.getOrDefault(path, path)));
+  }
+
+  /// Returns a directory of the sdist that may be meant, if a new file goes into a missing one.
+  Optional<String> findSimilarDirectory(String path) {
+    for (String directory = PatchPaths.parent(path);
+        !directory.isEmpty() && !directories.contains(directory);
+        directory = PatchPaths.parent(directory)) {
+      List<String> candidates =
+          findSimilar(
+              directory,
+              candidate ->
+                  directories.contains(candidate)
+                      && !AuxiliaryFiles.isInAuxiliaryDirectory(candidate + "/"));
+      if (!candidates.isEmpty()) {
+        return Optional.of(candidates.getFirst());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Counts the names that both paths end with.
+  private static int commonSuffixLength(String first, String second) {
+    List<String> firstNames = List.of(first.split("/", -1)).reversed();
+    List<String> secondNames = List.of(second.split("/", -1)).reversed();
+    int length = 0;
+    while (length < Math.min(firstNames.size(), secondNames.size())
+        && firstNames.get(length).equals(secondNames.get(length))) {
+      length++;
+    }
+    return length;
+  }
+
+  private static String ancestor(String path, int levels) {
+    return levels == 0 ? path : ancestor(PatchPaths.parent(path), levels - 1);
+  }
+}
