@@ -7,9 +7,11 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.Message;
+import org.asaman.sync.build.CrateUpgradeStep;
 import org.asaman.sync.build.DryRunNotes;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.LockUpdater;
+import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncRequest;
@@ -30,12 +32,13 @@ public record DryRun(SyncPreview preview, List<Message> notes) {
     ProgressListener listener = WheelBuildService.deduplicateMessages(progress);
     SyncPlan plan = Sync.plan(options, engine, listener);
     BuildPlanner planner = engine.newPlanner(plan.project().files(), listener);
+    List<CratePatch> patches = new CrateUpgradeStep(engine, listener).run(plan);
     Optional<BuildLockDiff> upgrade = Optional.empty();
     if (options.upgrade().isUpgrade()) {
       plan = new LockUpdater(engine, planner).preview(new FetchStep(plan, planner).run());
       upgrade = Optional.of(plan.lockChanges());
     }
-    SyncPreview preview = SyncPreview.of(plan, upgrade, engine, listener);
+    SyncPreview preview = SyncPreview.of(plan, upgrade, patches, engine, listener);
     List<PlannedWheel> builds =
         plan.wheels(PlannedWheel.Action.BUILD).stream()
             .filter(planned -> preview.build().contains(planned.subject()))

@@ -16,6 +16,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.sync.build.CrateUpgradeStep;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.SyncBuilder;
 import org.asaman.sync.install.EnvironmentReport;
@@ -24,6 +25,7 @@ import org.asaman.sync.install.InstallTarget;
 import org.asaman.sync.install.ProjectEnvironment;
 import org.asaman.sync.install.WheelHasher;
 import org.asaman.sync.install.WheelsToInstall;
+import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlanRestrictions;
@@ -38,6 +40,7 @@ import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.write.SettingsWriter;
 import org.asaman.sync.write.WriteStep;
 
 /// Runs `asaman sync`: builds wheels for the locked dependencies, and installs them.
@@ -58,6 +61,14 @@ public record Sync(
   private SyncReport sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
       throws InterruptedException {
     SyncPlan plan = plan(layout, hasher, log);
+    List<CratePatch> patches = new CrateUpgradeStep(engine, log).run(plan);
+    if (!patches.isEmpty()) {
+      plan =
+          plan(
+              ProjectLayout.of(layout.input(), SettingsWriter.saveAndRead(patches, log)),
+              hasher,
+              log);
+    }
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
     plan =

@@ -3,11 +3,13 @@ package org.asaman.sync;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.sync.install.InstallTarget;
+import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
@@ -29,6 +31,7 @@ import org.asaman.sync.write.WriteStep;
 /// @param verifiedFile present if it would be written, or may be once the wheels are there
 /// @param environment where the wheels would be installed
 public record SyncPreview(
+    List<CratePatch> patches,
     Optional<SyncChange.Chosen> settings,
     Path lockFile,
     List<BuildLockStalenessReport.Difference> lock,
@@ -45,6 +48,7 @@ public record SyncPreview(
   static SyncPreview of(
       SyncPlan plan,
       Optional<BuildLockDiff> upgrade,
+      List<CratePatch> patches,
       WheelBuildService engine,
       ProgressListener listener) {
     SyncProject project = plan.project();
@@ -72,26 +76,32 @@ public record SyncPreview(
             .distinct()
             .sorted()
             .toList();
+    List<String> patched = patches.stream().map(patch -> patch.release().toString()).toList();
     List<String> build =
-        plan.subjects(PlannedWheel.Action.BUILD).stream()
-            .filter(name -> !fetch.contains(name))
+        Stream.concat(
+                plan.subjects(PlannedWheel.Action.BUILD).stream()
+                    .filter(name -> !fetch.contains(name)),
+                patched.stream())
+            .distinct()
+            .sorted()
             .toList();
     PlanRestrictions.requireMayBuild(request, build, List.of());
     return new SyncPreview(
+        patches,
         SettingsUpdate.pending(project, request)
             .map(update -> new SyncChange.Chosen(update.file(), update.edits())),
         request.lockFile(),
         project.outdated(),
         upgrade,
         plan.subjects(PlannedWheel.Action.KEEP).stream()
-            .filter(name -> !tag.contains(name))
+            .filter(name -> !tag.contains(name) && !patched.contains(name))
             .toList(),
         tag,
         plan.subjects(PlannedWheel.Action.DOWNLOAD),
         fetch,
         build,
         new WheelOwnership(project, engine).outdated(plan).stream().map(WheelFile::file).toList(),
-        Optional.of(request.verifiedFile()).filter(_ -> rewrites),
+        Optional.of(request.verifiedFile()).filter(_ -> rewrites || !patches.isEmpty()),
         InstallTarget.of(plan, engine, listener).map(target -> target.environment().folder()));
   }
 }

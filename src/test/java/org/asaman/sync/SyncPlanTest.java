@@ -86,7 +86,7 @@ final class SyncPlanTest {
           SyncRequest.of(
               project, request, locked ? SyncRequest.Mode.LOCKED : SyncRequest.Mode.DEFAULT);
       return SyncPreview.of(
-          Sync.plan(options, service, listener), Optional.empty(), service, listener);
+          Sync.plan(options, service, listener), Optional.empty(), List.of(), service, listener);
     }
   }
 
@@ -108,6 +108,7 @@ final class SyncPlanTest {
         .isEqualTo(previewSync(true, request -> request))
         .isEqualTo(
             new SyncPreview(
+                List.of(),
                 Optional.empty(),
                 projectDirectory.resolve(BUILD_LOCK_FILE),
                 List.of(),

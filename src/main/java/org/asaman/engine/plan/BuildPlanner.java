@@ -371,7 +371,8 @@ public record BuildPlanner(
       BuildRequest request, LockUpdateOptions updateOptions, MultiTargetBuildLock lock) {
     warnAboutUnusedSettings(request, lock);
     updateOptions
-        .unusedUpgradeWarnings(lock, inputFiles.locks(request).getFirst().file().path())
+        .unusedUpgradeWarnings(
+            lock, inputFiles.locks(request).getFirst().file().path(), request.packages().isSynced())
         .forEach(listener::warn);
   }
 

@@ -63,6 +63,7 @@ import org.asaman.engine.lock.LockEntryFactory;
 import org.asaman.engine.lock.OfflineBundleDownloader;
 import org.asaman.engine.lock.ProjectLockfileGenerator;
 import org.asaman.engine.lock.RequirementsLockfileGenerator;
+import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.LockfileUpdatePlan;
 import org.asaman.engine.plan.PackageBuildPlan;
@@ -71,6 +72,7 @@ import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.crates.CrateUpdate;
 import org.asaman.engine.source.crates.CrateVendorer;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -78,6 +80,7 @@ import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
@@ -172,7 +175,11 @@ final class BuildComponentFactory {
                 .filter(_ -> system.rules().supportsMultiTargetLock()));
     crateProvider =
         new RustCrateProvider(
-            store, this::newCrateVendorer, plan.request().packages().isSynced(), listener);
+            store,
+            this::newCrateVendorer,
+            settings.cutoff(),
+            plan.request().packages().isSynced(),
+            listener);
     frontend =
         new BuildFrontend(
             store,
@@ -267,6 +274,17 @@ final class BuildComponentFactory {
       return wheelBuilder.requireUsableAsTool(
           newProjectSdistBuilder().buildToolWheel(folder, installer));
     }
+  }
+
+  /// Updates crates in the `Cargo.lock` files of a package that the build lock has.
+  CrateUpdate updateCrates(PackageBuildPlan packagePlan, Set<ProjectName> names)
+      throws InterruptedException {
+    LockedPackage entry = packagePlan.lockedPins().orElseThrow().entry();
+    return crateProvider.update(
+        sourcePreparer.fetch(packagePlan).with(entry.pins()),
+        entry.crates(),
+        names,
+        packagePlan.installer().forPackage(entry.release().name()));
   }
 
   private CrateVendorer newCrateVendorer(SourcePackage source) {

@@ -58,6 +58,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.source.crates.CrateUpdate;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -459,6 +460,15 @@ public final class WheelBuildService implements AutoCloseable {
     }
     OfflineBundle.write(output, lock, files, request.settings().epoch(), resources.store());
     return files;
+  }
+
+  /// Has Cargo update the named Rust crates of a plan's only package, for `--upgrade NAME`. It
+  /// builds nothing.
+  public CrateUpdate updateCrates(BuildPlan plan, Set<ProjectName> names, BuildPlanner planner)
+      throws InterruptedException {
+    requireSandbox(plan.request());
+    return newLocalComponents(plan, planner.listener())
+        .updateCrates(plan.packages().getFirst(), names);
   }
 
   /// Returns the client for the indexes in which this request looks up sdists.

@@ -45,6 +45,11 @@ public record LockUpdater(WheelBuildService engine, BuildPlanner planner) {
     return results.plan();
   }
 
+  /// Like [#preview], but keeps the old lock if a package cannot be pinned. The build reports that.
+  SyncPlan tryLock(SyncPlan plan) throws InterruptedException {
+    return run(BuildResults.start(plan), _ -> {}, false).plan();
+  }
+
   /// Returns the results with the updated lock, or the old lock if a package could not be pinned.
   ///
   /// @param beforeBuilds receives the request once the exact Python versions are known

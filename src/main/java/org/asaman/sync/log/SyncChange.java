@@ -26,6 +26,8 @@ public sealed interface SyncChange {
   /// @param packagingHints the build settings that the project needs once it commits its wheels
   record Ignored(List<Path> paths, List<String> rules, List<Hint> packagingHints) {}
 
+  record Patched(CratePatch patch) implements SyncChange {}
+
   record Removed(Path wheel) implements SyncChange {}
 
   record Installed(Path environment, Set<Release> removed, Set<Release> added)

@@ -2,6 +2,7 @@ package org.asaman.sync.write;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.host.files.AtomicFile;
@@ -10,6 +11,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlEdit;
+import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.read.SettingsUpdate;
@@ -33,6 +35,27 @@ public final class SettingsWriter {
     save(update.file(), update.edits(), log);
     return ConfigReader.parse(update.file(), SettingsUpdate.edited(update.file(), List.of()))
         .withBuildOrder(request.input(), request.kind().minorVersions());
+  }
+
+  /// Writes patches, adds them to the one settings file that they all name, and returns the new
+  /// settings.
+  public static ProjectConfig saveAndRead(List<CratePatch> patches, SyncLog log) {
+    Path settings = patches.getFirst().settings();
+    List<TomlEdit> edits = patches.stream().map(CratePatch::settingsEdit).toList();
+    String text = SettingsUpdate.edited(settings, edits);
+    for (CratePatch patch : patches) {
+      ExceptionTranslator.write(
+          patch.file(),
+          Hint.of("check the permissions of its directory"),
+          () -> {
+            Files.createDirectories(patch.file().resolveSibling(""));
+            AtomicFile.write(
+                patch.file(), out -> out.write(patch.update().patch().getBytes(UTF_8)));
+          });
+      log.wrote(patch.file(), new SyncChange.Patched(patch));
+    }
+    save(settings, edits, log);
+    return ConfigReader.parse(settings, text);
   }
 
   public static void save(Path file, List<TomlEdit> edits, SyncLog log) {

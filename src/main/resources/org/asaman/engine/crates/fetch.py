@@ -120,14 +120,20 @@ def needed_by(manifest, names):
     return found
 
 
-def of_date(name, version, date):
-    """The newest release of that time in a crate's series, from Cargo's copy of the index. None if this version is old enough."""
-    series = re.match(r"(0\.)*\d+", version).group() + "."
+def index_entries(name):
+    """Returns a crate's releases from Cargo's copy of the index."""
     releases = []
     for path in glob.glob(os.path.join(os.environ["CARGO_HOME"], "registry/index/*/.cache/**", name.lower()), recursive=True):
         if os.path.isfile(path):
             with open(path, "rb") as file:
                 releases += [json.loads(part) for part in file.read().split(b"\0") if part.startswith(b"{")]
+    return releases
+
+
+def of_date(name, version, date):
+    """The newest release of that time in a crate's series, from Cargo's copy of the index. None if this version is old enough."""
+    series = re.match(r"(0\.)*\d+", version).group() + "."
+    releases = index_entries(name)
     old = [one["vers"].partition("+")[0] for one in releases if (one.get("pubtime") or "") <= date and not one.get("yanked")]
     fitting = [one for one in old if re.fullmatch(r"[\d.]+", one) and (one + ".").startswith(series)]
     fitting = [one for one in fitting if numbers(one) < numbers(version)]  # a requirement may forbid later ones
@@ -138,7 +144,8 @@ def numbers(version):
     return [int(part) for part in re.findall(r"\d+", version)[:3]]
 
 
-def main():
+def prepare():
+    """Configures Cargo, copies the source to `src`, and returns the request."""
     with open("request.json", encoding="utf-8") as file:
         request = json.load(file)
     way = json.loads(sys.stdin.buffer.read().decode("utf-8"))
@@ -147,6 +154,11 @@ def main():
     with open(os.path.join(os.environ["CARGO_HOME"], "config.toml"), "w", encoding="utf-8") as file:
         file.write(way["configuration"])
     shutil.copytree("input", "src", symlinks=True)
+    return request
+
+
+def main():
+    request = prepare()
     for number, manifest in enumerate(request["without_lock"]):
         code = lock("src/" + manifest, request["wanted"], request["date"])
         if code:

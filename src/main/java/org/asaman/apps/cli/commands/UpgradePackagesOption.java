@@ -22,7 +22,7 @@ final class UpgradePackagesOption {
       fallbackValue = ALL_PACKAGES,
       description =
           "Upgrade the locked build inputs: all, or only for this package, build dependency"
-              + " or bundled library. May be repeated.")
+              + " or bundled library. With a Rust crate, `asaman sync` writes a patch. May be repeated.")
   List<String> packageNames = List.of();
 
   /// Moves paths that were parsed as package names, as in `--upgrade requirements.txt`, to

@@ -23,6 +23,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.SyncPreview;
+import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.log.SyncChange;
 
 /// Formats the changes made by `asaman sync` and `asaman lock` in uv's style, with `+` for added
@@ -81,6 +82,7 @@ public final class SyncChangeFormatter {
       case SyncChange.Listed(Path file, Set<Release> changedReleases) ->
           formatSection("wrote " + file, changedReleases, changedReleases, alreadyListedReleases);
       case SyncChange.Removed(Path wheel) -> Stream.of("removed " + wheel);
+      case SyncChange.Patched(CratePatch patch) -> formatPatch("wrote ", patch);
       case SyncChange.Installed(
               Path environment,
               Set<Release> removedReleases,
@@ -89,6 +91,21 @@ public final class SyncChangeFormatter {
               "updated " + environment, removedReleases, addedReleases, alreadyListedReleases);
       case SyncChange.ToCommit _ -> Stream.empty();
     };
+  }
+
+  private static Stream<String> formatPatch(String verb, CratePatch patch) {
+    return Stream.concat(
+        Stream.of(verb + patch.file()),
+        patch.update().changes().stream()
+            .map(change ->
+                formatPinChange(
+                        new BuildLockDiff.Pin(
+                            BuildLockDiff.Kind.LIBRARY,
+                            change.name(),
+                            change.oldVersion(),
+                            change.newVersion()))
+                    + " in "
+                    + patch.release().name()));
   }
 
   private static Stream<String> formatSection(
@@ -157,6 +174,7 @@ public final class SyncChangeFormatter {
 
   public static List<String> formatDryRun(SyncPreview preview) {
     List<String> lines = new ArrayList<>();
+    preview.patches().forEach(patch -> formatPatch("would write ", patch).forEach(lines::add));
     preview
         .settings()
         .ifPresent(settingsChange ->
@@ -257,11 +275,13 @@ public final class SyncChangeFormatter {
   }
 
   private static String formatPinChange(BuildLockDiff.Pin pin) {
+    // The name of a setting such as a patch has a hash, whose start is enough to show a change.
+    String name = pin.name().replaceAll("(sha256:[0-9a-f]{8})[0-9a-f]{56}", "$1");
     return pin.before().isEmpty()
-        ? " + " + pin.name() + " " + pin.after()
+        ? " + " + name + " " + pin.after()
         : pin.after().isEmpty()
-            ? " - " + pin.name() + " " + pin.before()
-            : "   " + pin.name() + " " + pin.before() + " -> " + pin.after();
+            ? " - " + name + " " + pin.before()
+            : "   " + name + " " + pin.before() + " -> " + pin.after();
   }
 
   private static String formatAffectedPackages(BuildLockDiff.AffectedPackages affectedPackages) {

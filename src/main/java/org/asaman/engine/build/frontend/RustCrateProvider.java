@@ -1,5 +1,6 @@
 package org.asaman.engine.build.frontend;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,21 +10,27 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.crates.CrateUpdate;
+import org.asaman.engine.source.crates.CrateUpdater;
 import org.asaman.engine.source.crates.CrateVendorer;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SyncedProjectHints;
+import org.asaman.formats.requirements.ProjectName;
 
 /// Downloads and vendors the Rust crates that a package needs, so that Cargo can build offline.
 /// This happens once per package in each run.
@@ -33,6 +40,7 @@ public final class RustCrateProvider {
 
   private final DiskCacheStore store;
   private final Function<SourcePackage, CrateVendorer> vendorerFactory;
+  private final Optional<ExcludeNewerCutoff> excludeNewer;
   private final boolean writesLock;
   private final ProgressListener listener;
   private final Map<CrateVendorer.Request, VendoredCrates> cratesByRequest =
@@ -47,8 +55,10 @@ public final class RustCrateProvider {
   public RustCrateProvider(
       DiskCacheStore store,
       Function<SourcePackage, CrateVendorer> vendorerFactory,
+      Optional<ExcludeNewerCutoff> excludeNewer,
       boolean writesLock,
       ProgressListener listener) {
+    this.excludeNewer = excludeNewer;
     this.writesLock = writesLock;
     this.store = store;
     this.vendorerFactory = vendorerFactory;
@@ -79,7 +89,7 @@ public final class RustCrateProvider {
     if (provider instanceof BuildRequirementProvider.Locked locked
         && locked
             .crates()
-            .filter(lockedCrates -> needsCrates || !lockedCrates.crates().isEmpty())
+            .filter(lockedCrates -> needsCrates || !lockedCrates.isEmpty())
             .isPresent()) {
       return Optional.of(vendorLocked(source, locked.crates().get(), locked.pinFile()))
           .filter(_ -> needsCrates);
@@ -87,8 +97,11 @@ public final class RustCrateProvider {
     if (!needsCrates) {
       return Optional.empty();
     }
-    VendoredCrates vendoredCrates =
-        vendor(source, LockedCrates.NONE.generatedLocks(), variant.crateConstraints());
+    CrateVersionConstraints constraints =
+        variant.crateConstraints().equals(CrateVersionConstraints.NEWEST)
+            ? new CrateVersionConstraints(List.of(), cutoff(source.installer()))
+            : variant.crateConstraints();
+    VendoredCrates vendoredCrates = vendor(source, LockedCrates.NONE.generatedLocks(), constraints);
     if (!writesLock
         && !vendoredCrates.generatedLocks().isEmpty()
         && warnedPackages.add(source.subject())) {
@@ -97,6 +110,38 @@ public final class RustCrateProvider {
           pinningHint(source));
     }
     return Optional.of(vendoredCrates);
+  }
+
+  /// Returns the time after which no crate may have been published: `--exclude-newer`, or else the
+  /// cooldown of uv or pip.
+  private Optional<Instant> cutoff(InstallerBuildSettings installer) {
+    return excludeNewer
+        .filter(cutoff -> cutoff.reason() == ExcludeNewerCutoff.Reason.ASKED)
+        .map(ExcludeNewerCutoff::instant)
+        .or(() ->
+            Optional.of(
+                    installer
+                        .excludeNewer()
+                        .cutoff(ExcludeNewerCutoff.today(Instant.now()).instant()))
+                .filter(Instant.MAX::isAfter));
+  }
+
+  /// Updates the named crates in the `Cargo.lock` files of a package. It changes neither the source
+  /// nor the build lock.
+  public CrateUpdate update(
+      SourcePackage source,
+      LockedCrates lockedCrates,
+      Set<ProjectName> names,
+      InstallerBuildSettings installer)
+      throws InterruptedException {
+    listener.onEvent(new ProgressEvent.Phase(source.subject(), "crates"));
+    return new CrateUpdater(
+            vendorerFactory.apply(source),
+            createRequest(
+                source,
+                lockedCrates.generatedLocks(),
+                new CrateVersionConstraints(List.of(), cutoff(installer))))
+        .update(lockedCrates, names);
   }
 
   /// Returns advice on how to pin Rust crate versions.
@@ -143,7 +188,21 @@ public final class RustCrateProvider {
     }
     VendoredCrates vendoredCrates =
         vendor(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
-    if (!vendoredCrates.crates().equals(lockedCrates.crates())) {
+    boolean omitsOtherCrates =
+        lockedCrates.otherCrates().isEmpty() && !vendoredCrates.otherCrates().isEmpty();
+    if (omitsOtherCrates
+        && writesLock
+        && pinFile.kind() == PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK) {
+      listener.warn(
+          Message.of("the build lock does not list its vendored crates, or those from git")
+              .at(source.subject())
+              .withDetail("`asaman sbom` and `asaman affected` cannot name them")
+              .withHints(
+                  SyncedProjectHints.syncOrLock(
+                      "to list them, run", "--upgrade", source.name().value())));
+    }
+    if (!vendoredCrates.crates().equals(lockedCrates.crates())
+        || !(omitsOtherCrates || vendoredCrates.otherCrates().equals(lockedCrates.otherCrates()))) {
       throw new AsamanException(
           new Problem.StaleLock(
               pinFile,
@@ -205,6 +264,8 @@ public final class RustCrateProvider {
         .ifPresent(lockDigests ->
             lockDigests.forEach((path, digest) -> lockContents.put(path, store.readText(digest))));
     return new LockedCrates(
-        vendoredCrates.map(VendoredCrates::crates).orElse(List.of()), lockContents);
+        vendoredCrates.map(VendoredCrates::crates).orElse(List.of()),
+        vendoredCrates.map(VendoredCrates::otherCrates).orElse(List.of()),
+        lockContents);
   }
 }

@@ -19,6 +19,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.source.crates.OtherCrate;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaPackage;
@@ -453,7 +454,10 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       BuildLockTomlSchema.rejectUnknownKeys(lock, BuildLockTomlSchema.CARGO_LOCK);
       cargoLocks.put(lock.string("path"), lock.string("text"));
     }
-    return new LockedCrates(table.parseEach("crates", RegistryCrate::parse), cargoLocks);
+    return new LockedCrates(
+        table.parseEach("crates", RegistryCrate::parse),
+        table.parseEach("other-crates", OtherCrate::parse),
+        cargoLocks);
   }
 
   private static Optional<ExcludeNewerCutoff> readCutoff(TomlTableReader table) {

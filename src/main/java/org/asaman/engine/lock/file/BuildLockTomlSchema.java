@@ -21,7 +21,7 @@ enum BuildLockTomlSchema {
   PACKAGE(
       "name version requested sdist build-backend backend-path requires dynamic-requires"
           + " as-of as-of-reason undated build-requirements settings crates cargo-locks"
-          + " toolchain switches wraps installer-settings"),
+          + " other-crates toolchain switches wraps installer-settings"),
   SHARED_PACKAGE("name version built-with"),
   CARGO_LOCK("path text"),
   BUILD_REQUIREMENT("name version binary from-project sdist wheels"),

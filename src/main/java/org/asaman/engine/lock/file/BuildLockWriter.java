@@ -173,6 +173,7 @@ public final class BuildLockWriter {
       writeMultiline("build-requirements", entry.buildRequirements(), TomlValueFormatter::string);
     }
     writeMultilineIfAny("crates", entry.crates().crates(), TomlValueFormatter::string);
+    writeMultilineIfAny("other-crates", entry.crates().otherCrates(), TomlValueFormatter::string);
     writeMultilineIfAny(
         "cargo-locks",
         entry.crates().generatedLocks().entrySet(),

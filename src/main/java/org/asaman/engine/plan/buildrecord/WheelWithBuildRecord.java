@@ -208,7 +208,9 @@ public record WheelWithBuildRecord(
             Optional.of(tools).filter(_ -> allToolsFromIndex),
             inputs.buildSystem().dynamicRequires(),
             new LockedCrates(
-                inputs.crates().stream().map(RegistryCrate::parse).toList(), inputs.cargoLocks()),
+                inputs.crates().stream().map(RegistryCrate::parse).toList(),
+                List.of(),
+                inputs.cargoLocks()),
             inputs
                 .pinnedToolchain()
                 .map(toolchain -> PinnedToolchain.parse(toolchain.spec(), toolchain.packages())),

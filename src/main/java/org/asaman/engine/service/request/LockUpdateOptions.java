@@ -75,13 +75,30 @@ public record LockUpdateOptions(
                             toolchain.spec().isBaseProgram(name) && !lock.hasProject(name))));
   }
 
-  /// Returns a warning for each `--upgrade NAME` option that has no effect. There are two causes:
+  /// Returns a warning for each `--upgrade NAME` option that has no effect. The causes are:
   /// - The build lock has no package with that name.
   /// - The package is a native library that is not copied into any wheel.
-  public List<Message> unusedUpgradeWarnings(MultiTargetBuildLock lock, Path file) {
+  /// - The package is a Rust crate, which only a sync upgrades.
+  public List<Message> unusedUpgradeWarnings(MultiTargetBuildLock lock, Path file, boolean isSync) {
     List<Message> warnings = new ArrayList<>();
     for (ProjectName name : upgrades) {
-      if (lock.allLocks().stream().noneMatch(target -> canUpgrade(name, target))) {
+      boolean isCrate =
+          lock.allLocks().stream()
+              .flatMap(target -> target.packages().values().stream())
+              .anyMatch(entry -> entry.requested() && entry.crates().hasAnyOf(Set.of(name)));
+      if (isCrate && !isSync) {
+        warnings.add(
+            Message.of("`asaman lock` does not upgrade the Rust crate " + name)
+                .withCause("that needs a patch of the package's Cargo.lock")
+                .withHints(
+                    Hint.command(
+                        "in a project that uses `asaman sync`, run",
+                        "asaman",
+                        "sync",
+                        "--upgrade",
+                        name)));
+      } else if (!isCrate
+          && lock.allLocks().stream().noneMatch(target -> canUpgrade(name, target))) {
         warnings.add(
             Message.of("`--upgrade " + name + "` has no effect")
                 .withCause(

@@ -47,7 +47,11 @@ final class CargoLockParser {
     return root.tables("package").stream()
         .filter(entry -> entry.optionalString("source").orElse("").startsWith("git+"))
         .map(entry ->
-            entry.parseRequired("source", source -> GitCrate.parse(entry.string("name"), source)))
+            entry.parseRequired(
+                "source",
+                source ->
+                    GitCrate.parse(
+                        entry.string("name"), entry.optionalString("version").orElse(""), source)))
         .toList();
   }
 

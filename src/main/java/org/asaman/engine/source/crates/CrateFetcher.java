@@ -72,27 +72,68 @@ record CrateFetcher(
       List<String> manifestsToLock,
       CrateVersionConstraints constraints)
       throws InterruptedException {
+    return run(
+        executor,
+        subject,
+        sourceTree,
+        "fetch.py",
+        Map.of(
+            "manifests",
+            manifests,
+            "without_lock",
+            manifestsToLock,
+            "date",
+            constraints.asOf().map(Instant::toString).orElse(""),
+            "wanted",
+            constraints.versions().stream()
+                .map(crate -> crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1 $2"))
+                .toList()));
+  }
+
+  /// Updates crates in the `Cargo.lock` files of these manifests. `update.py` describes the result.
+  ///
+  /// @param cutoff releases that were published later are not used
+  BuildActionResult update(
+      LocalActionExecutor executor,
+      String subject,
+      Digest sourceTree,
+      List<String> manifests,
+      List<String> crates,
+      Optional<Instant> cutoff)
+      throws InterruptedException {
+    return run(
+        executor,
+        subject,
+        sourceTree,
+        "update.py",
+        Map.of(
+            "manifests",
+            manifests,
+            "crates",
+            crates,
+            "date",
+            cutoff.map(Instant::toString).orElse("")));
+  }
+
+  private BuildActionResult run(
+      LocalActionExecutor executor,
+      String subject,
+      Digest sourceTree,
+      String script,
+      Map<String, ?> request)
+      throws InterruptedException {
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     inputRoot.addDirectory(
         WORK_DIRECTORY + "/input",
         new CargoWorkspaceSanitizer(store).sanitize(subject, sourceTree));
-    String script = ClasspathResources.text("engine/crates/fetch.py");
-    inputRoot.addFile(WORK_DIRECTORY + "/fetch.py", store.putText(script));
-    byte[] request =
-        JSON.writeValueAsBytes(
-            new TreeMap<>(
-                Map.of(
-                    "manifests",
-                    manifests,
-                    "without_lock",
-                    manifestsToLock,
-                    "date",
-                    constraints.asOf().map(Instant::toString).orElse(""),
-                    "wanted",
-                    constraints.versions().stream()
-                        .map(crate -> crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1 $2"))
-                        .toList())));
-    inputRoot.addFile(WORK_DIRECTORY + "/request.json", store.put(request));
+    for (String name : List.of("fetch.py", "update.py")) {
+      inputRoot.addFile(
+          WORK_DIRECTORY + "/" + name,
+          store.putText(ClasspathResources.text("engine/crates/" + name)));
+    }
+    inputRoot.addFile(
+        WORK_DIRECTORY + "/request.json",
+        store.put(JSON.writeValueAsBytes(new TreeMap<>(request))));
     SortedMap<String, String> variables = libraryPath.addTo(baseVariables());
     rustToolchain.ifPresent(toolchain -> {
       toolchain.addTo(inputRoot, WORK_DIRECTORY);
@@ -110,7 +151,7 @@ record CrateFetcher(
         });
     BuildActionCommand command =
         new BuildActionCommand(
-            List.of(python, "fetch.py"), variables, WORK_DIRECTORY, List.of(OUTPUT_DIRECTORY));
+            List.of(python, script), variables, WORK_DIRECTORY, List.of(OUTPUT_DIRECTORY));
     BuildActionResult result =
         executor.execute(
             new BuildAction(

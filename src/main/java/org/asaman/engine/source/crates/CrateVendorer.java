@@ -117,6 +117,7 @@ public record CrateVendorer(
             .addTo(vendorTree, gitCrates, request.displayName());
     return new VendoredCrates(
         List.copyOf(crates),
+        new OtherCrateFinder(store, request).find(crates, gitCrates),
         !gitCrates.isEmpty(),
         vendorTree.store(store),
         store.put(configGenerator.render(request.rustFlags(), gitReplacements)),
@@ -129,7 +130,7 @@ public record CrateVendorer(
   ///
   /// Each generated file must go next to a `Cargo.toml`. If the package ships its own `Cargo.lock`,
   /// all generated files are rejected.
-  private static void validateGeneratedLocks(Request request) {
+  static void validateGeneratedLocks(Request request) {
     Set<String> allowedPaths =
         request.cargoFiles().manifests().stream()
             .map(CrateVendorer::lockPathFor)
@@ -150,6 +151,10 @@ public record CrateVendorer(
                       : "the package already has its own Cargo.lock")
               .withDetail("the entry could change what is built, so it may be tampering"));
     }
+  }
+
+  static String manifestPathFor(String lock) {
+    return lock.replaceAll("Cargo\\.lock$", "Cargo.toml");
   }
 
   private static String lockPathFor(String manifest) {
@@ -242,15 +247,20 @@ public record CrateVendorer(
   private void fetch(
       Request request, Collection<String> lockPaths, SortedMap<String, Digest> generatedLocks)
       throws InterruptedException {
-    Digest sourceTree = request.sourceTree();
+    BuildActionResult _ =
+        runCargo(
+            request,
+            withGeneratedLocks(request.sourceTree(), generatedLocks),
+            lockPaths.stream().map(CrateVendorer::manifestPathFor).toList(),
+            List.of());
+  }
+
+  Digest withGeneratedLocks(Digest sourceTree, SortedMap<String, Digest> generatedLocks) {
+    Digest tree = sourceTree;
     for (var lock : generatedLocks.entrySet()) {
-      sourceTree = new MerkleTreeStore(store).withFile(sourceTree, lock.getKey(), lock.getValue());
+      tree = new MerkleTreeStore(store).withFile(tree, lock.getKey(), lock.getValue());
     }
-    List<String> manifests =
-        lockPaths.stream()
-            .map(lockPath -> lockPath.replaceAll("Cargo\\.lock$", "Cargo.toml"))
-            .toList();
-    BuildActionResult _ = runCargo(request, sourceTree, manifests, List.of());
+    return tree;
   }
 
   /// Runs Cargo to download crates. Each crate is hashed and cached, so that it can later be found
@@ -281,7 +291,7 @@ public record CrateVendorer(
     return result;
   }
 
-  private CrateFetcher newFetcher() {
+  CrateFetcher newFetcher() {
     return new CrateFetcher(
         store, python, libraryPath, environment, certificates, rustToolchain.get());
   }

@@ -14,13 +14,14 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 ///
 /// @param url the repository URL exactly as written in the manifest
 /// @param reference a selector such as `branch=main`, or empty for the default branch
-record GitCrate(String name, String url, String reference, String commit, GitRemote remote) {
+record GitCrate(
+    String name, String version, String url, String reference, String commit, GitRemote remote) {
   private static final Pattern SOURCE_PATTERN =
       Pattern.compile("git\\+([^?#]+)(?:\\?((?:branch|tag|rev)=[^#&]+))?#([0-9a-f]{40})");
 
   /// Parses a `git+URL#COMMIT` source from a `Cargo.lock`. A malicious package could name any URL,
   /// so only well-known hosts such as GitHub are allowed. They are contacted without credentials.
-  static GitCrate parse(String name, String source) {
+  static GitCrate parse(String name, String version, String source) {
     Matcher matcher = SOURCE_PATTERN.matcher(source);
     if (!matcher.matches() || !RegistryCrate.NAME_PATTERN.matcher(name).matches()) {
       throw new IllegalArgumentException(
@@ -38,6 +39,7 @@ record GitCrate(String name, String url, String reference, String commit, GitRem
                                 GitRemote.withoutCredentials(matcher.group(1)), 200))));
     return new GitCrate(
         name,
+        version,
         matcher.group(1),
         URLDecoder.decode(Objects.requireNonNullElse(matcher.group(2), ""), StandardCharsets.UTF_8),
         matcher.group(3),

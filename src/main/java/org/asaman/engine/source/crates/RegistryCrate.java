@@ -14,7 +14,7 @@ public record RegistryCrate(String name, String version, String sha256)
       "([A-Za-z][\\w-]{0,63}?)-(\\d{1,9}\\.\\d{1,9}\\.\\d{1,9}(?:-[A-Za-z0-9.]{1,40})?)(?:\\+[A-Za-z0-9.-]{1,60})?";
 
   static final Pattern NAME_PATTERN = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-  private static final Pattern VERSION_PATTERN = Pattern.compile("[0-9][0-9A-Za-z.+-]{0,127}");
+  static final Pattern VERSION_PATTERN = Pattern.compile("[0-9][0-9A-Za-z.+-]{0,127}");
   private static final Pattern SHA256_PATTERN = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern PIN_PATTERN = Pattern.compile("(\\S+) (\\S+) sha256:(\\S+)");
 

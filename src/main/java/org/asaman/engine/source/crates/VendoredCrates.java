@@ -14,6 +14,7 @@ import org.asaman.formats.digest.Digest;
 ///   package has its own
 public record VendoredCrates(
     List<RegistryCrate> crates,
+    List<OtherCrate> otherCrates,
     boolean usesGit,
     Digest tree,
     Digest configuration,

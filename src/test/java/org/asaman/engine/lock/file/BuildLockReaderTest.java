@@ -23,6 +23,7 @@ import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.source.crates.OtherCrate;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -75,6 +76,7 @@ final class BuildLockReaderTest {
         List.of("environment A=\"quoted\"\nand more"),
         new LockedCrates(
             List.of(new RegistryCrate("itoa", "1.0.1", "ab".repeat(32))),
+            List.of(OtherCrate.parse("fork 2.0.0 git"), OtherCrate.parse("copy 1.0.0 vendored")),
             new TreeMap<>(Map.of("rust/Cargo.lock", "version = 4\n\n[[package]]\nname = \"p\"\n"))),
         PackagePins.NONE,
         InstallerBuildSettings.NONE);

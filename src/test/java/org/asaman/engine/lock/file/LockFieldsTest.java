@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.source.crates.OtherCrate;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
@@ -83,6 +84,8 @@ final class LockFieldsTest {
         componentNames(CondaPackage.class),
         "packages.crates",
         componentNames(RegistryCrate.class),
+        "packages.other-crates",
+        componentNames(OtherCrate.class),
         "packages.wraps",
         componentNames(MesonWrapArchive.class),
         "packages.installer-settings",

@@ -1,0 +1,174 @@
+package org.asaman.engine.source.crates;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.source.patch.PatchWriter;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.ProjectName;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Has Cargo update some crates of a package, and describes the result as a patch of `Cargo.lock`.
+///
+/// @param request the package. Its constraints give the latest publication time
+public record CrateUpdater(CrateVendorer vendorer, CrateVendorer.Request request) {
+  /// Updates the crates as far as the manifests allow. Other crates move only if these need it.
+  public CrateUpdate update(LockedCrates lockedCrates, Set<ProjectName> names)
+      throws InterruptedException {
+    List<Message> heldBack = new ArrayList<>();
+    lockedCrates.otherCrates().stream()
+        .filter(crate -> LockedCrates.isAnyOf(crate.name(), names))
+        .forEach(crate ->
+            heldBack.add(
+                cannotUpdate(
+                    crate.name() + " " + crate.version(),
+                    crate.origin() == OtherCrate.Origin.GIT
+                        ? "it comes from a git commit"
+                        : "the source distribution has its own copy of it")));
+    List<String> crates =
+        lockedCrates.crates().stream()
+            .map(RegistryCrate::name)
+            .filter(name -> LockedCrates.isAnyOf(name, names))
+            .distinct()
+            .toList();
+
+    SortedMap<String, String> oldLocks = readLocks();
+    if (oldLocks.entrySet().stream()
+        .anyMatch(
+            lock -> !CargoLockParser.parseGitCrates(lock.getKey(), lock.getValue()).isEmpty())) {
+      crates.forEach(crate ->
+          heldBack.add(
+              cannotUpdate(
+                  crate, "other crates come from git, which asaman does not let Cargo contact")));
+    } else if (vendorer.offlineLocation().isPresent()) {
+      crates.forEach(crate ->
+          heldBack.add(
+              Message.of(
+                  "cannot upgrade the crate " + crate + " offline",
+                  Hint.of("run the command again with access to Cargo's registry"))));
+    } else if (!crates.isEmpty()) {
+      return runCargo(oldLocks, crates, heldBack);
+    }
+    return new CrateUpdate("", List.of(), heldBack);
+  }
+
+  private static Message cannotUpdate(String crate, String cause) {
+    return Message.of("cannot upgrade the crate " + crate)
+        .withCause(cause)
+        .withHints(
+            Hint.of("change it in a copy of the package's source, and add the diff to `patches`"));
+  }
+
+  /// Returns the source's `Cargo.lock` files, or else those that the build lock holds for it.
+  private SortedMap<String, String> readLocks() {
+    CrateVendorer.validateGeneratedLocks(request);
+    SortedMap<String, Digest> files = new TreeMap<>(request.generatedLocks());
+    request
+        .cargoFiles()
+        .locks()
+        .forEach(path ->
+            files.put(
+                path,
+                new MerkleTreeStore(vendorer.store())
+                    .findFile(request.sourceTree(), path)
+                    .orElseThrow()));
+    CargoFileReader reader = new CargoFileReader(vendorer.store(), request.displayName());
+    SortedMap<String, String> locks = new TreeMap<>();
+    files.forEach((path, content) -> locks.put(path, reader.read(path, content)));
+    return locks;
+  }
+
+  private CrateUpdate runCargo(
+      SortedMap<String, String> oldLocks, List<String> crates, List<Message> heldBack)
+      throws InterruptedException {
+    DiskCacheStore store = vendorer.store();
+    List<String> paths = List.copyOf(oldLocks.keySet());
+    BuildActionResult result =
+        vendorer
+            .newFetcher()
+            .update(
+                vendorer.executor().get(),
+                request.subject(),
+                vendorer.withGeneratedLocks(request.sourceTree(), request.generatedLocks()),
+                paths.stream().map(CrateVendorer::manifestPathFor).toList(),
+                crates,
+                request.constraints().asOf());
+
+    CargoFileReader reader = new CargoFileReader(store, request.displayName());
+    SortedMap<String, String> newLocks = new TreeMap<>(oldLocks);
+    for (int i = 0; i < paths.size(); i++) {
+      String path = paths.get(i);
+      CrateFetcher.findOutput(result, i + ".lock")
+          .ifPresent(content -> newLocks.put(path, reader.read(path, content)));
+    }
+    Stream<Message> reasons =
+        Stream.of(
+                JsonMapper.shared()
+                    .readValue(
+                        store.read(CrateFetcher.findOutput(result, "held-back.json").orElseThrow()),
+                        HeldBackCrate[].class))
+            .map(HeldBackCrate::describe);
+    // If the source has no Cargo.lock, the patch creates each one.
+    String patch =
+        newLocks.equals(oldLocks)
+            ? ""
+            : newLocks.entrySet().stream()
+                .map(lock ->
+                    PatchWriter.diff(
+                        lock.getKey(),
+                        Optional.ofNullable(oldLocks.get(lock.getKey()))
+                            .filter(_ -> request.generatedLocks().isEmpty()),
+                        lock.getValue()))
+                .collect(Collectors.joining());
+    return new CrateUpdate(
+        patch,
+        changes(parseCrates(oldLocks), parseCrates(newLocks)),
+        Stream.concat(heldBack.stream(), reasons).distinct().toList());
+  }
+
+  private List<RegistryCrate> parseCrates(SortedMap<String, String> locks) {
+    return locks.entrySet().stream()
+        .flatMap(lock ->
+            CargoLockParser.parseRegistryCrates(
+                request.displayName() + ": " + lock.getKey(), lock.getValue())
+                .stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static List<CrateUpdate.Change> changes(
+      List<RegistryCrate> oldCrates, List<RegistryCrate> newCrates) {
+    List<RegistryCrate> removedCrates = new ArrayList<>(oldCrates);
+    removedCrates.removeAll(newCrates);
+    List<CrateUpdate.Change> changes = new ArrayList<>();
+    for (RegistryCrate crate : newCrates) {
+      if (!oldCrates.contains(crate)) {
+        // A lock can have several incompatible versions of a crate. The longest common start shows
+        // which one has moved.
+        String oldVersion =
+            removedCrates.stream()
+                .filter(oldCrate -> oldCrate.name().equals(crate.name()))
+                .map(RegistryCrate::version)
+                .max(
+                    Comparator.comparingInt(version ->
+                        Arrays.mismatch(version.toCharArray(), crate.version().toCharArray())))
+                .orElse("");
+        changes.add(new CrateUpdate.Change(crate.name(), oldVersion, crate.version()));
+      }
+    }
+    return changes;
+  }
+}

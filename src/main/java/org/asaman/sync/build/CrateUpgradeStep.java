@@ -1,0 +1,127 @@
+package org.asaman.sync.build;
+
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.source.crates.CrateUpdate;
+import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.sbom.WheelSbom;
+import org.asaman.sync.log.CratePatch;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.PythonFinder;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.WheelFile;
+
+/// Carries out `--upgrade NAME` for Rust crates.
+///
+/// A package's `Cargo.lock` chooses its crates, and the build lock only repeats that choice. So the
+/// upgrade is a patch of `Cargo.lock`, which people review like any other.
+public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listener) {
+  private static final String PATCH_DIRECTORY = "patches";
+
+  /// Returns a patch for each package in which a named crate can move. It writes nothing.
+  public List<CratePatch> run(SyncPlan plan) throws InterruptedException {
+    Set<ProjectName> names = plan.request().upgrade().upgrades();
+    if (names.isEmpty()) {
+      return List.of();
+    }
+    BuildPlanner planner = engine.newPlanner(plan.project().files(), listener);
+    // The build lock does not know the crates of a package that is new to it.
+    SyncPlan lockedPlan =
+        plan.project().outdated().isEmpty() ? plan : new LockUpdater(engine, planner).tryLock(plan);
+    Map<Release, PlannedWheel> packages = new TreeMap<>();
+    for (PlannedWheel planned : lockedPlan.wheels()) {
+      if (planned.entry().filter(entry -> entry.crates().hasAnyOf(names)).isPresent()) {
+        packages.putIfAbsent(planned.lockedRelease(), planned);
+      } else if (planned.published().isPresent()) {
+        warnOfPublishedCrates(planned, names);
+      }
+    }
+    List<CratePatch> patches = new ArrayList<>();
+    for (PlannedWheel planned : packages.values()) {
+      CrateUpdate update =
+          engine.updateCrates(buildPlan(lockedPlan, planned, planner), names, planner);
+      Consumer<Message> printer = update.patch().isEmpty() ? listener::warn : listener::note;
+      update
+          .heldBack()
+          .forEach(message -> printer.accept(message.at(planned.lockedRelease().displayName())));
+      if (!update.patch().isEmpty()) {
+        patches.add(createPatch(plan.request(), planned.lockedRelease(), update));
+      } else if (update.heldBack().isEmpty()) {
+        listener.note(
+            planned.lockedRelease().displayName() + " already has the newest release of the crate");
+      }
+    }
+    return patches;
+  }
+
+  private void warnOfPublishedCrates(PlannedWheel planned, Set<ProjectName> names) {
+    planned.wheel().filter(WheelFile::exists).stream()
+        .flatMap(wheel -> WheelSbom.read(wheel.file()).components().stream())
+        .filter(component ->
+            component.hasPurlType("cargo") && LockedCrates.isAnyOf(component.name(), names))
+        .forEach(crate ->
+            listener.warn(
+                Message.of("cannot upgrade the crate " + crate.name() + " " + crate.version())
+                    .at(planned.lockedRelease().displayName())
+                    .withCause("you use the published wheel of this package")
+                    .withHints(
+                        Hint.of(
+                            "to build it from source, remove it from `only-binary`, and run this command again"))));
+  }
+
+  /// Returns the plan that builds only this package, as its Rust must be the one of that build.
+  private static BuildPlan buildPlan(SyncPlan plan, PlannedWheel planned, BuildPlanner planner) {
+    SyncTarget target = planned.target();
+    BuildRequest request =
+        new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python()));
+    return planner
+        .splitByPython(
+            planner.planSync(
+                request,
+                target.input(),
+                target.lock(),
+                List.of(planned.toBuild(/* strict= */ false)),
+                List.of()))
+        .stream()
+        .filter(part -> !part.packages().isEmpty())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static CratePatch createPatch(SyncRequest request, Release release, CrateUpdate update) {
+    Path settings = Path.of(request.layout().rootSettings().orDefaultIfFileMissing().file());
+    String crates =
+        update.changes().stream()
+            .filter(change -> LockedCrates.isAnyOf(change.name(), request.upgrade().upgrades()))
+            .limit(3)
+            .map(change -> "-" + change.name() + "-" + change.newVersion())
+            .collect(Collectors.joining());
+    String stem = (release.name() + "-" + release.version() + crates).replaceAll("[^\\w.-]", "_");
+    String name = PATCH_DIRECTORY + "/" + stem + ".patch";
+    for (int number = 2;
+        Files.exists(settings.resolveSibling(name), LinkOption.NOFOLLOW_LINKS);
+        number++) {
+      name = PATCH_DIRECTORY + "/" + stem + "-" + number + ".patch";
+    }
+    return new CratePatch(release, settings, name, update);
+  }
+}
