@@ -41,7 +41,8 @@ def can_undo(diff: bytes, path: str, content: bytes) -> bool:
         file = Path(folder, path)
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_bytes(content)
-        return subprocess.run(["git", "apply", "--reverse", "--check"], input=diff, cwd=folder, capture_output=True, check=False).returncode == 0
+        command = ["git", "apply", "--reverse", "--check", "-C1"]
+        return subprocess.run(command, input=diff, cwd=folder, capture_output=True, check=False).returncode == 0
 
 
 def judge(repository: Path, commit: str, wheel: Path, log: str) -> str:

@@ -1,12 +1,9 @@
 """Crates from git come by their locked commit. Without a lock, the day of the upload chooses the versions."""
 
-import hashlib
-import json
-
 import pytest
 from harness import CHECKOUT
-from harness.index import Index
-from harness.packages import OWN_BACKEND, members, metadata, sdist, tarball
+from harness.crates import Registry
+from harness.packages import OWN_BACKEND, members, metadata, sdist
 from harness.project import wrapped
 
 pytestmark = [pytest.mark.cargo, pytest.mark.heavy]
@@ -45,18 +42,11 @@ def publish(project, source):
 @pytest.fixture(scope="module")
 def workspace(workspace, shared):
     """Cargo has a registry in which version 1.0.0 of a crate is of January 2025, 1.0.1 of February, and so on."""
-    with Index() as registry:
-        registry.files["config.json"] = json.dumps({"dl": registry.root}).encode()
+    with Registry() as registry:
         # The last release of `other` is too new for any upload here, so it must not choose the version of `helper`.
-        for name, patch, needs in [*(("helper", patch, []) for patch in range(4)), ("other", 0, []), ("other", 3, ["=1.0.0"])]:
-            version, page = f"1.0.{patch}", f"{name[:2]}/{name[2:4]}/{name}"
-            manifest = f'[package]\nname = "{name}"\nversion = "{version}"\n' + "".join(f'[dependencies]\nhelper = "{need}"\n' for need in needs)
-            crate = tarball(f"{name}-{version}", {"Cargo.toml": manifest, "src/lib.rs": HELPER % patch})
-            deps = [{"name": "helper", "req": need, "features": [], "optional": False, "default_features": True} for need in needs]
-            entry = {"name": name, "vers": version, "deps": deps, "cksum": hashlib.sha256(crate).hexdigest(), "features": {}, "yanked": False}
-            line = json.dumps(entry | {"pubtime": f"2025-0{patch + 1}-01T00:00:00Z"}) + "\n"
-            registry.files |= {f"{name}/{version}/download": crate, page: registry.files.get(page, b"") + line.encode()}
-        config = f'net.git-fetch-with-cli = true\n[source.crates-io]\nreplace-with = "own"\n[source.own]\nregistry = "sparse+{registry.root}/"\n'
+        for name, patch, needs in [*(("helper", patch, {}) for patch in range(4)), ("other", 0, {}), ("other", 3, {"helper": "=1.0.0"})]:
+            registry.add(name, f"1.0.{patch}", f"2025-0{patch + 1}-01", needs, HELPER % patch)
+        config = "net.git-fetch-with-cli = true\n" + registry.cargo_config
         yield workspace.write({"cargo/config.toml": config}).at(CARGO_HOME=workspace / "cargo", XDG_CACHE_HOME=shared.conda_cache)
 
 

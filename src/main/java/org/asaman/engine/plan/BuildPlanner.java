@@ -371,8 +371,7 @@ public record BuildPlanner(
       BuildRequest request, LockUpdateOptions updateOptions, MultiTargetBuildLock lock) {
     warnAboutUnusedSettings(request, lock);
     updateOptions
-        .unusedUpgradeWarnings(
-            lock, inputFiles.locks(request).getFirst().file().path(), request.packages().isSynced())
+        .unusedUpgradeWarnings(lock, inputFiles.locks(request).getFirst().file().path())
         .forEach(listener::warn);
   }
 

@@ -47,6 +47,11 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
     // The build lock does not know the crates of a package that is new to it.
     SyncPlan lockedPlan =
         plan.project().outdated().isEmpty() ? plan : new LockUpdater(engine, planner).tryLock(plan);
+    if (lockedPlan.wheels().stream().anyMatch(planned -> planned.release().isEmpty())) {
+      listener.warn(
+          "`--upgrade` cannot look for Rust crates in packages that failed to lock",
+          Hint.of("if you named a crate, run the command again after a sync has succeeded"));
+    }
     Map<Release, PlannedWheel> packages = new TreeMap<>();
     for (PlannedWheel planned : lockedPlan.wheels()) {
       if (planned.entry().filter(entry -> entry.crates().hasAnyOf(names)).isPresent()) {

@@ -96,7 +96,7 @@ public record LockUpdater(WheelBuildService engine, BuildPlanner planner) {
       return results;
     }
     MultiTargetBuildLock lock = locks.result().get();
-    planner.warnAboutUnusedNames(request.build(), upgrade, lock);
+    planner.warnAboutUnusedNames(request.build(), upgrade.withoutCrates(lock), lock);
     SyncProject relocked =
         ProjectReader.withLock(project, new PythonFinder(request, planner), lock);
     return new BuildResults(results.plan().with(relocked), results.outcomes(), results.failedOn());

@@ -32,6 +32,14 @@ record PatchedWheelCheck(SourcePackage source, ProgressListener listener) {
                 .withDetails(
                     report.skippedFiles().stream().map(PatchReport.SkippedFile::path).toList()));
       }
+      if (!report.inexactHunks().isEmpty()) {
+        listener.note(
+            Message.of("applied '" + report.patch() + "', although nearby lines differ")
+                .at(source.subject())
+                .withAbbreviatedDetails(report.inexactHunks())
+                .withHints(
+                    Hint.of("check that the fix needs no earlier commit that this version lacks")));
+      }
       if (!report.movedFiles().isEmpty()) {
         listener.verbose(
             Message.of("the source has other paths than '" + report.patch() + "'")

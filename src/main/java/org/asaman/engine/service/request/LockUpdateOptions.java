@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BundledLibraryFinder;
@@ -79,14 +81,10 @@ public record LockUpdateOptions(
   /// - The build lock has no package with that name.
   /// - The package is a native library that is not copied into any wheel.
   /// - The package is a Rust crate, which only a sync upgrades.
-  public List<Message> unusedUpgradeWarnings(MultiTargetBuildLock lock, Path file, boolean isSync) {
+  public List<Message> unusedUpgradeWarnings(MultiTargetBuildLock lock, Path file) {
     List<Message> warnings = new ArrayList<>();
     for (ProjectName name : upgrades) {
-      boolean isCrate =
-          lock.allLocks().stream()
-              .flatMap(target -> target.packages().values().stream())
-              .anyMatch(entry -> entry.requested() && entry.crates().hasAnyOf(Set.of(name)));
-      if (isCrate && !isSync) {
+      if (isCrate(name, lock)) {
         warnings.add(
             Message.of("`asaman lock` does not upgrade the Rust crate " + name)
                 .withCause("that needs a patch of the package's Cargo.lock")
@@ -97,8 +95,7 @@ public record LockUpdateOptions(
                         "sync",
                         "--upgrade",
                         name)));
-      } else if (!isCrate
-          && lock.allLocks().stream().noneMatch(target -> canUpgrade(name, target))) {
+      } else if (lock.allLocks().stream().noneMatch(target -> canUpgrade(name, target))) {
         warnings.add(
             Message.of("`--upgrade " + name + "` has no effect")
                 .withCause(
@@ -112,6 +109,25 @@ public record LockUpdateOptions(
       }
     }
     return warnings;
+  }
+
+  /// Returns a copy without the names of Rust crates, for a caller that upgrades those itself.
+  public LockUpdateOptions withoutCrates(MultiTargetBuildLock lock) {
+    return new LockUpdateOptions(
+        buildDeps,
+        seeds,
+        allowBinary,
+        upgradeAll,
+        upgrades.stream()
+            .filter(name -> !isCrate(name, lock))
+            .collect(Collectors.toCollection(TreeSet::new)),
+        bundledLibraries);
+  }
+
+  private static boolean isCrate(ProjectName name, MultiTargetBuildLock lock) {
+    return lock.allLocks().stream()
+        .flatMap(target -> target.packages().values().stream())
+        .anyMatch(entry -> entry.requested() && entry.crates().hasAnyOf(Set.of(name)));
   }
 
   private boolean canUpgrade(ProjectName name, BuildLock lock) {

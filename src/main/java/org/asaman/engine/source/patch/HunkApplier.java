@@ -6,14 +6,21 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /// Applies the hunks for one text file.
 ///
-/// There is no fuzz: all context lines and removed lines must match. If a hunk has moved, the
+/// If a hunk has moved, the nearest match is used. If its outer context lines have changed, the
+/// rest must match in exactly one place. The lines that it removes, and their neighbors, must
+/// always match.
 final class HunkApplier {
+  /// The number of context lines on each side that may differ, as in GNU patch.
+  private static final int MAX_FUZZ = 2;
+
   private final String path;
   private final List<String> originalLines;
   private final List<String> lines;
+  private final List<Integer> inexactLines = new ArrayList<>();
   private boolean repeatsChange;
 
   HunkApplier(String path, byte[] content) {
@@ -38,7 +45,16 @@ final class HunkApplier {
         index = findNearestMatch(hunk.oldLines(), expectedIndex, minIndex);
       }
       if (index < 0) {
-        throw new PatchException(HunkConflictFormatter.describe(path, i + 1, hunk, originalLines));
+        Hunk wholeHunk = hunk;
+        int number = i + 1;
+        hunk =
+            findWithLessContext(wholeHunk, minIndex)
+                .orElseThrow(() ->
+                    new PatchException(
+                        HunkConflictFormatter.describe(path, number, wholeHunk, originalLines)));
+        expectedIndex += hunk.oldStart() - wholeHunk.oldStart();
+        index = Collections.indexOfSubList(lines, hunk.oldLines());
+        inexactLines.add(index + 1);
       }
       repeatsChange |= isAlreadyApplied(hunk, index, expectedIndex, minIndex);
       lines.subList(index, index + hunk.oldLines().size()).clear();
@@ -47,6 +63,32 @@ final class HunkApplier {
       offset += index - expectedIndex + hunk.newLines().size() - hunk.oldLines().size();
     }
     return String.join("", lines).getBytes(ISO_8859_1);
+  }
+
+  /// Returns the hunk with as much context as still matches, unless its place is in doubt.
+  private Optional<Hunk> findWithLessContext(Hunk hunk, int minIndex) {
+    for (int fuzz = 1; fuzz <= MAX_FUZZ; fuzz++) {
+      Hunk shorter = hunk.withLessContext(fuzz);
+      int index = Collections.indexOfSubList(lines, shorter.oldLines());
+      if (index >= 0) {
+        boolean isOnlyMatch =
+            index == Collections.lastIndexOfSubList(lines, shorter.oldLines())
+                && !shorter.oldLines().stream().allMatch(String::isBlank);
+        // Where the change is already made, or was made in another way, only a similar place is
+        // left to match.
+        boolean fitsBetterElsewhere =
+            Math.abs(hunk.findMostSimilar(lines) - index) > hunk.oldLines().size()
+                || Collections.indexOfSubList(lines, shorter.newLines()) >= 0;
+        return Optional.of(shorter)
+            .filter(_ -> index >= minIndex && isOnlyMatch && !fitsBetterElsewhere);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// The line number of each hunk whose outer context lines did not match.
+  List<Integer> inexactLines() {
+    return inexactLines;
   }
 
   /// Whether a hunk was applied although the file seemed to have its change.

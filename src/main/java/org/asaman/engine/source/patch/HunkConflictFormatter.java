@@ -6,14 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.patch.AbstractDelta;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Message;
 
@@ -22,27 +18,20 @@ final class HunkConflictFormatter {
   private static final int MAX_SHOWN_LINES = 24;
   private static final int MAX_LINE_CHARS = 200;
 
-  /// Only the start of a huge hunk is compared, as the time grows with the square of its length.
-  private static final int MAX_COMPARED_LINES = 1000;
-
   private HunkConflictFormatter() {}
 
   /// @param number the 1-based number of the hunk in its file
   static Message describe(String path, int number, Hunk hunk, List<String> source) {
-    List<String> oldLines = first(hunk.oldLines(), MAX_COMPARED_LINES);
-    int start = findMostSimilar(oldLines, source, hunk.oldStart() - 1);
-    int equalLines = 0;
-    while (equalLines < oldLines.size()
-        && start + equalLines < source.size()
-        && oldLines.get(equalLines).equals(source.get(start + equalLines))) {
-      equalLines++;
-    }
+    List<String> oldLines = first(hunk.oldLines(), Hunk.MAX_COMPARED_LINES);
+    int start = hunk.findMostSimilar(source);
+    int equalLines = Hunk.commonLength(oldLines, source.subList(start, source.size()));
     int hiddenLines = Math.max(0, equalLines - MAX_SHOWN_LINES / 2);
     List<String> shownOldLines =
         first(oldLines.subList(hiddenLines, oldLines.size()), MAX_SHOWN_LINES);
 
     List<String> output = new ArrayList<>(List.of("the hunk, for line " + hunk.oldStart() + ":"));
-    output.addAll(formatHunk(oldLines, first(hunk.newLines(), MAX_COMPARED_LINES), hiddenLines));
+    output.addAll(
+        formatHunk(oldLines, first(hunk.newLines(), Hunk.MAX_COMPARED_LINES), hiddenLines));
     output.add("the source:");
     for (int index = start + hiddenLines;
         index < Math.min(source.size(), start + hiddenLines + shownOldLines.size());
@@ -60,29 +49,6 @@ final class HunkConflictFormatter {
     return hasAddedLines(hunk, source)
         ? message.withDetail("the source has each line that this hunk adds, so it may have the fix")
         : message;
-  }
-
-  /// Returns the index at which the most lines of the hunk equal those of the source.
-  private static int findMostSimilar(
-      List<String> oldLines, List<String> source, int expectedIndex) {
-    Map<String, List<Integer>> positions = new HashMap<>();
-    for (int i = 0; i < oldLines.size(); i++) {
-      if (!oldLines.get(i).isBlank()) {
-        positions.computeIfAbsent(oldLines.get(i).strip(), _ -> new ArrayList<>()).add(i);
-      }
-    }
-    int[] matches = new int[source.size()];
-    for (int i = 0; i < source.size(); i++) {
-      for (int position : positions.getOrDefault(source.get(i).strip(), List.of())) {
-        matches[Math.max(0, i - position)]++;
-      }
-    }
-    return IntStream.range(0, source.size())
-        .boxed()
-        .max(
-            Comparator.<Integer>comparingInt(index -> matches[index])
-                .thenComparingInt(index -> -Math.abs(index - expectedIndex)))
-        .orElse(0);
   }
 
   /// Formats the hunk as a diff, from the old line `firstLine` on, and aligned with the source.

@@ -2,6 +2,7 @@ package org.asaman.engine.source.patch;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -36,6 +37,7 @@ public final class PatchApplier {
   private final Set<String> changedFiles = new HashSet<>();
   private final SortedMap<String, PatchReport.SkippedFile> skippedFiles = new TreeMap<>();
   private final SortedMap<String, String> movedFiles = new TreeMap<>();
+  private final List<String> inexactHunks = new ArrayList<>();
   private final Set<String> doubts = new LinkedHashSet<>();
 
   /// The patched files, and what to tell the user.
@@ -81,6 +83,7 @@ public final class PatchApplier {
             name,
             List.copyOf(applier.skippedFiles.values()),
             applier.movedFiles,
+            applier.inexactHunks,
             List.copyOf(applier.doubts)));
   }
 
@@ -206,8 +209,11 @@ public final class PatchApplier {
       case FileChange.Text(List<Hunk> hunks) -> {
         HunkApplier applier = new HunkApplier(path, oldContent);
         byte[] content = applier.apply(hunks);
-        if (applier.repeatsChange() && !AuxiliaryFiles.contains(path)) {
-          doubts.add(path + " already had one of the changes, and now has it twice");
+        if (!AuxiliaryFiles.contains(path)) {
+          applier.inexactLines().forEach(line -> inexactHunks.add(path + ":" + line));
+          if (applier.repeatsChange()) {
+            doubts.add(path + " already had one of the changes, and now has it twice");
+          }
         }
         yield content;
       }

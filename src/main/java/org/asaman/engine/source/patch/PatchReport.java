@@ -11,11 +11,13 @@ import org.asaman.formats.digest.Digest;
 ///
 /// @param patch its path, as written in the settings
 /// @param movedFiles the path in the sdist, by the path in the patch, where they differ
+/// @param inexactHunks the file and line of each hunk whose outer context lines did not match
 /// @param doubts why the patch may not do what its author meant
 public record PatchReport(
     String patch,
     List<SkippedFile> skippedFiles,
     SortedMap<String, String> movedFiles,
+    List<String> inexactHunks,
     List<String> doubts) {
   /// A changelog, a document or a test whose change did not fit.
   ///

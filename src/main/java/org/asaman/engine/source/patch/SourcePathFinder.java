@@ -183,14 +183,8 @@ final class SourcePathFinder {
 
   /// Counts the names that both paths end with.
   private static int commonSuffixLength(String first, String second) {
-    List<String> firstNames = List.of(first.split("/", -1)).reversed();
-    List<String> secondNames = List.of(second.split("/", -1)).reversed();
-    int length = 0;
-    while (length < Math.min(firstNames.size(), secondNames.size())
-        && firstNames.get(length).equals(secondNames.get(length))) {
-      length++;
-    }
-    return length;
+    return Hunk.commonLength(
+        List.of(first.split("/", -1)).reversed(), List.of(second.split("/", -1)).reversed());
   }
 
   private static String ancestor(String path, int levels) {

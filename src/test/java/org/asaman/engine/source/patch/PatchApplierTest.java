@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -323,6 +324,40 @@ final class PatchApplierTest {
     assertThat(errorMessageOf(() -> apply(Map.of("demo/a.py", "2\n"), patch)))
         .doesNotContain("the patch can go")
         .contains("it may have the fix");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a b c old d e X                 | a b c new d e X
+          X X c old d X X                 | X X c new d X X
+          a b X old d e f                 | does not match
+          a b c X d e f                   | does not match
+          X b c old d e X X b c old d e X | does not match
+          a b c X d e f 1 2 3 X c old d X | does not match
+          X b c new d e X                 | the patch can go
+          """)
+  void allowsOtherOuterContextOnlyIfThePlaceIsCertain(String lines, String expected) {
+    Map<String, String> source = Map.of("f", lines.replace(' ', '\n') + "\n");
+    String patch = "--- a/f\n+++ b/f\n@@ -1,7 +1,7 @@\n a\n b\n c\n-old\n+new\n d\n e\n f\n";
+    if (expected.contains("new")) {
+      assertThat(applyPatch(source, patch)).containsEntry("f", expected.replace(' ', '\n') + "\n");
+      assertThat(apply(source, patch).report().inexactHunks()).hasSize(1);
+    } else {
+      assertThat(errorMessageOf(() -> apply(source, patch))).contains(expected);
+    }
+  }
+
+  @Test
+  void appliesWhatPatchWriterWrites() {
+    assertThat(
+            applyPatch(
+                Map.of("f", "1\n2"),
+                PatchWriter.diff("f", Optional.of("1\n2"), "1\n3\n")
+                    + PatchWriter.diff("g", Optional.empty(), "4\n")))
+        .isEqualTo(Map.of("f", "1\n3\n", "g", "4\n"));
   }
 
   @Test
