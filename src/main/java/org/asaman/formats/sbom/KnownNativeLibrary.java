@@ -57,6 +57,18 @@ public record KnownNativeLibrary(
         .findFirst();
   }
 
+  /// Finds a project by the name of a Linux distribution's package. Red Hat adds `-libs` to a
+  /// project's name, and Debian adds a number to a library's, as in `libssl3` and `zlib1g`.
+  static Optional<KnownNativeLibrary> findBySystemPackage(String packageName) {
+    String name = packageName.replaceFirst("(-libs?|t64)$", "");
+    String stem = name.replaceFirst("-?\\d[\\d.]*g?$", "");
+    return findByName(name)
+        .or(() ->
+            stem.equals(name)
+                ? Optional.empty()
+                : findByName(stem).or(() -> findByLibrary(BundledLibrary.stemOf(stem + ".so"))));
+  }
+
   /// Finds a project by any name that a user might type: its own (`openssl`), a conda package's, or
   /// a library's (`libssl`).
   public static Optional<KnownNativeLibrary> findByNameOrLibrary(ProjectName name) {
@@ -75,11 +87,23 @@ public record KnownNativeLibrary(
   }
 
   /// Returns the IDs (CPE 2.3) under which vulnerability databases list this version of the
-  /// project. The current ID comes before any older ones.
+  /// project. The first is for scanners that read only one.
   public List<String> cpes(String version) {
-    String escapedVersion = version.replaceAll("[^\\w.-]", "\\\\$0");
     return cpeProducts.stream()
-        .map(product -> "cpe:2.3:a:" + product + ":" + escapedVersion + ":*:*:*:*:*:*:*")
+        .map(product ->
+            "cpe:2.3:a:"
+                + product
+                + ":"
+                + cpeVersion(product, version).replaceAll("[^\\w.-]", "\\\\$0")
+                + ":*:*:*:*:*:*:*")
         .toList();
+  }
+
+  /// Since release 21, protobuf puts a major version for each language before the release's number.
+  /// So release 33.5 of `google:protobuf` is version 6.33.5 of `google:protobuf-cpp`.
+  private static String cpeVersion(String product, String version) {
+    return product.equals("google:protobuf")
+        ? version.replaceFirst("^\\d\\.(?=(2[1-9]|[3-9]\\d)\\.\\d)", "")
+        : version;
   }
 }

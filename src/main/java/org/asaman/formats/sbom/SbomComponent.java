@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLEncoder;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// A package, library or Rust crate in an SBOM.
 ///
@@ -22,6 +25,16 @@ public record SbomComponent(
     List<License> licenses,
     SortedMap<String, String> hashes,
     boolean shipped) {
+  /// The types of package URL by which scanners find advisories without further information.
+  private static final List<String> LANGUAGE_PURL_TYPES =
+      List.of("pypi", "cargo", "golang", "npm", "maven", "nuget", "gem");
+
+  private static final List<String> DISTRIBUTION_PURL_TYPES = List.of("deb", "rpm", "apk");
+
+  /// Finds `1.2.13` in a Linux distribution's version, such as `1:1.2.13.dfsg-1`.
+  private static final Pattern UPSTREAM_VERSION =
+      Pattern.compile("(?:\\d+:)?(?:.*really)?(\\d+(?:\\.\\d+)*(?:[a-z](?![a-z]))?).*");
+
   /// An SPDX license expression, or a free-form license name.
   public record License(String text, boolean isExpression) {
     public static License expression(String text) {
@@ -48,11 +61,48 @@ public record SbomComponent(
     return purl.startsWith("pkg:" + type + "/");
   }
 
-  /// Returns true if vulnerability scanners would miss this library, because it has no product ID
-  /// (CPE). Python, Rust and Linux distribution packages need none: scanners identify them by
-  /// package URL.
+  /// Returns true for a package of a Linux distribution, such as Debian.
+  public boolean isSystemPackage() {
+    return DISTRIBUTION_PURL_TYPES.stream().anyMatch(this::hasPurlType);
+  }
+
+  /// Returns true if vulnerability scanners find advisories by the package URL. For a system
+  /// package, it must name the distribution's release, which auditwheel leaves out.
+  public boolean isMatchedByPurl() {
+    return isSystemPackage()
+        ? purl.matches(".*[?&]distro=.+")
+        : LANGUAGE_PURL_TYPES.stream().anyMatch(this::hasPurlType);
+  }
+
+  /// Returns true if vulnerability scanners would miss this library, because it needs a product ID
+  /// (CPE) and has none.
   public boolean lacksCpe() {
-    return cpes.isEmpty() && (purl.isEmpty() || hasPurlType("conda") || hasPurlType("generic"));
+    return cpes.isEmpty() && !isMatchedByPurl();
+  }
+
+  /// Returns the open-source project behind this library, if it is a known one.
+  public Optional<KnownNativeLibrary> upstreamProject() {
+    return isSystemPackage()
+        ? KnownNativeLibrary.findBySystemPackage(name)
+        : KnownNativeLibrary.findByName(name);
+  }
+
+  /// Returns the version without what its packager added, or an empty string if it is unknown.
+  public String upstreamVersion() {
+    if (isSystemPackage()) {
+      Matcher matcher = UPSTREAM_VERSION.matcher(version);
+      return matcher.matches() ? matcher.group(1) : "";
+    }
+    // conda adds an epoch such as `1!`, and turns `-` into `_`.
+    return version.replaceFirst("^\\d+!", "").replace('_', '-');
+  }
+
+  /// Returns a copy whose package URL has one more qualifier, such as `arch=x86_64`.
+  public SbomComponent withPurlQualifier(String qualifier) {
+    String[] parts = purl.split("#", 2);
+    parts[0] += (parts[0].contains("?") ? "&" : "?") + qualifier;
+    return new SbomComponent(
+        name, version, String.join("#", parts), cpes, licenses, hashes, shipped);
   }
 
   /// Returns a copy with one more hash, unless `hex` is empty.
@@ -70,14 +120,13 @@ public record SbomComponent(
 
   /// Returns a copy with the upstream project's name, which security advisories use. For example,
   /// `libpq` becomes `postgresql`. If the version is known, also adds CPE identifiers for
-  /// vulnerability scanners.
+  /// vulnerability scanners. A system package keeps its name and version, because they show which
+  /// fixes the distribution has added.
   public SbomComponent withUpstream(KnownNativeLibrary project) {
-    // Convert the conda version to the upstream one: drop an epoch such as `1!`, and turn `_` back
-    // into `-`.
-    String upstreamVersion = version.replaceFirst("^\\d+!", "").replace('_', '-');
+    String upstreamVersion = upstreamVersion();
     return new SbomComponent(
-        project.name(),
-        upstreamVersion,
+        isSystemPackage() ? name : project.name(),
+        isSystemPackage() ? version : upstreamVersion,
         purl,
         upstreamVersion.isEmpty() ? List.of() : project.cpes(upstreamVersion),
         licenses,

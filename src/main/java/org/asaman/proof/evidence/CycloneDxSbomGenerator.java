@@ -1,5 +1,7 @@
 package org.asaman.proof.evidence;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
@@ -17,10 +19,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.toolchain.conda.CondaPackage;
+import org.asaman.formats.config.AppliedPatch;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.Marker;
@@ -39,7 +43,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Generates the CycloneDX 1.6 SBOM of an application, for `asaman sbom` and `asaman evidence`.
 public final class CycloneDxSbomGenerator {
-  private static final JsonMapper JSON =
+  static final JsonMapper JSON =
       JsonMapper.builder()
           .enable(SerializationFeature.INDENT_OUTPUT)
           .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
@@ -101,7 +105,7 @@ public final class CycloneDxSbomGenerator {
                   pythonPackage, CycloneDxSbomGenerator::toComponent));
     }
     // Merge components that occur in several wheels, because only some wheels state a crate's
-    // license or mark the crate as not shipped.
+    // license. Those that no wheel ships go to `formulation`, because scanners ignore `scope`.
     findersByWheel.values().stream()
         .flatMap(finder -> finder.components().stream())
         .forEach(component ->
@@ -112,11 +116,12 @@ public final class CycloneDxSbomGenerator {
                     (first.shipped() ? first : second)
                         .withLicenses(
                             first.licenses().isEmpty() ? second.licenses() : first.licenses())));
+    embeddedComponents.values().removeIf(component -> !component.shipped());
   }
 
   /// Returns the names of the native libraries that vulnerability scanners cannot identify. A
-  /// scanner needs either a CPE (a product ID in vulnerability databases) or the name of a Linux
-  /// distribution package.
+  /// scanner needs either a CPE (a product ID in vulnerability databases) or a package URL that it
+  /// knows.
   public List<String> findLibrariesWithoutCpe() {
     return embeddedComponents.values().stream()
         .filter(SbomComponent::lacksCpe)
@@ -134,6 +139,17 @@ public final class CycloneDxSbomGenerator {
         .filter(entry -> entry.getValue().mayContainMachineCode())
         .map(entry -> entry.getKey().wheel())
         .toList();
+  }
+
+  /// Returns the advisories that the patches of the shipped wheels fix.
+  public OpenVexDocument vex() {
+    return new OpenVexDocument(
+        application.name(),
+        findersByWheel.entrySet().stream()
+            .map(entry ->
+                new OpenVexDocument.Product(
+                    entry.getKey().wheel(), entry.getValue().patchableComponents()))
+            .toList());
   }
 
   /// Renders the SBOM as JSON. The same wheels and arguments always produce the same output.
@@ -179,15 +195,21 @@ public final class CycloneDxSbomGenerator {
     // List build dependencies only under `formulation`, so that scanners do not report them as part
     // of the application.
     ArrayNode builds = document.putArray("formulation");
-    findersByWheel.keySet().forEach(wheel -> writeBuildDependencies(builds, wheel));
+    findersByWheel.forEach((wheel, finder) -> writeBuildDependencies(builds, wheel, finder));
+    return format(document);
+  }
+
+  /// Returns the same text on every operating system.
+  static String format(ObjectNode document) {
     return JSON.writeValueAsString(document).replace("\r\n", "\n") + "\n";
   }
 
   /// Returns the component's unique ID in the SBOM, which CycloneDX calls `bom-ref`.
   private static String toBomRef(SbomComponent component) {
     // A library's ID includes its hash to distinguish builds. A crate is identified by name and
-    // version alone.
+    // version alone, unless a patch may have changed it.
     return component.hasPurlType("cargo")
+            && !WheelNativeDependencyScanner.isInPatchedWheel(component)
         ? SbomComponent.purl("cargo", component.name(), component.version())
         : (component.purl().isEmpty()
                 ? (component.name() + " " + component.version()).strip()
@@ -212,8 +234,10 @@ public final class CycloneDxSbomGenerator {
       finder
           .buildDependencyGraph()
           .forEach((dependent, usedComponents) ->
-              usedComponents.forEach(
-                  component -> dependenciesOf.apply(toBomRef(dependent)).add(toBomRef(component))));
+              usedComponents.stream()
+                  .filter(component -> isListed(dependent) && isListed(component))
+                  .forEach(component ->
+                      dependenciesOf.apply(toBomRef(dependent)).add(toBomRef(component))));
     });
     // Treat a package that no other package requires as a direct dependency of the application.
     dependenciesOf
@@ -226,6 +250,10 @@ public final class CycloneDxSbomGenerator {
                         .noneMatch(names -> names.contains(name))));
     edges.forEach((dependent, dependencyRefs) -> dependencyRefs.remove(dependent));
     return edges;
+  }
+
+  private boolean isListed(SbomComponent component) {
+    return embeddedComponents.containsKey(toBomRef(component));
   }
 
   private List<String> findWheelBomRefs(Predicate<ProjectName> nameFilter) {
@@ -290,6 +318,7 @@ public final class CycloneDxSbomGenerator {
         .wheel()
         .repositoryCheck()
         .ifPresent(checkResult -> writeRepositoryCheck(node, checkResult));
+    writePatches(node, wheel.wheel().patches());
     if (wheel.isPublished()) {
       addProperty(node, "asaman:origin", "published");
     }
@@ -311,23 +340,55 @@ public final class CycloneDxSbomGenerator {
         });
   }
 
-  private void writeBuildDependencies(ArrayNode builds, SbomWheelEntry wheel) {
-    List<SbomComponent> buildDependencies =
-        Stream.concat(
-                wheel.buildDependencies().stream().map(componentByPackage::get),
-                wheel.toolchain().stream().map(CycloneDxSbomGenerator::toComponent))
-            .distinct()
-            .toList();
-    if (!buildDependencies.isEmpty()) {
+  private void writeBuildDependencies(
+      ArrayNode builds, SbomWheelEntry wheel, WheelNativeDependencyScanner finder) {
+    Map<SbomComponent, List<AppliedPatch>> patchesByDependency = new LinkedHashMap<>();
+    wheel
+        .buildDependencies()
+        .forEach(tool -> patchesByDependency.put(componentByPackage.get(tool), tool.patches()));
+    Stream.concat(
+            wheel.toolchain().stream().map(CycloneDxSbomGenerator::toComponent),
+            finder.components().stream().filter(component -> !component.shipped()))
+        .forEach(component -> patchesByDependency.putIfAbsent(component, List.of()));
+    if (!patchesByDependency.isEmpty()) {
       ArrayNode dependencyNodes =
           builds
               .addObject()
               .put("bom-ref", "build of " + wheel.wheel().bomRef())
               .putArray("components");
-      buildDependencies.forEach(buildDependency ->
-          writeComponent(dependencyNodes.addObject(), "library", buildDependency)
-              .put("scope", "excluded"));
+      patchesByDependency.forEach((buildDependency, patches) ->
+          writePatches(
+              writeComponent(dependencyNodes.addObject(), "library", buildDependency)
+                  .put("scope", "excluded"),
+              patches));
     }
+  }
+
+  private static void writePatches(ObjectNode component, List<AppliedPatch> patches) {
+    if (patches.isEmpty()) {
+      return;
+    }
+    ObjectNode pedigree = component.withObject("pedigree");
+    for (AppliedPatch patch : patches) {
+      // The other types state where a patch comes from, which the settings do not say.
+      ObjectNode node = pedigree.withArray("patches").addObject().put("type", "unofficial");
+      node.putObject("diff")
+          .put(
+              "url",
+              URLEncoder.encode(patch.name(), StandardCharsets.UTF_8)
+                  .replace("+", "%20")
+                  .replace("%2F", "/"));
+      patch
+          .fixes()
+          .forEach(advisory ->
+              node.withArray("resolves").addObject().put("type", "security").put("id", advisory));
+    }
+    // CycloneDX has no field for the hash of a patch.
+    pedigree.put(
+        "notes",
+        patches.stream()
+            .map(patch -> patch.name() + " sha256:" + patch.sha256())
+            .collect(Collectors.joining("\n")));
   }
 
   /// Adds to an SBOM component the result of comparing the package with its Git repository.
@@ -349,7 +410,7 @@ public final class CycloneDxSbomGenerator {
                 .put("url", source.repositoryUrl());
           }
           component
-              .putObject("pedigree")
+              .withObject("pedigree")
               .putArray("commits")
               .addObject()
               .put("uid", source.commit().orElseThrow());
@@ -368,8 +429,11 @@ public final class CycloneDxSbomGenerator {
     // additional CPEs from the `syft:cpe23` property.
     component.cpes().stream().limit(1).forEach(cpe -> node.put("cpe", cpe));
     component.cpes().stream().skip(1).forEach(cpe -> addProperty(node, "syft:cpe23", cpe));
-    if (!component.shipped()) {
-      node.put("scope", "excluded");
+    if (component.isSystemPackage()
+        && !component.isMatchedByPurl()
+        && !component.cpes().isEmpty()) {
+      // Grype ignores the CPEs of a system package, unless it is given another type.
+      addProperty(node, "syft:package:type", "binary");
     }
     component
         .hashes()

@@ -1,7 +1,9 @@
 package org.asaman.proof.evidence;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.asaman.formats.config.AppliedPatch;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 
@@ -10,20 +12,47 @@ import org.asaman.proof.result.GitRepositoryCheckResult;
 /// @param sha256 the hash of the package's file, or an empty string if unknown
 /// @param file the local copy of the package's file, if it could be downloaded
 /// @param repositoryCheck the result of comparing the package with its Git repository, if that was
-///   done
+///   /// done
+/// @param patches the patches that the file was built with
 public record SbomPythonPackage(
     String name,
     String version,
     String sha256,
     Optional<Path> file,
-    Optional<GitRepositoryCheckResult> repositoryCheck) {
+    Optional<GitRepositoryCheckResult> repositoryCheck,
+    List<AppliedPatch> patches) {
+  /// Creates a package without patches.
+  public SbomPythonPackage(
+      String name,
+      String version,
+      String sha256,
+      Optional<Path> file,
+      Optional<GitRepositoryCheckResult> repositoryCheck) {
+    this(name, version, sha256, file, repositoryCheck, List.of());
+  }
+
+  public SbomPythonPackage withPatches(List<AppliedPatch> newPatches) {
+    return new SbomPythonPackage(name, version, sha256, file, repositoryCheck, newPatches);
+  }
+
+  /// Returns the package URL. That of a patched wheel includes its hash, so that a VEX statement
+  /// about it does not apply to the published release.
   String packageUrl() {
+    return releaseUrl()
+        + (patches.isEmpty() || sha256.isEmpty() ? "" : "?checksum=sha256:" + sha256);
+  }
+
+  private String releaseUrl() {
     return SbomComponent.purl("pypi", name, version);
+  }
+
+  boolean fixesAdvisories() {
+    return patches.stream().anyMatch(patch -> !patch.fixes().isEmpty());
   }
 
   /// Returns the unique ID of this package within the SBOM. The ID includes the hash, because a
   /// release may have several wheels.
   String bomRef() {
-    return packageUrl() + "#" + sha256;
+    return releaseUrl() + "#" + sha256;
   }
 }

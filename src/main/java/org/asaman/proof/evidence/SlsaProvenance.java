@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.AppliedPatch;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.AttestationRejectedException;
 import org.asaman.formats.evidence.AttestationRejectionReason;
@@ -110,6 +112,8 @@ public record SlsaProvenance(
         .ifPresent(toolchain ->
             addToolchain(
                 dependencies, PinnedToolchain.parse(toolchain.spec(), toolchain.packages())));
+    AppliedPatch.listedIn(inputs.buildSystem().settings(), PackageBuildConfig.NONE)
+        .forEach(patch -> addDependency(dependencies, "patch " + patch.name(), "", patch.sha256()));
     inputs.crates().forEach(crate -> addCrate(dependencies, crate));
     inputs
         .repair()

@@ -43,6 +43,9 @@ final class WheelNativeDependencyScanner {
   private static final Pattern VERSIONED_ARCHIVE_NAME =
       Pattern.compile("(.+?)[-_]v?(\\d[\\w.]*?)\\.(tar\\.\\w+|tgz|zip)");
 
+  /// The qualifier of a package URL that names the patched wheel in which a component is.
+  private static final String PATCHED_WHEEL_QUALIFIER = "patched_in=sha256:";
+
   private final SbomWheelEntry wheel;
   private final WheelSbom sbom;
   private final List<SbomComponent> components = new ArrayList<>();
@@ -57,7 +60,11 @@ final class WheelNativeDependencyScanner {
   /// A file in the wheel that contains a library.
   ///
   /// @param sha256 the file's hash; empty if the library is statically linked into a larger file
-  record LibraryOccurrence(SbomComponent library, String path, Optional<String> sha256) {}
+  record LibraryOccurrence(SbomComponent library, String path, Optional<String> sha256) {
+    boolean isWholeFile() {
+      return sha256.isPresent();
+    }
+  }
 
   WheelNativeDependencyScanner(SbomWheelEntry wheel) {
     this.wheel = wheel;
@@ -103,6 +110,29 @@ final class WheelNativeDependencyScanner {
     return occurrences;
   }
 
+  /// Returns the components that the wheel's patches may have fixed.
+  List<SbomComponent> patchableComponents() {
+    return components.stream()
+        .filter(component ->
+            component.shipped()
+                && component.purl().contains(PATCHED_WHEEL_QUALIFIER + wheel.wheel().sha256()))
+        .toList();
+  }
+
+  /// Returns true if the component's package URL is unique to one patched wheel.
+  static boolean isInPatchedWheel(SbomComponent component) {
+    return component.purl().contains(PATCHED_WHEEL_QUALIFIER);
+  }
+
+  /// Gives a component of the wheel's own source a package URL of its own, if the patches fix an
+  /// advisory. A VEX statement can then name this copy, and leave those in other wheels alone.
+  private SbomComponent markIfPatchable(SbomComponent component) {
+    return wheel.wheel().fixesAdvisories()
+            && (component.hasPurlType("generic") || component.hasPurlType("cargo"))
+        ? component.withPurlQualifier(PATCHED_WHEEL_QUALIFIER + wheel.wheel().sha256())
+        : component;
+  }
+
   /// Maps each Rust crate or native library in the wheel to the crates and libraries that it
   /// depends on.
   Map<SbomComponent, List<SbomComponent>> buildDependencyGraph() {
@@ -119,11 +149,14 @@ final class WheelNativeDependencyScanner {
           }
         });
     for (LibraryOccurrence dependent : occurrences) {
-      List<String> stems = neededLibrariesByPath.getOrDefault(dependent.path(), List.of());
+      List<String> stems =
+          dependent.isWholeFile()
+              ? neededLibrariesByPath.getOrDefault(dependent.path(), List.of())
+              : List.of();
       List<SbomComponent> usedComponents =
           occurrences.stream()
               .filter(occurrence ->
-                  neededLibrariesByPath.containsKey(occurrence.path())
+                  occurrence.isWholeFile()
                       && stems.contains(BundledLibrary.stemOf(occurrence.path())))
               .map(LibraryOccurrence::library)
               .toList();
@@ -176,7 +209,8 @@ final class WheelNativeDependencyScanner {
               crate.name().equals(component.name()) && crate.version().equals(component.version()))
           .findFirst()
           .map(crate -> component.withHash("SHA-256", crate.sha256()))
-          .orElse(component);
+          // A patch cannot change a crate from a registry, because its hash is locked.
+          .orElseGet(() -> markIfPatchable(component));
     }
     SbomComponent hashedComponent =
         wheel.toolchain().stream()
@@ -192,10 +226,12 @@ final class WheelNativeDependencyScanner {
             .map(condaPackage -> component.withHash("SHA-256", condaPackage.content().hash()))
             .orElse(component);
 
-    return KnownNativeLibrary.findByName(component.name())
-        .filter(_ -> component.lacksCpe())
-        .map(hashedComponent::withUpstream)
-        .orElse(hashedComponent);
+    return markIfPatchable(
+        component
+            .upstreamProject()
+            .filter(_ -> component.lacksCpe())
+            .map(hashedComponent::withUpstream)
+            .orElse(hashedComponent));
   }
 
   private SbomComponent createLibraryComponent(String name, String version) {
@@ -212,7 +248,9 @@ final class WheelNativeDependencyScanner {
   /// SBOM does not list.
   private void scanWheelFiles(Path file) {
     List<SbomComponent> declaredLibraries =
-        components.stream().filter(component -> !component.hasPurlType("cargo")).toList();
+        components.stream()
+            .filter(component -> component.shipped() && !component.hasPurlType("cargo"))
+            .toList();
     try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
         Optional<BuildRecord.Graft> bundledLibrary =
@@ -260,11 +298,9 @@ final class WheelNativeDependencyScanner {
       List<SbomComponent> declaredLibraries,
       boolean mayAddComponent) {
     Optional<SbomComponent> declaredLibrary =
-        ExceptionTranslator.tryParse(() -> ProjectName.of(occurrence.library().name()))
-            .flatMap(name ->
-                declaredLibraries.stream()
-                    .filter(library -> KnownNativeLibrary.matchesPackage(name, library.name()))
-                    .findFirst());
+        declaredLibraries.stream()
+            .filter(library -> mayBeSameLibrary(occurrence.library(), library))
+            .findFirst();
     if (declaredLibrary.isPresent()) {
       occurrences.add(
           new LibraryOccurrence(declaredLibrary.get(), occurrence.path(), occurrence.sha256()));
@@ -272,6 +308,20 @@ final class WheelNativeDependencyScanner {
       components.add(occurrence.library());
       occurrences.add(occurrence);
     }
+  }
+
+  /// Returns true if a library that was found in a file may be the declared one. A different
+  /// version shows a second copy, which has its own advisories.
+  private static boolean mayBeSameLibrary(SbomComponent found, SbomComponent declared) {
+    boolean isSameProject =
+        (found.upstreamProject().isPresent()
+                && found.upstreamProject().equals(declared.upstreamProject()))
+            || ExceptionTranslator.tryParse(() -> ProjectName.of(found.name()))
+                .filter(name -> KnownNativeLibrary.matchesPackage(name, declared.name()))
+                .isPresent();
+    return isSameProject
+        && (found.version().isEmpty()
+            || found.upstreamVersion().equals(declared.upstreamVersion()));
   }
 
   /// Returns the member's content, or an empty array if the member exceeds
@@ -283,7 +333,7 @@ final class WheelNativeDependencyScanner {
   }
 
   private List<SbomComponent> findStaticLibraries(byte[] file) {
-    return ElfSymbolAndStringComparer.findStaticLibraries(file).stream()
+    return ElfSymbolAndStringComparer.findAllStaticLibraries(file).stream()
         .map(nameAndVersion -> {
           Matcher matcher = NAME_AND_VERSION.matcher(nameAndVersion);
           return matcher.matches()
@@ -312,8 +362,7 @@ final class WheelNativeDependencyScanner {
     // Conda components indicate a hermetic build, whose SBOM already lists all bundled libraries.
     boolean mayAddComponent =
         declaredLibraries.stream().noneMatch(component -> component.hasPurlType("conda"));
-    List<SbomComponent> detectedLibraries =
-        mayAddComponent ? findStaticLibraries(content) : List.of();
+    List<SbomComponent> detectedLibraries = findStaticLibraries(content);
     String stem = BundledLibrary.stemOf(member.name());
     String name =
         KnownNativeLibrary.findByLibrary(stem)
@@ -343,6 +392,23 @@ final class WheelNativeDependencyScanner {
               library.withHash("SHA-256", sha256), member.name(), Optional.of(sha256)),
           declaredLibraries,
           mayAddComponent);
+    }
+    // A library may have others linked in. Its own version text does not count, and neither does
+    // that of a library that it loads, which comes from a header.
+    List<String> loadedProjects =
+        neededLibrariesByPath.getOrDefault(member.name(), List.of()).stream()
+            .flatMap(needed -> KnownNativeLibrary.findByLibrary(needed).stream())
+            .map(KnownNativeLibrary::name)
+            .toList();
+    for (SbomComponent linked : detectedLibraries) {
+      // zlib-ng has the version text of zlib, with its own number.
+      boolean isItself = name.equals(linked.name()) || name.equals(linked.name() + "-ng");
+      if (!linked.version().isEmpty() && !isItself && !loadedProjects.contains(linked.name())) {
+        addOccurrence(
+            new LibraryOccurrence(linked, member.name(), Optional.empty()),
+            declaredLibraries,
+            true);
+      }
     }
   }
 }

@@ -107,8 +107,13 @@ public record LockFileBaseline(String reference, Map<String, String> environment
                       .flatMap(key ->
                           packages
                               .table(key)
-                              .parseEach("patches", patch -> path.resolveSibling(patch))
-                              .stream())
+                              .mapStringsAndTables(
+                                  "patches", patch -> patch, patch -> patch.string("path"))
+                              .stream()
+                              .map(patch ->
+                                  packages
+                                      .table(key)
+                                      .parseValue("patches", patch, path::resolveSibling)))
                       .toList(),
                   root);
         }

@@ -6,7 +6,10 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.formats.config.AppliedPatch;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.evidence.SbomPythonPackage;
@@ -33,13 +36,14 @@ public final class LockedBuilds {
                 .map(WheelFile::file),
             Optional.empty());
     BuildLock lock = planned.buildLock();
+    ProjectConfig config = planned.target().input().config();
     return planned
         .entry()
         .map(entry ->
             new SbomWheelEntry(
-                wheel,
+                wheel.withPatches(patches(entry, config)),
                 SbomWheelEntry.describeSdist(entry.sdist()),
-                tools(entry, lock),
+                tools(entry, lock, config),
                 lock.toolchain()
                     .map(shared -> shared.with(entry.pins()).packages())
                     .orElse(List.of()),
@@ -50,16 +54,34 @@ public final class LockedBuilds {
         .orElseGet(() -> SbomWheelEntry.withoutBuildInputs(wheel, true));
   }
 
+  private static List<AppliedPatch> patches(LockedPackage entry, ProjectConfig config) {
+    return AppliedPatch.listedIn(
+        entry.settings(), config.forPackage(entry.release().name(), entry.release().version()));
+  }
+
   /// Returns a package's build tools, and then the tools that built any of them from source.
-  private static List<SbomPythonPackage> tools(LockedPackage entry, BuildLock lock) {
+  private static List<SbomPythonPackage> tools(
+      LockedPackage entry, BuildLock lock, ProjectConfig config) {
     return Stream.concat(
             Stream.of(entry),
             lock.sourceBuildClosure(entry.release()).stream()
                 .flatMap(tool -> Stream.ofNullable(lock.packages().get(tool))))
         .flatMap(user -> lock.toolPins(user).stream())
-        .map(pin -> tool(pin, lock))
+        .map(pin -> tool(pin, lock).withPatches(toolPatches(pin.release(), lock, config)))
         .distinct()
         .toList();
+  }
+
+  /// A build tool has patches only if it is built from source. The application may have a patched
+  /// copy of a package whose published wheel serves as a build tool.
+  private static List<AppliedPatch> toolPatches(
+      Release tool, BuildLock lock, ProjectConfig config) {
+    LockedBuildRequirement requirement = lock.requirement(tool);
+    LockedPackage entry = lock.packages().get(tool);
+    boolean isBuilt =
+        requirement.isSourceOnly()
+            || (lock.fromSource() && requirement.prebuiltWheelReason().isEmpty());
+    return isBuilt && entry != null ? patches(entry, config) : List.of();
   }
 
   /// A build tool gets a hash only if the lock allows a single wheel of it.

@@ -1,6 +1,7 @@
 package org.asaman.formats.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,8 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PackageSettingsTest {
   private static final String EVERY_SETTING =
@@ -86,6 +90,65 @@ final class PackageSettingsTest {
     for (PackageSettingDefinition<?> setting : PackageSettings.all()) {
       assertThat(String.join("", firstColumn)).contains("`" + setting.key() + "`");
     }
+  }
+
+  @Test
+  void readsAdvisoriesOfPatchAndLeavesThemOutOfLockFile() throws IOException {
+    PackageBuildConfig config =
+        parsePatches(
+            "{ path = 'a.patch', fixes = ['CVE-2025-27516', 'GHSA-cpwx-vrp4-4pq7', 'RUSTSEC-2025-0020'] }, 'b.patch'");
+
+    assertThat(config.patches())
+        .extracting(PackageBuildConfig.Patch::fixes)
+        .containsExactly(
+            List.of("CVE-2025-27516", "GHSA-cpwx-vrp4-4pq7", "RUSTSEC-2025-0020"), List.of());
+    assertThat(config.lockLines())
+        .isEqualTo(parsePatches("'a.patch', { path = 'b.patch' }").lockLines());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "{ fixes = ['CVE-2025-1'] } | path",
+        "{ path = 1 } | path",
+        "{ path = 'a.patch', fix = ['CVE-2025-1'] } | fix",
+        "{ path = 'a.patch', fixes = 'CVE-2025-1' } | fixes",
+        "{ path = 'a.patch', fixes = [1] } | fixes",
+        "{ path = 'a.patch', fixes = [''] } | the ID of an advisory",
+        "{ path = 'a.patch', fixes = ['cve-2025-1'] } | the ID of an advisory",
+        "{ path = 'a.patch', fixes = ['CVE-2025-1, CVE-2025-2'] } | the ID of an advisory",
+        "{ path = 'absent.patch', fixes = ['CVE-2025-1'] } | absent.patch",
+        "['a.patch'] | strings and tables"
+      })
+  void rejectsInvalidPatch(String patch, String expectedText) {
+    assertThatThrownBy(() -> parsePatches(patch))
+        .isInstanceOf(AsamanException.class)
+        .hasMessageContainingAll("asaman.toml:2", expectedText);
+  }
+
+  @Test
+  void givesAdvisoriesOnlyToPatchThatBuildUsed() throws IOException {
+    PackageBuildConfig config =
+        parsePatches("{ path = 'a.patch', fixes = ['CVE-2025-2', 'CVE-2025-1', 'CVE-2025-2'] }");
+    String otherHash = "0".repeat(64);
+
+    assertThat(AppliedPatch.listedIn(config.lockLines(), config))
+        .containsExactly(new AppliedPatch("a.patch", HASH, List.of("CVE-2025-1", "CVE-2025-2")));
+    assertThat(AppliedPatch.listedIn(List.of("patch a.patch sha256:" + otherHash), config))
+        .containsExactly(new AppliedPatch("a.patch", otherHash, List.of()));
+    assertThat(AppliedPatch.listedIn(List.of("allow-network"), config)).isEmpty();
+  }
+
+  private PackageBuildConfig parsePatches(String patches) throws IOException {
+    Files.writeString(directory.resolve("a.patch"), "");
+    Files.writeString(directory.resolve("b.patch"), "");
+    return ConfigReader.parse(
+            directory.resolve("asaman.toml"), "[packages.demo]\npatches = [" + patches + "]\n")
+        .packageEntries()
+        .getFirst()
+        .settings();
   }
 
   private PackageBuildConfig parseEverySetting() throws IOException {

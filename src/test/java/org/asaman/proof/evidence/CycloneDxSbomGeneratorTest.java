@@ -16,6 +16,7 @@ import java.util.zip.ZipOutputStream;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.AppliedPatch;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.compare.diff.CompiledFileFixture;
@@ -125,8 +126,8 @@ final class CycloneDxSbomGeneratorTest {
 
     JsonNode document = generateSbom(wheel);
     assertThat(findComponent(document, "zlib").path("cpe").asString()).contains(":zlib:1.3.1:");
-    assertThat(findComponent(document, "zlib").at("/evidence/occurrences/0/location").asString())
-        .isEqualTo("a/fast.so");
+    assertThat(findComponent(document, "zlib").findValuesAsString("location"))
+        .containsExactly("a.libs/libpq-0123abcd.so.5.16", "a/fast.so");
     assertThat(findComponent(document, "postgresql").at("/hashes/0/content").asString())
         .isEqualTo(Digest.of(module).hash());
     assertThat(createGenerator(wheel).findLibrariesWithoutCpe())
@@ -180,6 +181,145 @@ final class CycloneDxSbomGeneratorTest {
         .containsExactly("pkg:cargo/itoa@1.0.1");
     assertThat(listDependencies(document, "pkg:pypi/a@1#"))
         .containsExactly("pkg:cargo/serde@1.0.0");
+  }
+
+  private static List<String> listUrls(JsonNode document) {
+    return document.path("components").findValuesAsString("purl");
+  }
+
+  @Test
+  void listsEachLinkedCopyWhoseVersionDiffersFromBundledLibrary() throws Exception {
+    String embeddedSbom =
+        """
+        {"components": [{"name": "libexpat", "version": "2.7.1", "purl": "pkg:conda/libexpat@2.7.1"},
+          {"name": "libpq", "version": "18.1", "purl": "pkg:conda/libpq@18.1"}]}\
+        """;
+    Map<String, byte[]> files =
+        Map.of(
+            "a/fast.so",
+                CompiledFileFixture.compileLibraryWithString(
+                    wheelDirectory, "expat_2.7.1 expat_2.2.0"),
+            "a.libs/libpq-0123abcd.so.5",
+                CompiledFileFixture.compileLibraryWithString(
+                    wheelDirectory, "expat_2.1.0 SQLite format 3"));
+
+    JsonNode document =
+        generateSbom(
+            withBuildInputs(createWheel("a", "", embeddedSbom, files), List.of(), List.of()));
+
+    assertThat(listUrls(document))
+        .containsExactly(
+            "pkg:pypi/a@1",
+            "pkg:conda/libexpat@2.7.1",
+            "pkg:conda/libpq@18.1",
+            "pkg:generic/expat@2.1.0",
+            "pkg:generic/expat@2.2.0");
+  }
+
+  @Test
+  void ignoresVersionTextOfLibraryThatBundledLibraryLoads() throws Exception {
+    Path base = wheelDirectory.resolve("base");
+    byte[] expat =
+        CompiledFileFixture.compileLibraryWithString(
+            base, "expat_2.7.1", "-Wl,-soname,libexpat-0123abcd.so.1");
+    byte[] client =
+        CompiledFileFixture.compileLibraryWithString(
+            wheelDirectory, "expat_2.6.0", "-Wl,--no-as-needed", base.resolve("x.so").toString());
+    Map<String, byte[]> files =
+        Map.of("a.libs/libexpat-0123abcd.so.1", expat, "a.libs/libpq-0123abcd.so.5", client);
+
+    JsonNode document =
+        generateSbom(SbomWheelEntry.withoutBuildInputs(createWheel("a", "", "", files), true));
+
+    assertThat(findComponent(document, "expat").path("version").asString()).isEqualTo("2.7.1");
+  }
+
+  @Test
+  void givesCpeToSystemPackageOrReportsItUnlessItsUrlNamesTheDistribution() throws Exception {
+    String embeddedSbom =
+        """
+        {"components": [{"name": "libssl3", "version": "3.0.11-1", "purl": "pkg:deb/debian/libssl3@3.0.11-1"},
+          {"name": "librare1", "version": "1-1", "purl": "pkg:deb/debian/librare1@1-1"},
+          {"name": "libpq5", "version": "15.1-1", "purl": "pkg:deb/debian/libpq5@15.1-1?distro=debian-12"},
+          {"name": "tiny", "version": "1", "purl": "pkg:github/someone/tiny@1"}]}\
+        """;
+    SbomWheelEntry wheel =
+        SbomWheelEntry.withoutBuildInputs(
+            createWheel("a", "", embeddedSbom, Map.of("a.libs/libssl-0123abcd.so.3", new byte[1])),
+            true);
+
+    JsonNode document = generateSbom(wheel);
+    assertThat(findComponent(document, "libssl3").path("version").asString()).isEqualTo("3.0.11-1");
+    assertThat(findComponent(document, "libssl3").path("cpe").asString())
+        .contains(":openssl:openssl:3.0.11:");
+    assertThat(findComponent(document, "libpq5").has("cpe")).isFalse();
+    assertThat(createGenerator(wheel).findLibrariesWithoutCpe())
+        .containsExactly("librare1", "tiny");
+  }
+
+  @Test
+  void listsCrateThatNoWheelShipsOnlyAsBuildDependency() throws Exception {
+    String embeddedSbom =
+        """
+        {"components": [{"bom-ref": "1", "name": "ring", "version": "1", "purl": "pkg:cargo/ring@1"},
+          {"bom-ref": "2", "name": "cc", "version": "1", "purl": "pkg:cargo/cc@1", "scope": "excluded"},
+          {"bom-ref": "3", "name": "libc", "version": "1", "purl": "pkg:cargo/libc@1", "scope": "excluded"}],
+         "dependencies": [{"ref": "1", "dependsOn": ["2"]}, {"ref": "2", "dependsOn": ["3"]}]}\
+        """;
+
+    JsonNode document =
+        generateSbom(
+            withBuildInputs(createWheel("a", "", embeddedSbom, Map.of()), List.of(), List.of()),
+            withBuildInputs(
+                createWheel("b", "", "", Map.of()),
+                List.of(),
+                List.of(new RegistryCrate("libc", "1", HASH))));
+
+    assertThat(listUrls(document))
+        .containsExactly("pkg:pypi/a@1", "pkg:pypi/b@1", "pkg:cargo/libc@1", "pkg:cargo/ring@1");
+    assertThat(document.path("dependencies").toString()).doesNotContain("cargo/cc");
+    assertThat(document.at("/formulation/0/components").findValuesAsString("name"))
+        .containsExactly("cc", "libc");
+  }
+
+  @Test
+  void vexNamesVendoredCodeOfPatchedWheelButNoOtherCopy() throws Exception {
+    String embeddedSbom =
+        """
+        {"components": [{"name": "vendored", "version": "1", "purl": "pkg:cargo/vendored@1"},
+          {"name": "serde", "version": "1", "purl": "pkg:cargo/serde@1"},
+          {"name": "libpq", "version": "18.1", "purl": "pkg:conda/libpq@18.1"},
+          {"name": "other", "version": "1", "purl": "pkg:pypi/other@1#patched_in=sha256:0"}]}\
+        """;
+    List<RegistryCrate> crates = List.of(new RegistryCrate("serde", "1", HASH));
+    SbomPythonPackage patched =
+        new SbomPythonPackage(
+                "a",
+                "1",
+                HASH,
+                createWheel("a", "", embeddedSbom, Map.of()).file(),
+                Optional.empty())
+            .withPatches(
+                List.of(new AppliedPatch("my fixes/#1.patch", HASH, List.of("CVE-2099-1"))));
+    SbomWheelEntry[] wheels = {
+      withBuildInputs(patched, List.of(), crates),
+      withBuildInputs(createWheel("b", "", embeddedSbom, Map.of()), List.of(), crates)
+    };
+
+    JsonNode vex = JsonMapper.shared().readTree(createGenerator(wheels).vex().toJson("1"));
+    List<String> products =
+        vex.at("/statements/0/products")
+            .valueStream()
+            .map(product -> product.path("@id").asString())
+            .toList();
+    assertThat(products)
+        .containsExactly(
+            "pkg:pypi/a@1?checksum=sha256:" + HASH,
+            "pkg:cargo/vendored@1?patched_in=sha256:" + HASH);
+    JsonNode document = generateSbom(wheels);
+    assertThat(listUrls(document)).containsAll(products).contains("pkg:cargo/vendored@1");
+    assertThat(findComponent(document, "a").at("/pedigree/patches/0/diff/url").asString())
+        .isEqualTo("my%20fixes/%231.patch");
   }
 
   @Test

@@ -11,6 +11,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.report.VerificationJsonFormatter;
 import org.asaman.apps.report.VerificationReport;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
@@ -23,12 +24,16 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.AppliedPatch;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
 import org.asaman.proof.evidence.AuditEvidenceArchiveWriter;
 import org.asaman.proof.evidence.SbomPythonPackage;
 import org.asaman.proof.evidence.SbomWheelEntry;
@@ -88,6 +93,7 @@ public final class EvidenceCommand extends VerifyCommand {
       ProgressDisplay progress,
       VerificationRunResult verification,
       VerificationAttestationWriter attestationWriter,
+      ProjectConfig config,
       Optional<SigningKey> key)
       throws InterruptedException {
     PackageIndexClient index =
@@ -103,7 +109,7 @@ public final class EvidenceCommand extends VerifyCommand {
         .filter(wheel -> wheel.artifact().release().isPresent()) // Skip directories.
         .forEach(wheel ->
             archive.addWheel(
-                createSbomEntry(wheel, attestationWriter, downloader),
+                createSbomEntry(wheel, attestationWriter, downloader, config),
                 wheel.artifact().filename()));
     archive.addTextFile(
         "verification.json",
@@ -168,10 +174,24 @@ public final class EvidenceCommand extends VerifyCommand {
     }
   }
 
+  private static PackageBuildConfig settingsOf(String name, String version, ProjectConfig config) {
+    return config.forPackage(ProjectName.of(name), Version.parse(version));
+  }
+
+  /// Returns the patches of a build tool. A rebuild applies them if it builds the tool from source.
+  private static List<AppliedPatch> toolPatches(
+      BuildRecord.Requirement tool, ProjectConfig config) {
+    PackageBuildConfig settings = settingsOf(tool.name(), tool.version(), config);
+    return tool.from().equals(BuildToolWheel.Origin.SOURCE.toString())
+        ? AppliedPatch.listedIn(settings.lockLines(), settings)
+        : List.of();
+  }
+
   private static SbomWheelEntry createSbomEntry(
       WheelVerificationResult wheel,
       VerificationAttestationWriter attestationWriter,
-      DistributionDownloader downloader) {
+      DistributionDownloader downloader,
+      ProjectConfig config) {
     String name = wheel.artifact().name();
     String sha256 = wheel.artifact().sha256();
     String filename = wheel.artifact().filename();
@@ -191,7 +211,10 @@ public final class EvidenceCommand extends VerifyCommand {
     if (record.isPresent()) {
       BuildRecord.Inputs inputs = record.get().inputs();
       return new SbomWheelEntry(
-          sbomPackage,
+          sbomPackage.withPatches(
+              AppliedPatch.listedIn(
+                  inputs.buildSystem().settings(),
+                  settingsOf(inputs.name(), inputs.version(), config))),
           Optional.of(
               new RebuildRecipe.PublishedFile(
                   inputs.sdist().filename(),
@@ -199,11 +222,13 @@ public final class EvidenceCommand extends VerifyCommand {
                   record.get().run().sdistUrl().map(URI::create))),
           inputs.buildRequirements().stream()
               .map(dependency ->
-                  downloader.downloadBuildDependency(
-                      dependency.name(),
-                      dependency.version(),
-                      dependency.filename(),
-                      dependency.sha256()))
+                  downloader
+                      .downloadBuildDependency(
+                          dependency.name(),
+                          dependency.version(),
+                          dependency.filename(),
+                          dependency.sha256())
+                      .withPatches(toolPatches(dependency, config)))
               .toList(),
           inputs.pinnedToolchain().map(BuildRecord.Compilers::packages).orElse(List.of()).stream()
               .map(CondaPackage::parse)

@@ -18,9 +18,12 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.evidence.CycloneDxSbomGenerator;
+import org.asaman.proof.evidence.OpenVexDocument;
 import org.asaman.proof.evidence.SbomPythonPackage;
 import org.asaman.sync.ProjectSbom;
 import org.asaman.sync.read.ProjectLayout;
@@ -55,6 +58,12 @@ public final class SbomCommand extends AbstractCliCommand {
       paramLabel = "FILE",
       description = "The output file (default: standard output).")
   Optional<Path> outputFile = Optional.empty();
+
+  @Option(
+      names = "--vex",
+      paramLabel = "FILE",
+      description = "Also write the advisories that your patches fix to this file, as OpenVEX.")
+  Optional<Path> vexFile = Optional.empty();
 
   @Option(names = "--no-dev", description = "Exclude the `dev` dependency group.")
   boolean noDev;
@@ -108,7 +117,11 @@ public final class SbomCommand extends AbstractCliCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-
+    AsamanException.throwUsageIf(
+        vexFile.isPresent()
+            && vexFile.map(PathCanonicalizer::of).equals(outputFile.map(PathCanonicalizer::of)),
+        "`--vex` and `--output` name the same file",
+        Hint.of("pass another file to `--vex`, such as vex.json"));
     if (projectLayout.get().isManaged()) {
       console.suggestSyncCommandInHints();
     }
@@ -128,6 +141,7 @@ public final class SbomCommand extends AbstractCliCommand {
                         platforms)
                     .describe(createSyncRequest(projectLayout.get())));
     String text = sbom.toJson(AsamanVersion.versionNumber(), Optional.empty());
+    vexFile.ifPresent(file -> writeVex(file, sbom.vex()));
     outputFile.ifPresentOrElse(
         file -> OutputFormat.write(file, text), () -> console.printLines(text));
     if (!commonOptions.quiet) {
@@ -146,6 +160,19 @@ public final class SbomCommand extends AbstractCliCommand {
               .toList());
     }
     return ExitCode.OK;
+  }
+
+  /// Also writes a document without statements, so that the file keeps none of an earlier run.
+  private void writeVex(Path file, OpenVexDocument vex) {
+    OutputFormat.write(file, vex.toJson(AsamanVersion.versionNumber()));
+    if (vex.isEmpty() && !commonOptions.quiet) {
+      console.note(
+          Message.of(file + " lists no advisories")
+              .withCause("no wheel in the SBOM was built with a patch that has `fixes`")
+              .withHints(
+                  Hint.of(
+                      "name a patch's advisories: `patches = [{ path = \"fix.patch\", fixes = [\"CVE-2025-27516\"] }]`")));
+    }
   }
 
   private void printNoteIfAny(Message note, List<String> names) {

@@ -549,6 +549,7 @@ public class VerifyCommand extends AbstractCliCommand {
             finalResult.results(),
             resolvedTargets.locallyBuiltWheels(projectResult.synced()),
             service.store()),
+        plan.config(),
         plan.key());
     return new WheelVerificationService.ResultWithTargets(finalResult, resolvedTargets);
   }
@@ -654,6 +655,7 @@ public class VerifyCommand extends AbstractCliCommand {
       ProgressDisplay progress,
       VerificationRunResult verification,
       VerificationAttestationWriter attestationWriter,
+      ProjectConfig config,
       Optional<SigningKey> key)
       throws InterruptedException {
     key.ifPresent(_ -> {

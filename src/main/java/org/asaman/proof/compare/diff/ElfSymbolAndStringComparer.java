@@ -79,6 +79,9 @@ public final class ElfSymbolAndStringComparer {
           "libffi",
           Pattern.compile("cffistatic_ffi_call()"));
 
+  /// Limits how many components a file full of version texts can add to an SBOM.
+  private static final int MAX_TEXTS_PER_LIBRARY = 100;
+
   private static final Pattern BUNDLED_LIBRARY_RPATH =
       Pattern.compile("\\$ORIGIN/(\\.\\./)*[\\w.-]+\\.libs");
 
@@ -253,6 +256,16 @@ public final class ElfSymbolAndStringComparer {
     }
   }
 
+  /// Like [#findStaticLibraries], but lists each version if the file has several copies of a
+  /// library.
+  public static Set<String> findAllStaticLibraries(byte[] file) {
+    try {
+      return new ElfSymbolAndStringComparer(file).detectStaticLibraries(MAX_TEXTS_PER_LIBRARY);
+    } catch (IOException | RuntimeException _) {
+      return Set.of();
+    }
+  }
+
   /// Returns the shared libraries that an ELF file needs beyond the C and C++ runtime, such as
   /// `libz.so.1`. The result also includes any custom RPATH, such as `path /opt/lib`.
   public static Set<String> findNeededLibraries(byte[] file) {
@@ -295,11 +308,15 @@ public final class ElfSymbolAndStringComparer {
   }
 
   private Set<String> detectStaticLibraries() {
+    return detectStaticLibraries(1);
+  }
+
+  private Set<String> detectStaticLibraries(int maxTextsPerLibrary) {
     String text = concatenateDataSections(".dynstr");
     Set<String> libraries = new TreeSet<>();
     LIBRARY_SIGNATURES.forEach((name, pattern) -> {
       Matcher matcher = pattern.matcher(text);
-      if (matcher.find()) {
+      for (int i = 0; i < maxTextsPerLibrary && matcher.find(); i++) {
         libraries.add((name + " " + matcher.group(1)).strip());
       }
     });
