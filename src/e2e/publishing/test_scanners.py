@@ -1,0 +1,129 @@
+"""The real Grype and Trivy report an advisory before its fix, and not after it."""
+
+import difflib
+import hashlib
+import json
+
+import pytest
+from harness.index import Index
+from harness.packages import OWN_BACKEND, members, sdist, tarball, wheel
+from harness.project import Project
+from harness.shared import Shared
+from pinning.test_hermetic_shipping import BACKEND
+from publishing.scanners import Advisory, Grype, Trivy
+from publishing.test_evidence import judges
+
+pytestmark = [pytest.mark.x86_64, pytest.mark.micromamba, pytest.mark.heavy]
+SYNC = "asaman sync --no-install"
+SBOM = "asaman sbom -o sbom.json --vex vex.json"
+SCAN = "--vex vex.json sbom.json"
+ON_THIS_SYSTEM = '[sync."requirements.txt"]\nhermetic = false\n'
+VALIDATE = """
+from cyclonedx.schema import SchemaVersion
+from cyclonedx.validation.json import JsonStrictValidator
+error = JsonStrictValidator(SchemaVersion.V1_6).validate_str(open("sbom.json").read())
+assert not error, error
+"""
+
+
+def source(name: str, script: str, files: dict[str, str], requires: str = "[]") -> dict[str, bytes]:
+    """An sdist whose wheel has what the folder `out` holds after the script."""
+    return sdist(name, "1.0", files | {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": OWN_BACKEND.replace("[]", requires)})
+
+
+def patch(path: str, old: str, new: str) -> str:
+    return "".join(difflib.unified_diff(old.splitlines(True), new.splitlines(True), f"a/{path}", f"b/{path}"))
+
+
+def test_a_patch_clears_the_alert_of_its_wheel_and_of_no_other(shared: Shared, project: Project, index: Index) -> None:
+    web = {"out/web.py": "safe = False\n", "PKG-INFO": "Metadata-Version: 2.1\nName: web\nVersion: 1.0\nRequires-Dist: base\n"}
+    pins = index.publish(source("web", "", web) | source("base", "", {"out/base.py": ""}))
+    project.write({"requirements.txt": pins, "asaman.toml": ON_THIS_SYSTEM})
+    # The advisory also affects the dependency, which gets no patch.
+    advisories = [Advisory("CVE-2099-0001", "pypi", name, "< 1.1", ghsa=f"GHSA-{name}") for name in ("web", "base")]
+    scanners = [scanner(shared, project, advisories) for scanner in (Grype, Trivy)]
+    both = {("CVE-2099-0001", "web"), ("CVE-2099-0001", "base")}
+
+    project.run(f"{SYNC}; {SBOM}; cp sbom.json old.json", "vex.json lists no advisories")
+    for scanner in scanners:
+        assert scanner.alerts(SCAN) == both
+
+    settings = '[packages.web]\npatches = [{ path = "a fix.patch", fixes = ["CVE-2099-0001"] }]\n'
+    project.write({"a fix.patch": patch("out/web.py", "safe = False\n", "safe = True\n"), "asaman.toml": project.read("asaman.toml") + settings})
+    project.run(f"{SYNC}; {SBOM}")
+    assert members(project.one("wheels/web-*.whl"))["web.py"] == b"safe = True\n"
+    project.run([judges(shared), "-c", VALIDATE])
+    for scanner in scanners:
+        assert scanner.alerts(SCAN) == {("CVE-2099-0001", "base")}
+        assert scanner.alerts("sbom.json") == both
+        assert scanner.alerts("--vex vex.json old.json") == both
+
+
+def test_a_patch_clears_the_alert_of_a_vendored_library_only_in_its_wheel(shared: Shared, project: Project, index: Index) -> None:
+    code = 'const char *version = "expat_2.2.0";\n'
+    sources = [source(name, "mkdir out; cc -shared -fPIC a.c -o out/lib$(cat name).so", {"a.c": code}) for name in ("first", "second")]
+    project.write({"requirements.txt": index.publish(sources[0] | sources[1]), "asaman.toml": ON_THIS_SYSTEM})
+    project.write({"fix.patch": patch("a.c", code, code + "int fixed;\n")})
+    grype = Grype(shared, project, [Advisory("CVE-2099-0002", "cpe", "libexpat_project:libexpat", "< 2.3")])
+
+    for name, alerts in (("first", {("CVE-2099-0002", "expat")}), ("second", set())):
+        settings = f'[packages.{name}]\npatches = [{{ path = "fix.patch", fixes = ["CVE-2099-0002"] }}]\n'
+        project.write({"asaman.toml": project.read("asaman.toml") + settings}).run(f"{SYNC}; {SBOM}")
+        assert grype.alerts(SCAN) == alerts
+
+
+@pytest.mark.cargo
+def test_a_patch_of_cargos_lock_clears_the_alert_of_a_crate(shared: Shared, project: Project, index: Index) -> None:
+    with Index() as registry:
+        registry.files |= {"config.json": json.dumps({"dl": registry.root}).encode(), "he/lp/helper": b""}
+        for version in ("1.0.0", "1.0.1"):
+            crate = tarball(f"helper-{version}", {"Cargo.toml": f'[package]\nname = "helper"\nversion = "{version}"\n', "src/lib.rs": ""})
+            entry = {"name": "helper", "vers": version, "deps": [], "cksum": hashlib.sha256(crate).hexdigest(), "features": {}, "yanked": False}
+            registry.files[f"helper/{version}/download"] = crate
+            registry.files["he/lp/helper"] += json.dumps(entry).encode() + b"\n"
+        config = f'[source.crates-io]\nreplace-with = "own"\n[source.own]\nregistry = "sparse+{registry.root}/"\n'
+        project.env["CARGO_HOME"] = project.at("../cargo").write({"config.toml": config}).path
+        files = {"Cargo.toml": '[package]\nname = "tool"\nversion = "1.0.0"\n[dependencies]\nhelper = "1"\n', "src/lib.rs": "", "out/tool.py": ""}
+        upstream = project.at("../upstream").write(files)
+        new, old = (upstream.run(f"cargo {command} -q 2> log; cat Cargo.lock") for command in ("generate-lockfile", "update helper --precise 1.0.0"))
+        # asaman provides crates to builds that require a tool for Rust.
+        index.publish(wheel("maturin", "1.0", {"maturin.py": ""}), uploaded="2023-01-01T00:00:00Z")
+        pins = index.publish(source("tool", "cargo build --locked", files | {"Cargo.lock": old}, requires='["maturin"]'))
+        project.write({"requirements.txt": pins, "asaman.toml": ON_THIS_SYSTEM, "crate.patch": patch("Cargo.lock", old, new)})
+        scanners = [scanner(shared, project, [Advisory("CVE-2099-0003", "cargo", "helper", "< 1.0.1")]) for scanner in (Grype, Trivy)]
+
+        project.run(f"{SYNC}; {SBOM}")
+        for scanner in scanners:
+            assert scanner.alerts("sbom.json") == {("CVE-2099-0003", "helper")}
+
+        project.write({"asaman.toml": project.read("asaman.toml") + '[packages.tool]\npatches = ["crate.patch"]\n'}).run(f"{SYNC}; {SBOM}")
+        assert "pkg:cargo/helper@1.0.1" in project.read("sbom.json")
+        for scanner in scanners:
+            assert scanner.alerts("sbom.json") == set()
+
+
+def test_an_upgrade_clears_the_alert_of_a_bundled_library(shared: Shared, project: Project) -> None:
+    project.env["XDG_CACHE_HOME"] = shared.conda_cache
+    code = "#include <openssl/crypto.h>\nlong version(void) { return OpenSSL_version_num(); }\n"
+    project.write(source("secure", "mkdir out; cc -shared -fPIC a.c -o out/libsecure.so -lcrypto", {"a.c": code}))
+    project.write({"requirements.txt": "./secure-1.0.tar.gz\n", "asaman.toml": '[packages.secure]\nlibraries = ["openssl"]\n'})
+    grype = Grype(shared, project, [Advisory("CVE-2099-0004", "cpe", "openssl:openssl", "<= 3.6.2")])
+
+    project.run(f"{SYNC} --no-hash --python 3.11 --exclude-newer 2026-06-01; {SBOM}")
+    assert grype.alerts("sbom.json") == {("CVE-2099-0004", "openssl")}
+
+    project.run(f"{SYNC} --upgrade openssl; {SBOM}")
+    assert "cpe:2.3:a:openssl:openssl:" in project.read("sbom.json")
+    assert grype.alerts("sbom.json") == set()
+
+
+def test_a_published_wheel_has_alerts_for_its_system_libraries_but_not_for_unshipped_crates(shared: Shared, project: Project, index: Index) -> None:
+    components = [
+        {"name": "openssl-libs", "version": "1.1.1k-14.el8_6", "purl": "pkg:rpm/almalinux/openssl-libs@1.1.1k-14.el8_6"},
+        {"name": "cc", "version": "1.0.0", "purl": "pkg:cargo/cc@1.0.0", "scope": "excluded"},
+    ]
+    pins = index.publish(wheel("closed", "1.0", {"closed-1.0.dist-info/sboms/own.cdx.json": json.dumps({"components": components})}))
+    project.write({"requirements.txt": pins, "asaman.toml": ON_THIS_SYSTEM}).run(f"{SYNC} --only-binary closed; {SBOM}")
+    project.run([judges(shared), "-c", VALIDATE])
+    advisories = [Advisory("CVE-2099-0005", "cpe", "openssl:openssl", "< 3"), Advisory("CVE-2099-0006", "cargo", "cc", "< 2")]
+    assert Grype(shared, project, advisories).alerts("sbom.json") == {("CVE-2099-0005", "openssl-libs")}
