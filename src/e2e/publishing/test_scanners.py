@@ -18,6 +18,25 @@ SYNC = "asaman sync --no-install"
 SBOM = "asaman sbom -o sbom.json --vex vex.json"
 SCAN = "--vex vex.json sbom.json"
 ON_THIS_SYSTEM = '[sync."requirements.txt"]\nhermetic = false\n'
+SEVERAL_TARGETS = """
+[project]
+name = "app"
+version = "1"
+requires-python = ">=3.11"
+dependencies = ["web"]
+[dependency-groups]
+dev = ["lint"]
+[tool.uv.sources]
+web = [
+    { path = "files/web-1.0.tar.gz", marker = "python_version < '3.14'" },
+    { path = "files/web-2.0.tar.gz", marker = "python_version >= '3.14'" },
+]
+lint = { path = "files/lint-1.0.tar.gz" }
+[tool.asaman]
+sync."uv.lock" = { python = ["3.11", "3.14"] }
+packages."web<2".patches = [{ path = "fix.patch", fixes = ["CVE-2099-0007"] }]
+packages.lint.patches = [{ path = "fix.patch", fixes = ["CVE-2099-0008"] }]
+"""
 VALIDATE = """
 from cyclonedx.schema import SchemaVersion
 from cyclonedx.validation.json import JsonStrictValidator
@@ -28,7 +47,8 @@ assert not error, error
 
 def source(name: str, script: str, files: dict[str, str], requires: str = "[]") -> dict[str, bytes]:
     """An sdist whose wheel has what the folder `out` holds after the script."""
-    return sdist(name, "1.0", files | {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": OWN_BACKEND.replace("[]", requires)})
+    backend = {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": OWN_BACKEND.replace("[]", requires)}
+    return sdist(name, "1.0", files | backend)
 
 
 def patch(path: str, old: str, new: str) -> str:
@@ -127,3 +147,24 @@ def test_a_published_wheel_has_alerts_for_its_system_libraries_but_not_for_unshi
     project.run([judges(shared), "-c", VALIDATE])
     advisories = [Advisory("CVE-2099-0005", "cpe", "openssl:openssl", "< 3"), Advisory("CVE-2099-0006", "cargo", "cc", "< 2")]
     assert Grype(shared, project, advisories).alerts("sbom.json") == {("CVE-2099-0005", "openssl-libs")}
+    assert Trivy(shared, project, advisories).alerts("sbom.json") == set()
+
+
+def test_the_vex_document_covers_only_the_selected_wheels_that_have_the_patch(shared: Shared, project: Project) -> None:
+    project.env["XDG_CACHE_HOME"] = shared.conda_cache
+    for name, version in (("web", "1.0"), ("web", "2.0"), ("lint", "1.0")):
+        info = f'[project]\nname = "{name}"\nversion = "{version}"\n'
+        files = {"name": name, "build.sh": "", "backend.py": BACKEND.replace("-1.0", f"-{version}"), f"out/{name}.py": "", "out/version.txt": "old\n"}
+        project.at("files").write(sdist(name, version, files | {"pyproject.toml": info + OWN_BACKEND}))
+    project.write({"fix.patch": patch("out/version.txt", "old\n", "new\n"), "pyproject.toml": SEVERAL_TARGETS})
+    project.run(f"uv lock -q --python python3; {SYNC} --group dev")
+
+    def statements(options: str) -> list[tuple[str, str]]:
+        project.run(f"{SBOM} {options}")
+        found = json.loads(project.read("vex.json"))["statements"]
+        return [(statement["vulnerability"]["name"], statement["products"][0]["@id"].partition("?")[0]) for statement in found]
+
+    lint, web = ("CVE-2099-0008", "pkg:pypi/lint@1.0"), ("CVE-2099-0007", "pkg:pypi/web@1.0")
+    assert statements("") == [lint, web]
+    assert statements("--python 3.14") == [lint]
+    assert statements("--no-dev") == [web]

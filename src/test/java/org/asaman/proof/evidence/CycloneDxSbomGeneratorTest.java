@@ -385,7 +385,7 @@ Requires-Dist: absent; extra ~= 'odd'
   }
 
   @Test
-  void listsToolchainPackagesInSlsaProvenance(@TempDir Path tempDir) throws Exception {
+  void listsToolchainPackagesAndPatchesInSlsaProvenance(@TempDir Path tempDir) throws Exception {
     List<String> files =
         List.of("gxx_impl_linux-64-14.2.0-h0_2.conda", "sysroot_linux-64-2.28-h0_2.conda");
     JsonNode record =
@@ -395,6 +395,7 @@ Requires-Dist: absent; extra ~= 'odd'
     ArrayNode packages =
         record.withObject("/inputs/pinned-toolchain").put("spec", "gcc=14.2").putArray("packages");
     files.forEach(file -> packages.add("linux-64/" + file + " 1 sha256:" + "a".repeat(64)));
+    record.withArray("/inputs/build-system/settings").add("patch fix.patch sha256:" + HASH);
     Path file = Files.writeString(tempDir.resolve("a.build.json"), record.toString());
 
     JsonNode predicate =
@@ -403,6 +404,7 @@ Requires-Dist: absent; extra ~= 'odd'
                 new AttestationAuthor(Optional.empty(), "asaman 1", Instant.EPOCH))
             .predicate();
     assertThat(predicate.at("/buildDefinition/resolvedDependencies").findValuesAsString("name"))
-        .containsAll(files);
+        .containsAll(files)
+        .contains("patch fix.patch");
   }
 }
