@@ -1,4 +1,4 @@
-"""The update of one bundled library, as docs/patch.md describes it."""
+"""The three kinds of security fix, as docs/patch.md describes them."""
 
 import json
 import random
@@ -6,7 +6,7 @@ import re
 
 import pytest
 from harness import CHECKOUT, seed
-from harness.packages import sha256
+from harness.packages import members, sha256
 from harness.project import wrapped
 from publishing.test_evidence import judges
 from reading.test_pages import faults, steps
@@ -16,14 +16,38 @@ SYNC = "sync --no-install"
 LOCK, VERIFIED = "requirements.build.toml", "verified-requirements.txt"
 
 
+def follow(section, folder, name):
+    """Runs the commands of one section of the page. The first creates the project `name`, which this returns."""
+    page = (CHECKOUT / "docs/patch.md").read_text(encoding="utf-8")
+    place = folder
+    for step in steps(page.split(f"\n## {section}\n")[1].split("\n## ")[0]):
+        output = place.run(step.command, code=step.code)
+        assert not faults(step, output, step.code), output
+        place = folder.at(name)
+    return place
+
+
+def test_an_upstream_commit_fixes_python_code(project, repository):
+    """No code host is reachable, so the commit is made from the releases before and after it."""
+    upstream = repository("werkzeug")
+    project.run(f"git config --global --add url.file://{upstream.path.parent}/.insteadOf https://github.com/pallets/")
+    for version, tag in [("3.0.2", None), ("3.0.3", "71b69dfb")]:
+        upstream.run(f"uv pip install -q --python python3 --no-deps --target ../{version} werkzeug=={version}; mkdir -p src/werkzeug/debug")
+        upstream.run(f"cp ../{version}/werkzeug/debug/__init__.py src/werkzeug/debug; echo {version} > CHANGES.rst")
+        upstream.commit(tag)
+    site = follow("Fix Python code", project, "site")
+    assert b"trusted_hosts" in members(site.one("wheels/werkzeug-*.whl"))["werkzeug/debug/__init__.py"]
+
+
+def test_a_crate_gets_its_newest_release(project):
+    api = follow("Update a Rust crate", project, "api")
+    assert "pyo3 0.27.1" not in api.read(LOCK)
+
+
 @pytest.fixture(scope="module")
 def shop(workspace):
-    """The project after all commands of the page."""
-    place = workspace
-    for step in steps((CHECKOUT / "docs/patch.md").read_text(encoding="utf-8")):
-        output = place.run(step.command)
-        assert not faults(step, output, 0), output
-        place = workspace.at("shop")
+    """The project after the update of its library."""
+    place = follow("Update a bundled library", workspace, "shop")
     place.run("git tag old; git add -A; git commit -qm upgrade; git tag new")
     return place
 

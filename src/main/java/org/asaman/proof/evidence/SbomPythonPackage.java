@@ -12,7 +12,7 @@ import org.asaman.proof.result.GitRepositoryCheckResult;
 /// @param sha256 the hash of the package's file, or an empty string if unknown
 /// @param file the local copy of the package's file, if it could be downloaded
 /// @param repositoryCheck the result of comparing the package with its Git repository, if that was
-///   /// done
+///   done
 /// @param patches the patches that the file was built with
 public record SbomPythonPackage(
     String name,

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.PackageIndexOptions;
+import org.asaman.engine.source.crates.OtherCrate;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
@@ -14,6 +15,7 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 /// A wheel that an SBOM lists, with the inputs that it was built from.
 ///
 /// @param toolchain the compilers and other conda-forge packages in the build environment
+/// @param otherCrates the vendored crates and those from git, which only a build lock lists
 /// @param mesonWraps the subproject archives that were downloaded for Meson
 /// @param bundledLibraries the shared libraries that the build copied into the wheel
 /// @param isPublished true for a published wheel, false for a locally built one
@@ -23,6 +25,7 @@ public record SbomWheelEntry(
     List<SbomPythonPackage> buildDependencies,
     List<CondaPackage> toolchain,
     List<RegistryCrate> crates,
+    List<OtherCrate> otherCrates,
     List<MesonWrapArchive> mesonWraps,
     List<BuildRecord.Graft> bundledLibraries,
     boolean isPublished) {
@@ -36,7 +39,15 @@ public record SbomWheelEntry(
   public static SbomWheelEntry withoutBuildInputs(
       SbomPythonPackage wheel, Optional<RebuildRecipe.PublishedFile> sdist, boolean isPublished) {
     return new SbomWheelEntry(
-        wheel, sdist, List.of(), List.of(), List.of(), List.of(), List.of(), isPublished);
+        wheel,
+        sdist,
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        isPublished);
   }
 
   /// Returns the name, hash and URL of an sdist, leaving out credentials and local paths. Returns

@@ -80,15 +80,14 @@ final class WheelNativeDependencyScanner {
             .filter(component -> component.hasPurlType("cargo"))
             .map(crate -> crate.name() + " " + crate.version())
             .collect(Collectors.toSet());
-    wheel.crates().stream()
+    Stream.concat(
+            wheel.crates().stream().map(crate -> crateComponent(crate.name(), crate.version())),
+            wheel.otherCrates().stream()
+                .map(crate -> crateComponent(crate.name(), crate.version())))
         .filter(crate -> !declaredCrates.contains(crate.name() + " " + crate.version()))
-        .forEach(crate ->
-            components.add(
-                enrichComponent(
-                    SbomComponent.of(
-                        crate.name(),
-                        crate.version(),
-                        SbomComponent.purl("cargo", crate.name(), crate.version())))));
+        .distinct()
+        .map(this::enrichComponent)
+        .forEach(components::add);
     for (MesonWrapArchive wrap : wheel.mesonWraps()) {
       // Skip archives without a version in their name. They contain only Meson build files for
       // another archive.
@@ -100,6 +99,10 @@ final class WheelNativeDependencyScanner {
       }
     }
     wheel.wheel().file().ifPresent(this::scanWheelFiles);
+  }
+
+  private static SbomComponent crateComponent(String name, String version) {
+    return SbomComponent.of(name, version, SbomComponent.purl("cargo", name, version));
   }
 
   List<SbomComponent> components() {

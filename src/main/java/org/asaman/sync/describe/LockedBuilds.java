@@ -48,6 +48,7 @@ public final class LockedBuilds {
                     .map(shared -> shared.with(entry.pins()).packages())
                     .orElse(List.of()),
                 entry.crates().crates(),
+                entry.crates().otherCrates(),
                 entry.pins().wraps(),
                 List.of(),
                 false))

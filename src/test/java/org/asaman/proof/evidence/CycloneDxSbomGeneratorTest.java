@@ -34,7 +34,15 @@ final class CycloneDxSbomGeneratorTest {
   private static SbomWheelEntry withBuildInputs(
       SbomPythonPackage wheel, List<CondaPackage> toolchain, List<RegistryCrate> crates) {
     return new SbomWheelEntry(
-        wheel, Optional.empty(), List.of(), toolchain, crates, List.of(), List.of(), false);
+        wheel,
+        Optional.empty(),
+        List.of(),
+        toolchain,
+        crates,
+        List.of(),
+        List.of(),
+        List.of(),
+        false);
   }
 
   private static CycloneDxSbomGenerator createGenerator(SbomWheelEntry... wheels)

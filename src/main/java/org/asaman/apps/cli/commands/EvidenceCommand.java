@@ -234,6 +234,7 @@ public final class EvidenceCommand extends VerifyCommand {
               .map(CondaPackage::parse)
               .toList(),
           inputs.crates().stream().map(RegistryCrate::parse).toList(),
+          /* otherCrates= */ List.of(),
           inputs.wraps().orElse(List.of()).stream().map(MesonWrapArchive::parse).toList(),
           inputs.repair().map(BuildRecord.Repair::grafted).orElse(List.of()),
           isPublished);
@@ -254,6 +255,7 @@ public final class EvidenceCommand extends VerifyCommand {
                             dependency.sha256()))
                     .toList(),
                 recipe.toolchain().map(PinnedToolchain::packages).orElse(List.of()),
+                List.of(),
                 List.of(),
                 List.of(),
                 wheel

@@ -170,8 +170,10 @@ public final class SbomCommand extends AbstractCliCommand {
           Message.of(file + " lists no advisories")
               .withCause("no wheel in the SBOM was built with a patch that has `fixes`")
               .withHints(
-                  Hint.of(
-                      "name a patch's advisories: `patches = [{ path = \"fix.patch\", fixes = [\"CVE-2025-27516\"] }]`")));
+                  Hint.snippet(
+                      "to name the advisories of a patch, write it like this",
+                      List.of(
+                          "patches = [{ path = \"fix.patch\", fixes = [\"CVE-2025-27516\"] }]"))));
     }
   }
 
