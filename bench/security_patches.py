@@ -46,19 +46,20 @@ def can_undo(diff: bytes, path: str, content: bytes) -> bool:
 
 
 def judge(repository: Path, commit: str, wheel: Path, log: str) -> str:
-    changed, skipped, absent = [], [], []
+    skipped, absent = [], []
+    is_fixed: dict[str, bool] = {}
     with zipfile.ZipFile(wheel) as archive:
         for path in git(repository, "show", "--format=", "--name-only", commit).decode().splitlines():
-            name = installed_as(path, archive.namelist())
-            if name and not can_undo(git(repository, "show", "--format=", "--binary", commit, "--", path), path, archive.read(name)):
-                return f"HALF APPLIED: {path}"
-            if name:
-                changed.append(path)
+            if name := installed_as(path, archive.namelist()):
+                # A repository may have a module twice, as for Python 2 and 3. The wheel has one of them.
+                diff = git(repository, "show", "--format=", "--binary", commit, "--", path)
+                is_fixed[name] = is_fixed.get(name, False) or can_undo(diff, path, archive.read(name))
             elif f"\n  {path}\n" in log:
                 skipped.append(path)
             else:
                 absent.append(PurePosixPath(path).name)
-    return f"applies | {len(changed)} | {', '.join(skipped)} | {', '.join(absent)}"
+    result = "applies" if is_fixed and all(is_fixed.values()) else "HALF APPLIED"
+    return f"{result} | {len(is_fixed)} | {', '.join(skipped)} | {', '.join(absent)}"
 
 
 def run(name: str, version: str, commit: str, repository: Path, project: Path) -> str:
