@@ -86,6 +86,18 @@ def test_an_upgrade_obeys_the_cooldown_and_the_next_one_builds_on_it(project, in
 
 
 @pytest.mark.heavy
+@pytest.mark.parametrize(
+    ("bound", "locked", "allowed", "too_new"), [(">=0.22, <0.25", "0.22.1", "0.22.5", "0.24.0"), ("1.0.0-rc.1", "1.0.0-rc.1", "1.0.0", "1.0.1")]
+)
+def test_the_cooldown_leads_to_an_older_series_or_from_a_prerelease(project, index, registry, bound, locked, allowed, too_new):
+    registry.add("wide", locked, "2025-01-01")
+    create(project, index, rust_package(project, "demo", f'wide = "{bound}"'), 'exclude-newer = "2025-06-01"')
+    registry.add("wide", allowed, "2025-02-01")
+    registry.add("wide", too_new, "2025-07-01")
+    project.run(f"{SYNC} --upgrade wide", f"wide {locked} -> {allowed} in demo", "too recent for your cooldown")
+
+
+@pytest.mark.heavy
 def test_a_source_without_a_lock_obeys_the_cooldown_and_gets_its_lock_as_a_patch(project, index, registry):
     registry.add("small-vec", "1.1.0", "2025-07-01", {"leaf": "1"})
     registry.add("leaf", "1.1.0", "2025-07-01")

@@ -47,31 +47,31 @@ public record PackageBuildConfig(
 
     static Patch of(String name, Path file, List<String> fixes) throws IOException {
       byte[] bytes = read(file);
-      // Only an existing file can show which line ends a patch is meant to have.
-      boolean editsFiles = EDITING_HUNK_PATTERN.matcher(new String(bytes, ISO_8859_1)).find();
+
       return new Patch(
-          name,
-          file,
-          Digest.of(editsFiles ? withoutConvertedLineEnds(bytes) : bytes),
-          Digest.of(bytes),
-          fixes);
+          name, file, Digest.of(withoutConvertedLineEnds(bytes)), Digest.of(bytes), fixes);
     }
 
     /// Reads a patch file. On Windows, where git usually converts line ends, it restores them.
     public static byte[] read(Path file) throws IOException {
       byte[] bytes = FileAccessTracker.read(file, Integer.MAX_VALUE);
-      return file.getFileSystem().getSeparator().equals("\\")
-          ? withoutConvertedLineEnds(bytes)
-          : bytes;
+      String text = new String(bytes, ISO_8859_1);
+      boolean isConverted =
+          file.getFileSystem().getSeparator().equals("\\")
+              && CRLF_HEADER_PATTERN.matcher(text).find();
+      return isConverted ? text.replace("\r\n", "\n").getBytes(ISO_8859_1) : bytes;
     }
 
-    /// Replaces CRLF with LF if even the patch's headers have it, as after a checkout with
+    /// Replaces CRLF with LF if a patch edits files and every line has it, as after a checkout with
     /// `core.autocrlf`.
+    ///
+    /// A patch that only creates files keeps its line ends, as no file of the source shows which
+    /// are meant.
     public static byte[] withoutConvertedLineEnds(byte[] patch) {
       String text = new String(patch, ISO_8859_1);
-      return CRLF_HEADER_PATTERN.matcher(text).find()
-          ? text.replace("\r\n", "\n").getBytes(ISO_8859_1)
-          : patch;
+      boolean isConverted =
+          EDITING_HUNK_PATTERN.matcher(text).find() && !text.replace("\r\n", "").contains("\n");
+      return isConverted ? text.replace("\r\n", "\n").getBytes(ISO_8859_1) : patch;
     }
 
     /// Returns a copy that pins the file with its line ends, if the build lock does. Older versions
@@ -83,8 +83,8 @@ public record PackageBuildConfig(
 
     /// Whether the build lock pins this patch with LF line ends, but the file counts with its CRLF.
     public boolean differsInLineEndsFrom(List<String> lockLines) {
-      Digest converted =
-          Digest.of(withoutConvertedLineEnds(ExceptionTranslator.read(file, () -> read(file))));
+      String text = new String(ExceptionTranslator.read(file, () -> read(file)), ISO_8859_1);
+      Digest converted = Digest.of(text.replace("\r\n", "\n").getBytes(ISO_8859_1));
       return !converted.equals(digest)
           && lockLines.contains(new Patch(name, file, converted, content, fixes).lockLine());
     }

@@ -2,7 +2,7 @@
 
 It runs beside fetch.py, with the same `input` and standard input. `request.json` lists the `manifests`, the `crates` and the
 latest publication `date`, which may be empty. Each new lock goes to `out/NUMBER.lock`. `out/held-back.json` lists the crates
-that have a newer release which could not be used.
+that have a newer release which could not be used, and the new ones whose age is unknown.
 """
 
 from __future__ import annotations
@@ -30,20 +30,20 @@ def numbers(version: str) -> list[int]:
     return [int(part) for part in re.findall(r"\d+", version)[:3]]
 
 
-def series(version: str) -> list[int]:
-    """Returns the numbers that compatible versions share: those up to the first that is not zero."""
-    parts = numbers(version)
-    return parts[: next((position + 1 for position, part in enumerate(parts) if part), 3)]
+def order(version: str) -> tuple[list[int], bool, list[tuple[bool, int, str]]]:
+    """Sorts versions as Cargo does: a pre-release such as 1.0.0-rc.1 comes before its release."""
+    parts = version.partition("-")[2].split(".")
+    return numbers(version), "-" not in version, [(not part.isdigit(), int(part) if part.isdigit() else 0, part) for part in parts]
 
 
 def releases(name: str) -> list[Release]:
-    """Returns the stable releases that are not yanked, newest first."""
+    """Returns the releases that are not yanked, newest first."""
     found = [
         Release(entry["vers"].partition("+")[0], entry.get("pubtime") or "", entry.get("rust_version") or "")
         for entry in fetch.index_entries(name)
         if not entry.get("yanked")
     ]
-    return sorted((release for release in found if "-" not in release.version), key=lambda release: numbers(release.version), reverse=True)
+    return sorted(found, key=lambda release: order(release.version), reverse=True)
 
 
 class Updater:
@@ -66,11 +66,12 @@ class Updater:
         return "RUST_VERSION" if numbers(release.rust_version) > numbers(self.rust_version) else ""
 
     def usable_versions(self, name: str, limit: str) -> list[str]:
-        """Returns the versions in the series of `limit`, up to that one and newest first, that the date and this Rust allow."""
+        """Returns the versions up to `limit`, newest first, that the date and this Rust allow. Cargo checks the bounds."""
+        has_prerelease = any(crate == name and "-" in version for crate, version in self.original)
         return [
             release.version
             for release in releases(name)
-            if series(release.version) == series(limit) and numbers(release.version) <= numbers(limit) and not self.obstacle(release)
+            if order(release.version) <= order(limit) and (has_prerelease or "-" not in release.version) and not self.obstacle(release)
         ][:MAX_ATTEMPTS]
 
     def unusable_additions(self) -> list[tuple[str, str]]:
@@ -98,13 +99,13 @@ class Updater:
         if not self.cargo_update(name, version):
             sys.exit(1)
         after = self.crates()
-        allowed = max((new for crate, new in after - before if crate == name), key=numbers, default=version)
+        allowed = max((new for crate, new in after - before if crate == name), key=order, default=version)
         if (name, version) in after:
             self.lock.write_bytes(text)
         elif self.unusable_additions():
             for candidate in self.usable_versions(name, allowed):
                 self.lock.write_bytes(text)
-                if numbers(candidate) > numbers(version) and self.cargo_update(name, version, "--precise", candidate) and self.lower_additions():
+                if order(candidate) > order(version) and self.cargo_update(name, version, "--precise", candidate) and self.lower_additions():
                     return allowed
             self.lock.write_bytes(text)
         return allowed
@@ -115,7 +116,9 @@ class Updater:
 
     def held_back(self, name: str, version: str, allowed: str) -> list[dict[str, object]]:
         """Says why a locked version is not the newest release, unless it is."""
-        newer = [release for release in releases(name) if numbers(release.version) > numbers(version)]
+        newer = [
+            release for release in releases(name) if order(release.version) > order(version) and ("-" in version or "-" not in release.version)
+        ]
         if not newer:
             return []
         release = next((release for release in newer if release.version == allowed), None)
@@ -129,13 +132,15 @@ class Updater:
             # The update of another crate may already have moved this one.
             if name in names and (name, version) in self.crates():
                 allowed.append((name, self.update(name, version)))
-        limits = {(name, str(series(version))): version for name, version in allowed}
-        return [
-            entry
-            for name, version in sorted(self.crates())
-            if name in names
-            for entry in self.held_back(name, version, limits.get((name, str(series(version))), version))
-        ]
+        notices = []
+        for name, version in sorted(self.crates()):
+            if name in names:
+                limits = [limit for crate, limit in allowed if crate == name and order(limit) >= order(version)]
+                notices += self.held_back(name, version, min(limits, key=order, default=version))
+            is_undated = any(release.version == version and not release.published for release in releases(name)) if self.date else False
+            if is_undated and (name, version) not in self.original:
+                notices.append({"name": name, "version": version, "newest": version, "reason": "UNDATED", "dependents": []})
+        return notices
 
 
 def main() -> None:

@@ -206,7 +206,11 @@ public final class RustCrateProvider {
       throw new AsamanException(
           new Problem.StaleLock(
               pinFile,
-              source.subject() + ": its Cargo.lock does not match the locked Rust crates",
+              source.subject()
+                  + (vendoredCrates.crates().equals(lockedCrates.crates())
+                      ? ": its source does not match"
+                      : ": its Cargo.lock does not match")
+                  + " the locked Rust crates",
               source.name().value()));
     }
     return vendoredCrates;

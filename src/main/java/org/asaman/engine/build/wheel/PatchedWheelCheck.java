@@ -11,15 +11,30 @@ import org.asaman.engine.source.patch.PatchReport;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
-// was skipped.
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 
 /// Tells the user how patches were applied, and rejects a wheel that installs a file whose change
+/// was skipped.
 record PatchedWheelCheck(SourcePackage source, ProgressListener listener) {
+  /// Points to the patches if they may be why a wheel is invalid. An upstream commit can also raise
+  /// the version.
+  AsamanException explain(AsamanException error) {
+    return source.patchReports().isEmpty() || !(error.problem() instanceof Problem.BadWheel)
+        ? error
+        : BuildLogReporter.errorWithoutLog(
+            source,
+            Message.of("the patched source gives an invalid wheel")
+                .withCause(ProblemFormatter.message(error.problem()).withoutHints())
+                .withHints(
+                    Hint.of("if a patch changes the package's version or name, remove that hunk")));
+  }
+
   void run(Path wheel) {
     for (PatchReport report : source.patchReports()) {
       if (!report.skippedFiles().isEmpty()) {
@@ -41,12 +56,12 @@ record PatchedWheelCheck(SourcePackage source, ProgressListener listener) {
                     Hint.of("check that the fix needs no earlier commit that this version lacks")));
       }
       if (!report.movedFiles().isEmpty()) {
-        listener.verbose(
+        listener.note(
             Message.of("the source has other paths than '" + report.patch() + "'")
                 .at(source.subject())
-                .withDetails(
+                .withAbbreviatedDetails(
                     report.movedFiles().entrySet().stream()
-                        .map(file -> file.getKey() + " is " + file.getValue())
+                        .map(file -> file.getKey() + " -> " + file.getValue())
                         .toList()));
       }
       if (!report.doubts().isEmpty()) {

@@ -126,15 +126,19 @@ public record WheelBuilder(
     // 4. Validate and canonicalize the wheel. The build result is cached only if the wheel is
     // valid.
     listener.onEvent(new ProgressEvent.Phase(source.subject(), "check"));
-    CachingWheelCanonicalizer.CanonicalForm canonicalForm =
-        canonicalizer.canonicalize(source, rawWheel);
+    PatchedWheelCheck patchCheck = new PatchedWheelCheck(source, listener);
+    CachingWheelCanonicalizer.CanonicalForm canonicalForm;
+    try {
+      canonicalForm = canonicalizer.canonicalize(source, rawWheel);
+    } catch (AsamanException e) {
+      throw patchCheck.explain(e);
+    }
     if (OperatingSystem.isWindows() && !canonicalForm.pure()) {
       throw BuildLogReporter.nativeCodeError(source);
     }
     requireTargetPlatform(source, canonicalForm.wheel(), canonicalForm);
     if (!source.patchReports().isEmpty()) {
-      new PatchedWheelCheck(source, listener)
-          .run(resources.store().verifiedPath(canonicalForm.digest()));
+      patchCheck.run(resources.store().verifiedPath(canonicalForm.digest()));
     }
     BuildAction action = frontend.cacheResult(attempt, canonicalForm.pure());
     ProcessedWheel processedWheel =

@@ -5,7 +5,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// A crate that an update left below its newest release. `update.py` writes these fields.
+/// A crate that an update left below its newest release, or whose age is unknown. `update.py`
+/// writes these fields.
 ///
 /// @param dependents the crates that depend on this version
 record HeldBackCrate(
@@ -14,7 +15,8 @@ record HeldBackCrate(
     BOUNDS,
     COOLDOWN,
     RUST_VERSION,
-    DEPENDENCY
+    DEPENDENCY,
+    UNDATED
   }
 
   Message describe() {
@@ -28,6 +30,9 @@ record HeldBackCrate(
               .withHints(
                   Hint.of(
                       "if you need it, upgrade the crate that requires it, or patch the package's Cargo.toml"));
+      case UNDATED ->
+          Message.of("your cooldown was not applied to the crate " + name + " " + version)
+              .withCause("Cargo's registry does not say when it was published");
       case COOLDOWN ->
           message.withCause("that version is too recent for your cooldown or `--exclude-newer`");
       case RUST_VERSION ->

@@ -33,6 +33,15 @@ final class AuxiliaryFiles {
         || isInAuxiliaryDirectory(path);
   }
 
+  /// Whether a file must be treated as code until the wheel is built: it is not auxiliary, or it is
+  /// a module in a directory such as `django/test`.
+  static boolean mayBeCode(String path) {
+    return !contains(path)
+        || (isPython(path)
+            && path.contains("/")
+            && !isInAuxiliaryDirectory(path.substring(0, path.indexOf('/') + 1)));
+  }
+
   static boolean isInAuxiliaryDirectory(String path) {
     List<String> directories = List.of(PatchPaths.parent(path).split("/", -1));
     return directories.stream().anyMatch(TEST_DIRECTORY_PATTERN.asMatchPredicate())

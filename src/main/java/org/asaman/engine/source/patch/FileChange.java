@@ -40,6 +40,21 @@ record FileChange(
     return Stream.concat(oldPath.stream(), newPath.stream());
   }
 
+  List<Hunk> hunks() {
+    return content instanceof Text text ? text.hunks() : List.of();
+  }
+
+  FileChange withCrlf() {
+    return content instanceof Text
+        ? new FileChange(
+            oldPath,
+            newPath,
+            isCopy,
+            executable,
+            new Text(hunks().stream().map(hunk -> hunk.withLineEnds("\r\n")).toList()))
+        : this;
+  }
+
   /// Returns the change that undoes this one, apart from the file's mode. A copy becomes a rename.
   FileChange reversed() {
     return new FileChange(

@@ -1,10 +1,10 @@
 package org.asaman.engine.source.patch;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-// each byte.
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /// Replaces `oldLines` with `newLines`. Lines include their line ends, and hold one character for
+/// each byte.
 ///
 /// @param oldStart the 1-based number of the first line before the change
 record Hunk(int oldStart, int newStart, List<String> oldLines, List<String> newLines) {
@@ -49,6 +50,18 @@ record Hunk(int oldStart, int newStart, List<String> oldLines, List<String> newL
         newLines.subList(start, newLines.size() - end));
   }
 
+  /// Whether `source` lacks the lines that this hunk changes. Finding its result is not enough, as
+  /// a similar function may have that.
+  boolean leavesNothingToDoIn(List<String> source) {
+    Hunk core = withLessContext(oldLines.size());
+    boolean onlyAppends = Collections.indexOfSubList(core.newLines, core.oldLines) >= 0;
+    boolean onlyTruncates = commonLength(oldLines, newLines) == newLines.size();
+    return (onlyAppends || Collections.indexOfSubList(source, core.oldLines) < 0)
+        && (!onlyTruncates
+            || commonLength(source.reversed(), newLines.reversed())
+                == Math.max(1, newLines.size()));
+  }
+
   /// Returns the index in `source` at which the most old lines match, apart from white space. Of
   /// several, it takes the nearest.
   int findMostSimilar(List<String> source) {
@@ -72,6 +85,12 @@ record Hunk(int oldStart, int newStart, List<String> oldLines, List<String> newL
             Comparator.<Integer>comparingInt(index -> matches[index])
                 .thenComparingInt(index -> -Math.abs(index + 1 - oldStart)))
         .orElse(0);
+  }
+
+  static boolean areCrlf(List<String> lines) {
+    return !lines.isEmpty()
+        && lines.getFirst().endsWith("\r\n")
+        && lines.stream().allMatch(line -> line.endsWith("\r\n") || !line.endsWith("\n"));
   }
 
   /// Counts the lines that both lists start with.

@@ -1,7 +1,6 @@
 package org.asaman.engine.source.patch;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-// nearest match is used.
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,8 +19,8 @@ final class HunkApplier {
   private final String path;
   private final List<String> originalLines;
   private final List<String> lines;
-  private final List<Integer> inexactLines = new ArrayList<>();
-  private boolean repeatsChange;
+  private final List<String> inexactHunks = new ArrayList<>();
+  private final List<String> doubts = new ArrayList<>();
 
   HunkApplier(String path, byte[] content) {
     this.path = path;
@@ -39,10 +38,12 @@ final class HunkApplier {
       Hunk hunk = hunks.get(i);
       int expectedIndex = hunk.oldStart() - (hunk.oldLines().isEmpty() ? 0 : 1) + offset;
       int index = findNearestMatch(hunk.oldLines(), expectedIndex, minIndex);
-      if (index < 0 && !lines.isEmpty()) {
-        // An sdist that was made on Windows can have other line ends than its repository.
-        hunk = hunk.withLineEnds(lines.getFirst().endsWith("\r\n") ? "\r\n" : "\n");
-        index = findNearestMatch(hunk.oldLines(), expectedIndex, minIndex);
+      // An sdist that was made on Windows can have other line ends than its repository.
+      for (String lineEnd : Hunk.areCrlf(originalLines) ? List.of("\r\n") : List.of("\r\n", "\n")) {
+        if (index < 0) {
+          hunk = hunk.withLineEnds(lineEnd);
+          index = findNearestMatch(hunk.oldLines(), expectedIndex, minIndex);
+        }
       }
       if (index < 0) {
         Hunk wholeHunk = hunk;
@@ -54,9 +55,17 @@ final class HunkApplier {
                         HunkConflictFormatter.describe(path, number, wholeHunk, originalLines)));
         expectedIndex += hunk.oldStart() - wholeHunk.oldStart();
         index = Collections.indexOfSubList(lines, hunk.oldLines());
-        inexactLines.add(index + 1);
+        inexactHunks.add(path + ":" + (index + 1));
       }
-      repeatsChange |= isAlreadyApplied(hunk, index, expectedIndex, minIndex);
+      if (isAlreadyApplied(hunk, index, expectedIndex, minIndex)) {
+        doubts.add(path + ":" + (index + 1) + " already had the change, and now has it twice");
+      } else if (index != expectedIndex && fitsAnotherPlace(hunk, index, expectedIndex, minIndex)) {
+        doubts.add(
+            path
+                + ":"
+                + (index + 1)
+                + " was changed, but the hunk may be meant for a similar place");
+      }
       lines.subList(index, index + hunk.oldLines().size()).clear();
       lines.addAll(index, hunk.newLines());
       minIndex = index + hunk.newLines().size();
@@ -86,14 +95,26 @@ final class HunkApplier {
     return Optional.empty();
   }
 
-  /// The line number of each hunk whose outer context lines did not match.
-  List<Integer> inexactLines() {
-    return inexactLines;
+  /// The file and line of each hunk whose outer context lines did not match.
+  List<String> inexactHunks() {
+    return inexactHunks;
   }
 
-  /// Whether a hunk was applied although the file seemed to have its change.
-  boolean repeatsChange() {
-    return repeatsChange;
+  /// Why a hunk that matched may be in the wrong place.
+  List<String> doubts() {
+    return doubts;
+  }
+
+  /// Whether a hunk that has moved to `index` also matches elsewhere, or nearly matches closer to
+  /// its line.
+  private boolean fitsAnotherPlace(Hunk hunk, int index, int expectedIndex, int minIndex) {
+    Hunk shorter = hunk.withLessContext(MAX_FUZZ);
+    int hiddenLines = shorter.oldStart() - hunk.oldStart();
+    List<String> rest = lines.subList(minIndex, lines.size());
+    return Collections.indexOfSubList(rest, hunk.oldLines())
+            != Collections.lastIndexOfSubList(rest, hunk.oldLines())
+        || findNearestMatch(shorter.oldLines(), expectedIndex + hiddenLines, minIndex)
+            != index + hiddenLines;
   }
 
   /// Whether the hunk's result is in the file, at least as near to its line as the match at

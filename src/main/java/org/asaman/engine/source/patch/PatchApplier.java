@@ -1,9 +1,9 @@
 package org.asaman.engine.source.patch;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.sdist.SourceTree;
@@ -29,6 +30,12 @@ public final class PatchApplier {
   private static final Hint CONFLICT_HINT =
       Hint.of("adapt the patch to this version, or remove it if this version has the fix");
   private static final Hint REMOVE_HINT = Hint.of("remove the patch from `patches`");
+
+  /// What `diff -r` writes for a new or a deleted file.
+  private static final Pattern ONLY_IN_PATTERN =
+      Pattern.compile("(?m)^Only in ([^:\\s]{1,200}): (\\S{1,200})$");
+
+  private static final int MAX_OMITTED_FILES = 20;
 
   private final SourceTreeEditor editor;
   private final DiskCacheStore store;
@@ -66,6 +73,17 @@ public final class PatchApplier {
           ? new PatchException(e.explanation().withHints(CONFLICT_HINT))
           : e;
     }
+    ONLY_IN_PATTERN
+        .matcher(new String(patch, UTF_8))
+        .results()
+        .limit(MAX_OMITTED_FILES)
+        .forEach(line ->
+            applier.doubts.add(
+                "the patch names "
+                    + line.group(2)
+                    + " in "
+                    + line.group(1)
+                    + " without its content, which `diff -N` adds"));
     SourceTree tree = applier.editor.build();
     if (tree.equals(source)) {
       throw isAlreadyApplied(changes, source, store)
@@ -87,30 +105,47 @@ public final class PatchApplier {
             List.copyOf(applier.doubts)));
   }
 
-  /// Parses a patch. If a checkout has given it CRLF line ends, they are undone, unless all files
-  /// that it edits have them too.
+  /// Parses a patch, whose line ends a checkout may have converted. New files get CRLF if all files
+  /// that the patch edits have it.
   private static List<FileChange> parse(byte[] patch, SourceTree source, DiskCacheStore store) {
     byte[] convertedPatch = PackageBuildConfig.Patch.withoutConvertedLineEnds(patch);
     List<FileChange> changes = PatchParser.parse(convertedPatch);
-    boolean keepsCrlf =
-        !Arrays.equals(patch, convertedPatch)
-            && changes.stream()
-                .flatMap(change -> change.oldPath().stream())
-                .allMatch(path ->
+    List<FileChange> edits =
+        changes.stream().filter(change -> change.oldPath().isPresent()).toList();
+    // A patch that has CRLF in only some lines states its line ends itself.
+    boolean isCrlf =
+        !new String(convertedPatch, ISO_8859_1).contains("\r\n")
+            && !edits.isEmpty()
+            && edits.stream()
+                .allMatch(change ->
                     source
-                        .findFile(path)
-                        .filter(file -> new String(store.read(file), ISO_8859_1).contains("\r\n"))
+                        .findFile(change.path())
+                        .map(store::read)
+                        .map(Hunk::splitLines)
+                        .filter(Hunk::areCrlf)
                         .isPresent());
-    return keepsCrlf ? PatchParser.parse(patch) : changes;
+    return isCrlf ? changes.stream().map(FileChange::withCrlf).toList() : changes;
   }
 
-  /// Whether undoing the patch succeeds and changes something, which means that the source has it.
+  /// Whether the source has the patch: nothing that it changes is left, and undoing it succeeds.
   private static boolean isAlreadyApplied(
       List<FileChange> changes, SourceTree source, DiskCacheStore store) {
     List<FileChange> codeChanges =
         changes.stream()
-            .filter(change -> !change.paths().allMatch(AuxiliaryFiles::contains))
+            .filter(change -> change.paths().anyMatch(AuxiliaryFiles::mayBeCode))
             .toList();
+    SourcePathFinder paths = new SourcePathFinder(source, changes);
+    for (FileChange change : codeChanges) {
+      for (String path : change.oldPath().map(paths::candidates).orElse(List.of())) {
+        Optional<List<String>> lines = source.findFile(path).map(store::read).map(Hunk::splitLines);
+        if (lines.isPresent()
+            && (change.newPath().isEmpty()
+                || !change.hunks().stream()
+                    .allMatch(hunk -> hunk.leavesNothingToDoIn(lines.get())))) {
+          return false;
+        }
+      }
+    }
     PatchApplier applier =
         new PatchApplier(
             source,
@@ -209,11 +244,9 @@ public final class PatchApplier {
       case FileChange.Text(List<Hunk> hunks) -> {
         HunkApplier applier = new HunkApplier(path, oldContent);
         byte[] content = applier.apply(hunks);
-        if (!AuxiliaryFiles.contains(path)) {
-          applier.inexactLines().forEach(line -> inexactHunks.add(path + ":" + line));
-          if (applier.repeatsChange()) {
-            doubts.add(path + " already had one of the changes, and now has it twice");
-          }
+        if (AuxiliaryFiles.mayBeCode(path)) {
+          inexactHunks.addAll(applier.inexactHunks());
+          doubts.addAll(applier.doubts());
         }
         yield content;
       }
@@ -223,7 +256,7 @@ public final class PatchApplier {
   private void write(String path, Entry.File file, boolean replaces) {
     if (replaces) {
       editor.remove(path);
-    } else if (!AuxiliaryFiles.contains(path)) {
+    } else if (AuxiliaryFiles.mayBeCode(path)) {
       paths
           .findSimilarDirectory(path)
           .ifPresent(

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-// `bindings/python` of the repository.
 import java.util.function.Predicate;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.problem.Hint;
@@ -19,6 +18,7 @@ import org.asaman.formats.problem.Message;
 /// Finds the files of a patch in an sdist whose layout differs from the repository's.
 ///
 /// For example, the sdist may have `src/demo/core.py` as `demo/core.py`, or hold only the directory
+/// `bindings/python` of the repository.
 final class SourcePathFinder {
   private final Set<String> entries;
   private final Set<String> directories = new HashSet<>();
@@ -58,21 +58,25 @@ final class SourcePathFinder {
   }
 
   private void search(String path) {
-    if (entries.contains(PatchPaths.parent(path) + "/__init__.py")) {
-      return; // The file's package is in its place, so this release lacks the file.
+    // If the file's top directory is in its place, a similar file below it is another one, such as
+    // a vendored copy.
+    String topDirectory = path.substring(0, path.indexOf('/') + 1);
+    if (!topDirectory.isEmpty() && entries.contains(topDirectory + "__init__.py")) {
+      return;
     }
     List<String> candidates =
         findSimilar(
             path,
             candidate ->
                 !directories.contains(candidate)
+                    && (topDirectory.isEmpty() || !candidate.startsWith(topDirectory))
                     && AuxiliaryFiles.contains(candidate) == AuxiliaryFiles.contains(path));
     if (candidates.size() > 1) {
       ambiguousFiles.put(path, candidates);
     } else if (candidates.size() == 1) {
       String candidate = candidates.getFirst();
       movedFiles.put(path, candidate);
-      if (!AuxiliaryFiles.contains(path)) {
+      if (AuxiliaryFiles.mayBeCode(candidate)) {
         addMovedDirectories(path, candidate);
       }
     }

@@ -193,7 +193,7 @@ final class PatchApplierTest {
           py2/demo/a.py py3/demo/a.py | demo/a.py                               | could also be another file
           demo/a.py other/demo/a.py   | demo/a.py                               | could also be another file
           demo/a.py                   | tests/demo/a.py                         | has no file 'demo/a.py'
-          demo/x/a.py                 | demo/x/__init__.py demo/vendor/x/a.py   | has no file 'demo/x/a.py'
+          demo/x/a.py                 | demo/vendor/x/a.py   | has no file 'demo/x/a.py'
           demo/a.py demo/b.py         | demo/a.py                               | has no file 'demo/b.py'
           demo/a.py demo/docs/b.py    | demo/a.py                               | has no file 'demo/docs/b.py'
           demo/a.py demo/changes.py   | demo/a.py                               | has no file 'demo/changes.py'
@@ -361,6 +361,41 @@ final class PatchApplierTest {
   }
 
   @Test
+  void neverSaysThatAPatchCanGoWhileTheFaultRemains() {
+    Map<String, Map<String, String>> sourcesByPatch =
+        Map.of(
+            "--- a/f\n+++ b/f\n@@ -9,4 +9,5 @@\n a\n b\n+check\n c\n d\n",
+            Map.of("f", "a\nb\ncheck\nc\nd\n\nX\nb\nc\nd\n"),
+            "--- a/f\n+++ b/f\n@@ -1,2 +1 @@\n a\n-eval(x)\n",
+            Map.of("f", "a\neval(x, {})\n"),
+            "--- a/src/demo/f.py\n+++ /dev/null\n@@ -1 +0,0 @@\n-1\n",
+            Map.of("demo/f.py", "3\n"),
+            edit("demo/a.py", "demo/test/client.py"),
+            Map.of("demo/a.py", "2\n", "demo/test/client.py", "1\n"));
+    sourcesByPatch.forEach((patch, source) ->
+        assertThat(errorMessageOf(() -> apply(source, patch))).as(patch).doesNotContain("can go"));
+  }
+
+  @Test
+  void treatsAModuleInAPackagesTestDirectoryAsCode() {
+    assertThat(
+            applyPatch(
+                files("demo/test/client.py"),
+                edit("src/demo/test/client.py") + create("src/demo/test/safe.py")))
+        .containsOnlyKeys("demo/test/client.py", "demo/test/safe.py");
+  }
+
+  @Test
+  void warnsOfASimilarPlaceAndOfAnOmittedFile() {
+    String patch =
+        "--- a/f\n+++ b/f\n@@ -7,5 +7,5 @@\n a\n b\n-old\n+new\n c\n d\nOnly in b/demo: safe.py\n";
+    assertThat(apply(Map.of("f", "a\nb\nold\nc\nd\n\nX\nb\nold\nc\nd\n"), patch).report().doubts())
+        .containsExactly(
+            "f:1 was changed, but the hunk may be meant for a similar place",
+            "the patch names safe.py in b/demo without its content, which `diff -N` adds");
+  }
+
+  @Test
   void warnsIfAnAddedLineIsAlreadyThere() {
     assertThat(
             apply(Map.of("f", "1\ncheck\n"), "--- a/f\n+++ b/f\n@@ -1 +1,2 @@\n 1\n+check\n")
@@ -375,8 +410,13 @@ final class PatchApplierTest {
   void followsTheLineEndsOfTheSource() {
     String patch = edit("f") + create("g");
     String crlfPatch = patch.replace("\n", "\r\n");
+    assertThat(applyPatch(files("f"), edit("f") + create("g").replace("\n", "\r\n")))
+        .containsEntry("g", "2\r\n");
+    assertThat(applyPatch(files("f"), create("g").replace("\n", "\r\n")))
+        .containsEntry("g", "2\r\n");
     assertThat(applyPatch(files("f"), crlfPatch)).isEqualTo(Map.of("f", "2\n", "g", "2\n"));
-    assertThat(applyPatch(Map.of("f", "1\r\n"), patch)).isEqualTo(Map.of("f", "2\r\n", "g", "2\n"));
+    assertThat(applyPatch(Map.of("f", "1\r\n"), patch))
+        .isEqualTo(Map.of("f", "2\r\n", "g", "2\r\n"));
     assertThat(applyPatch(Map.of("f", "1\r\n"), crlfPatch))
         .isEqualTo(Map.of("f", "2\r\n", "g", "2\r\n"));
   }
