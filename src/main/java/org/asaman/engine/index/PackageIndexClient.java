@@ -28,7 +28,7 @@ import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -321,18 +321,17 @@ public final class PackageIndexClient {
 
   /// Returns the names of the files inside a wheel, or empty if they cannot be read. The result is
   /// unverified: usually only the end of the wheel is downloaded, so its hash cannot be checked.
-  public Optional<List<String>> listWheelEntries(DistributionFile wheel, DiskCacheStore store) {
+  public Optional<ZipListing> listWheelEntries(DistributionFile wheel, DiskCacheStore store) {
     Optional<Digest> cachedDigest = wheel.sha256().flatMap(store::findBySha256);
     if (cachedDigest.isPresent()) {
-      return ZipArchive.listFileNames(store.verifiedPath(cachedDigest.get()));
+      return ZipListing.read(store.verifiedPath(cachedDigest.get()));
     }
     try (ScratchFolder folder = store.createScratchFolder("listing")) {
       return RemoteZipEntryLister.fetchEntryNames(wheel, httpClient.get(), folder.resolve("wheel"))
           .or(() ->
               wheel.size().isPresent()
                   ? Optional.empty()
-                  : ZipArchive.listFileNames(
-                      store.verifiedPath(download(wheel, List.of(), store))));
+                  : ZipListing.read(store.verifiedPath(download(wheel, List.of(), store))));
     }
   }
 

@@ -6,7 +6,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -14,7 +13,7 @@ import java.util.regex.Pattern;
 import org.apache.commons.io.IOUtils;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipListing;
 
 /// Lists the entries of a remote ZIP archive. If the server supports range requests, only the end
 /// of the archive is downloaded.
@@ -27,12 +26,12 @@ record RemoteZipEntryLister(DistributionFile file, Path sparseCopy, long tailByt
   private static final Pattern CONTENT_RANGE_PATTERN = Pattern.compile("bytes (\\d{1,10})-.*");
 
   /// Returns the entry names, or empty if the archive is missing, corrupt or too large.
-  static Optional<List<String>> fetchEntryNames(
+  static Optional<ZipListing> fetchEntryNames(
       DistributionFile file, IndexHttpClient httpClient, Path sparseCopy) {
     for (long tailBytes = 64 << 10; tailBytes < MAX_DOWNLOAD_BYTES; tailBytes *= 16) {
       boolean isPartial =
           httpClient.get(file.url(), new RemoteZipEntryLister(file, sparseCopy, tailBytes));
-      Optional<List<String>> names = ZipArchive.listFileNames(sparseCopy);
+      Optional<ZipListing> names = ZipListing.read(sparseCopy);
       if (names.isPresent() || !isPartial) {
         return names;
       }

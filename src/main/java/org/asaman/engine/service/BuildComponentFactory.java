@@ -17,10 +17,13 @@ import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.loadtest.DependencyWheelFinder;
 import org.asaman.engine.build.loadtest.WheelLoadActionFactory;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
+import org.asaman.engine.build.output.BundledSystemLibraryCheck;
 import org.asaman.engine.build.output.CrossPythonWheelCache;
 import org.asaman.engine.build.output.MissingWheelFilesCheck;
 import org.asaman.engine.build.output.OutputFolder;
+import org.asaman.engine.build.output.PublishedWheelLister;
 import org.asaman.engine.build.output.ValidatingWheelWriter;
+import org.asaman.engine.build.output.WheelSizeCheck;
 import org.asaman.engine.build.output.WheelWarningReporter;
 import org.asaman.engine.build.output.YankedReleaseCheck;
 import org.asaman.engine.build.project.LocalProjectSdist;
@@ -418,9 +421,12 @@ final class BuildComponentFactory {
         settings.layout(),
         isAllOrNothing,
         wheelBuilder,
-        new MissingWheelFilesCheck(store, indexes.sdistIndex(), system, listener),
+        new PublishedWheelLister(store, indexes.sdistIndex(), system, listener),
+        new MissingWheelFilesCheck(store, system),
+        new WheelSizeCheck(store, system),
+        new BundledSystemLibraryCheck(store, system),
         wheelDownloader,
-        new WheelWarningReporter(indexes.sdistIndex(), system.rules(), locked, listener),
+        new WheelWarningReporter(indexes.sdistIndex(), logs, system, locked, listener),
         new YankedReleaseCheck(indexes.sdistIndex(), listener),
         new WheelLoadChecker(
             store,

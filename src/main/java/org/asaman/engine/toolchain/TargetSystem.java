@@ -107,6 +107,19 @@ public sealed interface TargetSystem
     return toolchain().map(toolchain -> toolchain.spec().rules()).orElse(HermeticBuildRules.FIRST);
   }
 
+  /// Returns the entries of a package's `libraries` setting that are not asaman's defaults.
+  default List<String> userLibraries(SourcePackage source) {
+    List<String> defaults =
+        rules()
+            .defaults(python().target().platform())
+            .forRelease(source.release())
+            .libraries()
+            .orElse(List.of());
+    return source.config().libraries().orElse(List.of()).stream()
+        .filter(library -> !defaults.contains(library))
+        .toList();
+  }
+
   /// Returns a copy of the source package with its conda compilers and libraries pinned. The
   /// default implementation pins nothing, for builds without conda.
   ///

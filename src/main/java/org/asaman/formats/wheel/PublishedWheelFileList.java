@@ -23,14 +23,20 @@ public record PublishedWheelFileList(List<String> paths) {
     return libraryStems(paths).anyMatch(stem -> isSameLibrary(stem, BundledLibrary.stemOf(file)));
   }
 
+  /// Returns the paths of the shared libraries that auditwheel has added.
+  public List<String> bundledLibraryPaths() {
+    return paths.stream().filter(path -> path.contains(".libs/") && path.contains(".so")).toList();
+  }
+
   /// Returns the shared libraries that the published wheel bundles and another wheel lacks.
   ///
   /// @param otherPaths the files inside the other wheel
   public List<String> librariesNotIn(List<String> otherPaths) {
     List<String> otherStems = libraryStems(otherPaths).toList();
-    return libraryStems(paths.stream().filter(path -> path.contains(".libs/")).toList())
-        // libmvec is a part of glibc, which some publishers bundle.
-        .filter(stem -> !stem.equals("libmvec"))
+    return libraryStems(bundledLibraryPaths())
+        .filter(stem -> !RuntimeLibraries.contains(stem))
+        // conda-forge's libsz contains libaec, while other builds link to it.
+        .filter(stem -> !(stem.equals("libaec") && otherStems.contains("libsz")))
         .filter(stem -> otherStems.stream().noneMatch(otherStem -> isSameLibrary(stem, otherStem)))
         .distinct()
         .sorted()

@@ -243,12 +243,23 @@ async def move(channel: Channel, name: str, free: list[str], specs: list[str], c
     return chosen
 
 
+def unlisted(channel: Channel, pin: str) -> Any:
+    """A record for a pin that the channel has withdrawn. Its dependencies are unknown, and its build ends with the build number."""
+    name, version, build = pin.replace("==", "").split()
+    number = re.search(r"(?:^|_)(\d+)(?:_\D\w*)?$", build)
+    record = rattler.PackageRecord(name, version, rattler.BuildString(build), int(number[1]) if number else 0, channel.platform)
+    file = f"{name}-{version}-{build}.conda"
+    return rattler.RepoDataRecord(record, file, f"{ADDRESS.rstrip('/')}/{channel.platform}/{file}", ADDRESS)
+
+
 async def upgrade(channel: Channel, requests: list[str]) -> set[str]:
     """Moves some of a build's pins, or only checks them. The answer has the packages that change, and those that are behind."""
     pins, bounds, moving, checked = by_prefix(requests, "pin ", "bound ", "move ", "check ")
     old = {record.name.normalized: record for record in (*await builds(channel, *pins), *channel.pinned)}
-    if lost := [pin for pin in pins if name_in(pin) not in old and (name_in(pin) in moving + checked or NEVER_MOVED.fullmatch(name_in(pin)))]:
+    withdrawn = {name_in(pin): pin for pin in pins if name_in(pin) not in old}
+    if lost := [pin for name, pin in withdrawn.items() if NEVER_MOVED.fullmatch(name) and name not in moving + checked]:
         raise Withdrawn(", ".join(lost))
+    old |= {name: unlisted(channel, pin) for name, pin in withdrawn.items() if name in moving + checked}
     # The build may have dropped a bound or a dependency when it was first pinned.
     specs = [spec for spec in bounds if spec.startswith("__") or (name_in(spec) in old and not excludes(spec, old[name_in(spec)]))]
     left_out = {name_in(spec) for record in old.values() for spec in record.depends} - set(map(name_in, pins))
@@ -262,6 +273,7 @@ async def upgrade(channel: Channel, requests: list[str]) -> set[str]:
             chosen[name] = old[name] if stays else await without_icu(channel, record)
     changed = {line(record) for name, record in chosen.items() if name not in left_out} - set(map(line, old.values()))
     answer = {f"package {text}" for text in changed}
+    answer |= {f"withdrawn {name}" for name in moving if name in withdrawn and line(chosen[name]) not in changed}
     fixed = {name: record for name, record in chosen.items() if NEVER_MOVED.fullmatch(name)}
     for name in moving + checked:
         newer = [record for record in await builds(Channel(channel.platform, None, []), name) if record.version > chosen[name].version]

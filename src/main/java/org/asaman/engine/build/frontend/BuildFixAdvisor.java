@@ -38,7 +38,7 @@ record BuildFixAdvisor(
     List<String> olderPythons) {
   /// Python's default compiler flags. When asaman suggests a `CFLAGS` value to the user, it must
   /// include these flags, because setuptools drops them once `CFLAGS` is set.
-  private static final String PYTHON_DEFAULT_CFLAGS = "-O3 -fwrapv -DNDEBUG";
+  static final String PYTHON_DEFAULT_CFLAGS = "-O3 -fwrapv -DNDEBUG";
 
   private static final String PRETEND_VERSION_VARIABLE = "SETUPTOOLS_SCM_PRETEND_VERSION";
 

@@ -3,6 +3,8 @@ package org.asaman.engine.build.frontend;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SyncedProjectHints;
 
@@ -17,6 +19,11 @@ public final class BuildHints {
   public static final Hint CHECK_CACHE =
       Hint.of("check the cache's permissions and free space, or pass another `--cache-dir`");
 
+  public static final Hint NON_HERMETIC =
+      Hint.snippet(
+          "or, to build with this machine's Python and libraries, set in asaman's `sync` settings table",
+          List.of("hermetic = false"));
+
   /// A value for the `sources` setting, with placeholders for what only the user knows.
   public static final List<Map<String, Object>> SOURCES_TEMPLATE =
       List.of(
@@ -28,6 +35,17 @@ public final class BuildHints {
       Map.of("libraries", List.of("CONDA-PACKAGE"), "environment", Map.of("VARIABLE", "VALUE"));
 
   private BuildHints() {}
+
+  /// Returns a value for the `libraries` setting, in which each of the `requirements` replaces the
+  /// entry for the same package.
+  public static List<String> replaceLibraries(List<String> libraries, List<String> requirements) {
+    List<String> names = requirements.stream().map(PackageBuildConfig::libraryName).toList();
+    return Stream.concat(
+            libraries.stream()
+                .filter(library -> !names.contains(PackageBuildConfig.libraryName(library))),
+            requirements.stream())
+        .toList();
+  }
 
   /// Suggests locking again with conda-forge's toolchain and the newest build rules.
   public static Hint hermeticUpgrade(String purpose) {

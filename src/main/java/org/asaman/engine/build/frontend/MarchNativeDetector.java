@@ -11,22 +11,9 @@ import org.asaman.formats.problem.Message;
 /// Detects compiler flags such as `-march=native`, which tie a wheel to the CPU of the build
 /// machine.
 public final class MarchNativeDetector {
-  private static final int MAX_LOG_CHARS = 16 << 20;
-
-  private static final int MAX_LINE_LENGTH = 20_000;
 
   private static final Pattern NATIVE_FLAG_PATTERN =
       Pattern.compile("(?<![\\w-])(-m(?:arch|tune|cpu)=native|target-cpu=native)(?![\\w-])");
-
-  /// Matches the name of a compiler in a command line.
-  private static final Pattern COMPILER_PATTERN =
-      Pattern.compile(
-          "(?:^|[\\s/'\"`\\[])(?:gcc|g\\+\\+|cc|c\\+\\+|clang|clang\\+\\+|gfortran|rustc|[a-z0-9_]{1,20}-linux-(?:gnu|musl)[a-z0-9]{0,10}-(?:gcc|g\\+\\+))(?:-[0-9.]{1,8})?['\"]?,?\\s");
-
-  /// Matches options such as `-c` and `-o`, which show that a log line is a compiler command. This
-  /// rules out messages like `checking whether cc accepts -march=native`.
-  private static final Pattern COMPILE_OPTION_PATTERN =
-      Pattern.compile("[\\s'\"](?:-c|-o|--emit|--crate-name)(?=[\\s='\"])");
 
   private static final Hint PATCH_HINT =
       Hint.of("use the wheel only on this machine, or remove that flag from the package's build");
@@ -46,8 +33,7 @@ public final class MarchNativeDetector {
                 .stream())
         .findFirst()
         .or(() ->
-            log.substring(0, Math.min(log.length(), MAX_LOG_CHARS))
-                .lines()
+            CompilerCommands.findIn(log)
                 .flatMap(line -> findInCompilerCommand(line).stream())
                 .findFirst());
   }
@@ -79,11 +65,8 @@ public final class MarchNativeDetector {
             .withCause(cause));
   }
 
-  private static Optional<RecordedBuildWarning> findInCompilerCommand(String fullLine) {
-    String line = fullLine.substring(0, Math.min(fullLine.length(), MAX_LINE_LENGTH));
+  private static Optional<RecordedBuildWarning> findInCompilerCommand(String line) {
     return findNativeFlag(line)
-        .filter(_ ->
-            COMPILER_PATTERN.matcher(line).find() && COMPILE_OPTION_PATTERN.matcher(line).find())
         .map(flag -> "its compiler is called with " + flag)
         .map(cause -> createWarning(cause, cause, PATCH_HINT));
   }

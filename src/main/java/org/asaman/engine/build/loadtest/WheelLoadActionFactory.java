@@ -20,6 +20,7 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.resource.ClasspathResources;
+import org.asaman.formats.wheel.RuntimeLibraries;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Creates the sandboxed command that checks whether a wheel can be imported.
@@ -34,7 +35,8 @@ public record WheelLoadActionFactory(
   /// Matches the libraries that every Linux system is assumed to have: glibc, GCC's runtime
   /// libraries and zlib.
   private static final String BASE_LIBRARY_PATTERN =
-      "(ld-linux.*|lib(c|m|mvec|anl|dl|rt|util|pthread|resolv|gcc_s|stdc\\+\\+|z))\\.so[.0-9]*";
+      "(ld-linux.*|lib(%s|z))\\.so[.0-9]*"
+          .formatted(String.join("|", RuntimeLibraries.NAMES).replace("+", "\\+"));
 
   /// Libraries that any wheel may load from the system: GPU drivers, and `libnsl`, which manylinux
   /// guarantees.

@@ -506,9 +506,7 @@ public record WheelLoadChecker(
       case EMBEDS_PYTHON ->
           List.of(
               Hint.of("use another package, as this one works only with the Python that built it"),
-              Hint.snippet(
-                  "or, to build with this machine's Python, set in asaman's `sync` settings table",
-                  List.of("hermetic = false")));
+              BuildHints.NON_HERMETIC);
       case LIBRARY ->
           List.of(
               source.settingsHint(

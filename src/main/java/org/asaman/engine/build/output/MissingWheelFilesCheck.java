@@ -1,7 +1,5 @@
 package org.asaman.engine.build.output;
 
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -9,33 +7,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.buildenv.resolver.BestWheelSelector;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ZipArchive;
-import org.asaman.formats.digest.Digest;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.NormalizedWheelFileList;
 import org.asaman.formats.wheel.PublishedWheelFileList;
 
@@ -44,32 +34,15 @@ import org.asaman.formats.wheel.PublishedWheelFileList;
 public final class MissingWheelFilesCheck {
   private static final int MAX_LISTED_FILES = 8;
 
-  private final BestWheelSelector wheelSelector;
-  private final ComputeOnceMap<Digest, List<String>> pathsBySdist = new ComputeOnceMap<>();
-
-  /// True once a request to the package index has failed. Later packages then skip the request
-  /// instead of waiting for it to fail again.
-  private final AtomicBoolean indexUnreachable = new AtomicBoolean();
-
-  private final AtomicBoolean skipReported = new AtomicBoolean();
   private final List<Omission> fileOmissions = new CopyOnWriteArrayList<>();
   private final List<Omission> libraryOmissions = new CopyOnWriteArrayList<>();
 
   private final DiskCacheStore store;
-  private final PackageIndexClient sdistIndex;
   private final TargetSystem system;
-  private final ProgressListener listener;
 
-  public MissingWheelFilesCheck(
-      DiskCacheStore store,
-      PackageIndexClient sdistIndex,
-      TargetSystem system,
-      ProgressListener listener) {
+  public MissingWheelFilesCheck(DiskCacheStore store, TargetSystem system) {
     this.store = store;
-    this.sdistIndex = sdistIndex;
     this.system = system;
-    this.listener = listener;
-    this.wheelSelector = new BestWheelSelector(system.python()::tags);
   }
 
   /// The files or libraries that one built wheel is missing for one reason.
@@ -79,8 +52,7 @@ public final class MissingWheelFilesCheck {
   /// shared libraries for [#groupedMessages].
   ///
   /// @throws AsamanException if the built wheel is empty although the published wheel has files
-  WheelCheckResults check(BuiltWheel wheel) {
-    PublishedWheelFileList publishedPaths = publishedPaths(wheel.source());
+  WheelCheckResults check(BuiltWheel wheel, PublishedWheelFileList publishedPaths) {
     if (publishedPaths.paths().isEmpty()) {
       return new WheelCheckResults(
           Optional.empty(), List.of(), wheel.prebuiltBinaries(), Optional.empty());
@@ -106,7 +78,17 @@ public final class MissingWheelFilesCheck {
       }
       fileOmissions.add(new Omission(wheel.subject(), names, diagnosis));
     }
-    List<String> missingLibraries = publishedPaths.librariesNotIn(paths);
+    // A library from the system brings its own dependencies, so any of them may be left out.
+    boolean usesSystemLibraries =
+        system.rules().bundlesExtraFiles()
+            && !wheel
+                .source()
+                .config()
+                .get(PackageSettings.SYSTEM_LIBRARIES)
+                .orElse(List.of())
+                .isEmpty();
+    List<String> missingLibraries =
+        usesSystemLibraries ? List.of() : publishedPaths.librariesNotIn(paths);
     Supplier<PublishedWheelFileList> pinnedLibraries =
         new Lazy<>(() ->
             new PublishedWheelFileList(
@@ -236,84 +218,5 @@ public final class MissingWheelFilesCheck {
                 .settingsHint(
                     "or, to supply the files yourself",
                     Map.of("sources", BuildHints.SOURCES_TEMPLATE)));
-  }
-
-  PublishedWheelFileList publishedPaths(SourcePackage source) {
-    return new PublishedWheelFileList(
-        source.kind() == SourcePackage.Kind.ARCHIVE
-            ? pathsBySdist.get(source.sdist().digest(), () -> loadPublishedPaths(source))
-            : List.of());
-  }
-
-  /// Lists the files inside the package's published wheel, and caches the list. If the index has no
-  /// wheel, that answer is cached only until the end of the day, because a wheel may be uploaded
-  /// later.
-  private List<String> loadPublishedPaths(SourcePackage source) {
-    String cacheKey =
-        String.join(
-            "\n",
-            "published names 1",
-            source.sdist().digest().toString(),
-            system.python().cacheTag(),
-            system.python().platform(),
-            system.python().libc());
-    Optional<String> cachedPaths = store.findText(Digest.ofUtf8(cacheKey));
-    if (cachedPaths.isPresent()) {
-      return List.of(cachedPaths.get().split("\0"));
-    }
-    Digest noWheelKey =
-        Digest.ofLines(
-            cacheKey, sdistIndex.describeLocations(), LocalDate.now(ZoneOffset.UTC).toString());
-    if (indexUnreachable.get() || store.findValue(noWheelKey).isPresent()) {
-      return List.of();
-    }
-    try {
-      Optional<DistributionFile> wheel = findPublishedWheel(source);
-      List<String> names =
-          wheel.flatMap(file -> sdistIndex.listWheelEntries(file, store)).orElse(List.of());
-      if (wheel.isPresent() && names.isEmpty()) {
-        listener.verbose(
-            Message.of("skipped checking " + source.subject() + " for missing files")
-                .withCause("the published wheel to compare with is too large or unreadable"));
-      } else if (wheel.isEmpty() && sdistIndex.isIndexDisabled()) {
-        reportSkippedOnce("this run uses no index");
-      } else if (!sdistIndex.isIndexDisabled()) {
-        store.putValue(
-            wheel.isEmpty() ? noWheelKey : Digest.ofUtf8(cacheKey), String.join("\0", names));
-      }
-      return names;
-    } catch (AsamanException | MachineSetupException _) {
-      indexUnreachable.set(true);
-      listener.onEvent(new ProgressEvent.UncacheableRun());
-      reportSkippedOnce(
-          "a request to the index failed", Hint.of("test the wheels before you rely on them"));
-      return List.of();
-    }
-  }
-
-  /// Returns the published wheel of this release that best matches the current Python and platform.
-  ///
-  /// Normally skips `--find-links` folders, because they may contain the user's own builds. With
-  /// `--no-index`, those folders are the only source, so they are searched.
-  private Optional<DistributionFile> findPublishedWheel(SourcePackage source) {
-    PackageIndexClient index =
-        sdistIndex.isIndexDisabled() ? sdistIndex : sdistIndex.withoutFindLinks();
-    List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));
-    List<DistributionFile> files =
-        index.listFiles(source.name()).stream()
-            .filter(file -> file.belongsTo(source.release()))
-            .toList();
-    return files.stream().anyMatch(file -> !file.isWheel() && file.mayHaveAnyHash(sdistHashes))
-        ? wheelSelector.select(source.release(), files)
-        : Optional.empty();
-  }
-
-  private void reportSkippedOnce(String reason, Hint... hints) {
-    if (!skipReported.getAndSet(true)) {
-      listener.note(
-          Message.of("cannot check that the built wheels have all modules of the published wheels")
-              .withCause(reason)
-              .withHints(hints));
-    }
   }
 }

@@ -48,7 +48,10 @@ public record ValidatingWheelWriter(
     OutputFolderLayout layout,
     boolean isAllOrNothing,
     WheelBuilder builder,
+    PublishedWheelLister publishedWheels,
     MissingWheelFilesCheck incompleteCheck,
+    WheelSizeCheck sizeCheck,
+    BundledSystemLibraryCheck bundlingCheck,
     PublishedWheelDownloader wheelDownloader,
     WheelWarningReporter warningReporter,
     YankedReleaseCheck yankedCheck,
@@ -99,7 +102,10 @@ public record ValidatingWheelWriter(
       areWheelsDiscarded &= results.stream().anyMatch(PackageBuildOutcome.Failed.class::isInstance);
       return results;
     } finally {
-      for (ProgressEvent message : incompleteCheck.groupedMessages()) {
+      List<ProgressEvent> messages = new ArrayList<>(incompleteCheck.groupedMessages());
+      sizeCheck.groupedMessage().map(ProgressEvent.Note::new).ifPresent(messages::add);
+      bundlingCheck.groupedMessage().map(ProgressEvent.Note::new).ifPresent(messages::add);
+      for (ProgressEvent message : messages) {
         listener.onEvent(areWheelsDiscarded ? new ProgressEvent.VerboseMessage(message) : message);
       }
     }
@@ -192,7 +198,7 @@ public record ValidatingWheelWriter(
 
   @Override
   public void prepare(SourcePackage source) {
-    var _ = incompleteCheck.publishedPaths(source);
+    var _ = publishedWheels.paths(source);
   }
 
   @Override
@@ -201,10 +207,13 @@ public record ValidatingWheelWriter(
         new ProgressEvent.WheelCached(WheelName.parse(builtWheel.fileName()), builtWheel.digest()));
     warningReporter.report(builtWheel);
     yankedCheck.check(builtWheel);
-    WheelCheckResults checks = incompleteCheck.check(builtWheel);
+    WheelCheckResults checks =
+        incompleteCheck.check(builtWheel, publishedWheels.paths(builtWheel.source()));
+    sizeCheck.check(builtWheel, publishedWheels.list(builtWheel.source()));
+    bundlingCheck.check(builtWheel);
     completedWheels.add(builtWheel.release(), builtWheel.digest());
     Optional<PackageBuildOutcome> outcome =
-        WheelLoadChecker.needsTest(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()))
+        WheelLoadChecker.needsTest(builtWheel, publishedWheels.paths(builtWheel.source()))
             ? loadTestEarlyAndWrite(builtWheel, checks)
             : Optional.of(writeWheel(builtWheel, checks, builtWheel.startNanos()));
     if (outcome.isPresent()) {
@@ -221,8 +230,7 @@ public record ValidatingWheelWriter(
     long startNanos = builtWheel.startNanos();
     try {
       return loadChecker
-          .testBuiltEarly(
-              builtWheel, completedWheels, incompleteCheck.publishedPaths(builtWheel.source()))
+          .testBuiltEarly(builtWheel, completedWheels, publishedWheels.paths(builtWheel.source()))
           .map(verdict -> writeUnlessRejected(builtWheel, checks, verdict, startNanos));
     } catch (AsamanException e) {
       return Optional.of(reportFailure(builtWheel, e.problem(), startNanos, Optional.empty()));
@@ -235,7 +243,7 @@ public record ValidatingWheelWriter(
     try {
       WheelLoadChecker.Verdict verdict =
           loadChecker.testBuilt(
-              builtWheel, completedWheels, incompleteCheck.publishedPaths(builtWheel.source()));
+              builtWheel, completedWheels, publishedWheels.paths(builtWheel.source()));
       return writeUnlessRejected(builtWheel, checks, verdict, startNanos);
     } catch (AsamanException e) {
       return reportFailure(builtWheel, e.problem(), startNanos, Optional.empty());

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.engine.build.frontend.BuildLogReporter;
+import org.asaman.engine.build.frontend.UnoptimizedBuildDetector;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
@@ -14,7 +16,8 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.conda.HermeticBuildRules;
+import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.Hint;
@@ -26,7 +29,8 @@ import org.asaman.formats.wheel.WheelName;
 /// build, or bundled GPL code.
 public record WheelWarningReporter(
     PackageIndexClient index,
-    HermeticBuildRules rules,
+    BuildLogReporter logs,
+    TargetSystem system,
     boolean hasBuildLock,
     ProgressListener listener) {
   private static final int MAX_LISTED_FILES = 8;
@@ -67,6 +71,13 @@ public record WheelWarningReporter(
     }
 
     wheel.warnings().forEach(warning -> warnings.add(warning.message()));
+    if (!wheel.pure()) {
+      UnoptimizedBuildDetector.findWarning(
+              wheel.source(),
+              wheel.attempt().toolWheels(),
+              () -> logs.read(wheel.attempt().result()))
+          .ifPresent(warnings::add);
+    }
     if (!wheel.prebuiltBinaries().isEmpty()) {
       warnings.add(
           Message.of("the wheel has prebuilt binaries from the sdist, not compiled here")
@@ -75,7 +86,7 @@ public record WheelWarningReporter(
               .withHints(Hint.of("use the wheel only if you trust the publisher of these files")));
     }
     PackageBuildConfig settings = wheel.source().config();
-    if (!rules.bundlesExtraFiles()
+    if (!system.rules().bundlesExtraFiles()
         && (settings.get(PackageSettings.INCLUDE).isPresent()
             || settings.get(PackageSettings.SYSTEM_LIBRARIES).isPresent())) {
       warnings.add(
@@ -100,8 +111,8 @@ public record WheelWarningReporter(
             warnings.add(
                 Message.of("the wheel bundles code under the GPL")
                     .withDetail(names)
-                    .withHints(
-                        Hint.of("check the license terms before you distribute the wheel"))));
+                    .withHints(Hint.of("check the license terms before you distribute the wheel"))
+                    .withHints(lgplVariantHints(wheel))));
     warnings.forEach(warning -> listener.warn(warning.at(wheel.subject())));
     bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isMissingLicenseText)
         .map(names ->
@@ -111,6 +122,32 @@ public record WheelWarningReporter(
                     .withCause("conda-forge provides none for " + names)
                     .withHints(Hint.of("include the license text if you distribute the wheel"))))
         .ifPresent(warning -> listener.onEvent(new ProgressEvent.VerboseMessage(warning)));
+  }
+
+  /// Suggests the LGPL variant of each bundled library that is pinned in its GPL variant.
+  private List<Hint> lgplVariantHints(BuiltWheel wheel) {
+    List<String> bundledNames =
+        wheel.grafts().stream()
+            .flatMap(graft -> graft.owner().stream())
+            .map(BuildRecord.Owner::name)
+            .toList();
+    List<String> requirements =
+        wheel.source().pins().packages().stream()
+            .filter(pin -> bundledNames.contains(pin.name()))
+            .flatMap(pin -> pin.lgplVariant().stream())
+            .distinct()
+            .toList();
+    return requirements.isEmpty()
+        ? List.of()
+        : List.of(
+            wheel
+                .source()
+                .settingsHint(
+                    "to use conda-forge's build without GPL code",
+                    Map.of(
+                        PackageSettings.LIBRARIES.key(),
+                        BuildHints.replaceLibraries(
+                            system.userLibraries(wheel.source()), requirements))));
   }
 
   private static Optional<String> bundledLibraryNames(

@@ -9,6 +9,7 @@ import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelNormalizationNote;
@@ -68,6 +69,11 @@ public record BuiltWheel(
   /// execute the build.
   public boolean isBackendResultCached() {
     return attempt.cached();
+  }
+
+  /// Returns the native files that were copied into the wheel after its build.
+  public List<BuildRecord.Graft> grafts() {
+    return repaired.map(RepairedWheel::graftedLibraries).orElse(List.of());
   }
 
   /// Returns true if the build environment has a tool that invokes Cargo, such as maturin.

@@ -85,6 +85,13 @@ public record CondaPackage(String path, Digest content) {
     return fileName().substring(name().length()).replaceAll("^-|\\.(conda|tar\\.bz2)$", "");
   }
 
+  /// Returns a requirement for the same library without GPL code, if this is the GPL variant.
+  /// conda-forge starts the builds of such pairs with `gpl_` and `lgpl_`, as for FFmpeg and
+  /// libheif.
+  public Optional<String> lgplVariant() {
+    return Optional.of(name() + "=*=lgpl*").filter(_ -> versionAndBuild().contains("-gpl_"));
+  }
+
   /// Returns the name and version for messages, such as `zlib 1.3.1`.
   public String displayName() {
     return qualifiedName() + version().map(version -> " " + version).orElse("");

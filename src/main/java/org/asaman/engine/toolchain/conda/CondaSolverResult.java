@@ -7,11 +7,14 @@ import java.util.function.Function;
 ///
 /// @param relaxedRequirements the requirements whose version constraints the solver had to ignore
 /// @param droppedNames the requested packages that the solver had to omit
+/// @param withdrawnNames the packages that an upgrade could not move, although the channel no
+///   longer lists their pins
 public record CondaSolverResult(
     List<CondaPackage> packages,
     List<String> relaxedRequirements,
     List<String> droppedNames,
-    List<HeldBackPackage> heldBack) {
+    List<HeldBackPackage> heldBack,
+    List<String> withdrawnNames) {
   /// A library for which the solver could not pick the newest version.
   ///
   /// @param requiredBy the conda package that requires an older version; empty if the build
@@ -68,6 +71,7 @@ public record CondaSolverResult(
                     fields[2],
                     fields[3],
                     linesWithPrefix.apply("too-new ").contains(fields[0])))
-            .toList());
+            .toList(),
+        linesWithPrefix.apply("withdrawn "));
   }
 }

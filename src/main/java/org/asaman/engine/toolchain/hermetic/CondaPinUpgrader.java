@@ -16,6 +16,7 @@ import org.asaman.engine.toolchain.conda.CondaSolverResult;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
@@ -51,6 +52,7 @@ public record CondaPinUpgrader(
     PinnedToolchain upgradedToolchain =
         currentToolchain().with(new PackagePins(solution.packages(), List.of()));
     report(solution.heldBack(), upgradedToolchain, libraries, requirements);
+    solution.withdrawnNames().stream().distinct().forEach(this::warnOfWithdrawnPin);
     return new PackagePins(
         upgradedToolchain.packages().stream()
             .filter(pin -> !upgradeFilter.sharedToolchain().packages().contains(pin))
@@ -77,6 +79,18 @@ public record CondaPinUpgrader(
           libraries,
           requirements);
     }
+  }
+
+  private void warnOfWithdrawnPin(String name) {
+    String version = pinnedVersion(name, currentToolchain());
+    listener.warn(
+        Message.of("conda-forge has withdrawn the locked build of " + name + " " + version)
+            .at(source.subject())
+            .withCause("no newer build fits, so it stays in the build lock")
+            .withHints(
+                source.settingsHint(
+                    "to use another version",
+                    Map.of(PackageSettings.LIBRARIES.key(), List.of(name + "!=" + version)))));
   }
 
   private PinnedToolchain currentToolchain() {

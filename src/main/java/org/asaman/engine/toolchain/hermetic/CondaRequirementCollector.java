@@ -199,21 +199,35 @@ record CondaRequirementCollector(
   /// Removes an auto-detected library if the user's `libraries` setting also names it, so that the
   /// user's choice wins. The name `libxml2` also matches `libxml2-devel` and `libxml2-16`.
   ///
+  /// An entry such as `ffmpeg=*=lgpl*` chooses only a variant, so the detected version bounds stay.
+  ///
   /// With `libraries = []`, removes all auto-detected libraries.
   private List<CondaRequirement> removeOverridden(Stream<CondaRequirement> requirements) {
     Set<String> configuredNames =
         librariesSetting().map(PackageBuildConfig::libraryName).collect(Collectors.toSet());
+    Set<String> variantNames =
+        librariesSetting()
+            .filter(entry -> entry.contains("=*="))
+            .map(PackageBuildConfig::libraryName)
+            .collect(Collectors.toSet());
     return source.config().libraries().filter(List::isEmpty).isPresent()
         ? List.of()
         : requirements
             .filter(requirement ->
                 requirement.names().allMatch(name -> name.matches("[a-z0-9][a-z0-9_.-]*")))
-            .filter(requirement ->
-                requirement
-                    .names()
-                    .noneMatch(name ->
-                        configuredNames.contains(name)
-                            || configuredNames.contains(name.replaceFirst("-(devel|\\d+)$", ""))))
+            .flatMap(requirement -> {
+              if (requirement.kind() == CondaRequirement.Kind.FOUND
+                  && requirement.names().anyMatch(variantNames::contains)) {
+                return Stream.of(CondaRequirement.Kind.BOUND.of(requirement.requirement()));
+              }
+              boolean isOverridden =
+                  requirement
+                      .names()
+                      .anyMatch(name ->
+                          configuredNames.contains(name)
+                              || configuredNames.contains(name.replaceFirst("-(devel|\\d+)$", "")));
+              return isOverridden ? Stream.empty() : Stream.of(requirement);
+            })
             .distinct()
             .toList();
   }

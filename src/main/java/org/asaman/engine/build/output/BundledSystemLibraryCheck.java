@@ -1,0 +1,144 @@
+package org.asaman.engine.build.output;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
+
+/// Finds the hermetic wheels that bundle a [KnownSystemLibrary], and writes one note for them all.
+/// pip would have linked such a wheel to the system's copy, which follows the system's settings.
+public final class BundledSystemLibraryCheck {
+  private static final int MAX_LISTED_PACKAGES = 3;
+
+  private final List<Finding> findings = new CopyOnWriteArrayList<>();
+  private final DiskCacheStore store;
+  private final TargetSystem system;
+
+  public BundledSystemLibraryCheck(DiskCacheStore store, TargetSystem system) {
+    this.store = store;
+    this.system = system;
+  }
+
+  /// The advice for one package, with the hint that shows its settings.
+  record Finding(String name, SystemLibraryAdvice advice, Hint settingsHint) {}
+
+  /// Collects the wheel for [#groupedMessage]. With `system-libraries = []`, the user has already
+  /// chosen to bundle everything. A project's own wheel is for other people's systems.
+  void check(BuiltWheel wheel) {
+    SourcePackage source = wheel.source();
+    Optional<List<String>> systemLibraries = source.config().get(PackageSettings.SYSTEM_LIBRARIES);
+    if (!system.bundlesLibraries()
+        || source.isLocalProject()
+        || systemLibraries.filter(List::isEmpty).isPresent()
+        || wheel.grafts().stream().allMatch(graft -> KnownSystemLibrary.of(graft).isEmpty())) {
+      return;
+    }
+    SystemLibraryAdvice.of(WheelLinkGraph.read(store.verifiedPath(wheel.digest()), wheel.grafts()))
+        .ifPresent(advice -> {
+          Map<String, Object> settings =
+              advice.settings(
+                  systemLibraries.orElse(List.of()),
+                  system.userLibraries(source),
+                  source.environment());
+          findings.add(
+              new Finding(
+                  wheel.name(), advice, source.settingsHint(describePurpose(advice), settings)));
+        });
+  }
+
+  static String describePurpose(SystemLibraryAdvice advice) {
+    return advice.fitsDebian()
+        ? "to use those of Debian 12 or a newer system"
+        : advice.replaceable().stream()
+            .flatMap(file -> file.owner().stream())
+            .map(owner -> owner.name() + ">=" + owner.version())
+            .distinct()
+            .collect(Collectors.joining(", ", "if your system has ", ""));
+  }
+
+  Optional<Message> groupedMessage() {
+    return findings.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            describe(
+                findings.stream().distinct().sorted(Comparator.comparing(Finding::name)).toList()));
+  }
+
+  static Message describe(List<Finding> findings) {
+    List<String> effects = new ArrayList<>();
+    for (KnownSystemLibrary library : KnownSystemLibrary.ALL) {
+      String names = listNames(findings, advice -> advice.affected().contains(library));
+      if (!names.isEmpty()) {
+        effects.add(names + ": " + library.effect().orElseThrow());
+      }
+    }
+    return Message.of(
+            (findings.size() == 1
+                    ? "a built wheel bundles"
+                    : findings.size() + " built wheels bundle")
+                + " libraries instead of using your system's")
+        .withDetails(effects)
+        .withHints(mergeSnippets(findings.stream().map(Finding::settingsHint).toList()))
+        .withHints(hintsForRemaining(findings));
+  }
+
+  /// Joins the snippets that have the same text, so that the user pastes them at once.
+  private static List<Hint> mergeSnippets(List<Hint> hints) {
+    Map<String, List<String>> linesByText = new LinkedHashMap<>();
+    for (Hint hint : hints) {
+      if (hint instanceof Hint.Snippet(String text, List<String> lines)) {
+        linesByText.computeIfAbsent(text, _ -> new ArrayList<>()).addAll(lines);
+      }
+    }
+    return linesByText.entrySet().stream()
+        .map(entry -> Hint.snippet(entry.getKey(), entry.getValue()))
+        .toList();
+  }
+
+  /// Returns the hints for the libraries that no setting can take from Debian 12.
+  private static List<Hint> hintsForRemaining(List<Finding> findings) {
+    String names = listNames(findings, advice -> !advice.remaining().isEmpty());
+    List<String> variables =
+        findings.stream()
+            .flatMap(finding -> finding.advice().remaining().stream())
+            .flatMap(library -> library.variable().stream())
+            .distinct()
+            .sorted()
+            .toList();
+    List<Hint> hints = new ArrayList<>();
+    if (!variables.isEmpty()) {
+      hints.add(
+          Hint.snippet(
+              "Debian 12 cannot replace all libraries of " + names + ", so set at run time",
+              variables));
+    }
+    if (!names.isEmpty()) {
+      hints.add(BuildHints.NON_HERMETIC);
+    }
+    return hints;
+  }
+
+  private static String listNames(
+      List<Finding> findings, Predicate<SystemLibraryAdvice> condition) {
+    return ProblemFormatter.abbreviateList(
+        findings.stream()
+            .filter(finding -> condition.test(finding.advice()))
+            .map(Finding::name)
+            .toList(),
+        MAX_LISTED_PACKAGES);
+  }
+}

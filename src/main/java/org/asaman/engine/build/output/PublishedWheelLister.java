@@ -1,0 +1,139 @@
+package org.asaman.engine.build.output;
+
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.asaman.engine.buildenv.resolver.BestWheelSelector;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.JsonCache;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.formats.archive.ZipListing;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.wheel.PublishedWheelFileList;
+
+/// Lists the files of the published wheel that a built wheel is compared with, usually without
+/// downloading it.
+public final class PublishedWheelLister {
+  private static final ZipListing UNKNOWN = new ZipListing(List.of(), 0);
+
+  private final BestWheelSelector wheelSelector;
+  private final ComputeOnceMap<Digest, ZipListing> listingsBySdist = new ComputeOnceMap<>();
+
+  /// True once a request to the package index has failed. Later packages then skip the request
+  /// instead of waiting for it to fail again.
+  private final AtomicBoolean indexUnreachable = new AtomicBoolean();
+
+  private final AtomicBoolean skipReported = new AtomicBoolean();
+
+  private final DiskCacheStore store;
+  private final PackageIndexClient sdistIndex;
+  private final TargetSystem system;
+  private final ProgressListener listener;
+
+  public PublishedWheelLister(
+      DiskCacheStore store,
+      PackageIndexClient sdistIndex,
+      TargetSystem system,
+      ProgressListener listener) {
+    this.store = store;
+    this.sdistIndex = sdistIndex;
+    this.system = system;
+    this.listener = listener;
+    this.wheelSelector = new BestWheelSelector(system.python()::tags);
+  }
+
+  /// Returns a listing without files if there is no published wheel, or it cannot be read.
+  ZipListing list(SourcePackage source) {
+    return source.kind() == SourcePackage.Kind.ARCHIVE
+        ? listingsBySdist.get(source.sdist().digest(), () -> load(source))
+        : UNKNOWN;
+  }
+
+  PublishedWheelFileList paths(SourcePackage source) {
+    return new PublishedWheelFileList(list(source).fileNames());
+  }
+
+  /// Lists the package's published wheel, and caches the listing. If the index has no wheel, that
+  /// answer is cached only until the end of the day, because a wheel may be uploaded later.
+  private ZipListing load(SourcePackage source) {
+    Digest listingKey =
+        Digest.ofLines(
+            "published listing 1",
+            source.sdist().digest().toString(),
+            system.python().cacheTag(),
+            system.python().platform(),
+            system.python().libc());
+    Optional<ZipListing> cachedListing = JsonCache.find(store, listingKey, ZipListing.class);
+    if (cachedListing.isPresent()) {
+      return cachedListing.get();
+    }
+    Digest noWheelKey =
+        Digest.ofLines(
+            listingKey.toString(),
+            sdistIndex.describeLocations(),
+            LocalDate.now(ZoneOffset.UTC).toString());
+    if (indexUnreachable.get() || store.findValue(noWheelKey).isPresent()) {
+      return UNKNOWN;
+    }
+    try {
+      Optional<DistributionFile> wheel = findPublishedWheel(source);
+      ZipListing listing =
+          wheel.flatMap(file -> sdistIndex.listWheelEntries(file, store)).orElse(UNKNOWN);
+      if (wheel.isPresent() && listing.fileNames().isEmpty()) {
+        listener.verbose(
+            Message.of("skipped checking " + source.subject() + " for missing files")
+                .withCause("the published wheel to compare with is too large or unreadable"));
+      } else if (wheel.isEmpty() && sdistIndex.isIndexDisabled()) {
+        reportSkippedOnce("this run uses no index");
+      } else if (!sdistIndex.isIndexDisabled()) {
+        return JsonCache.put(store, wheel.isEmpty() ? noWheelKey : listingKey, listing);
+      }
+      return listing;
+    } catch (AsamanException | MachineSetupException _) {
+      indexUnreachable.set(true);
+      listener.onEvent(new ProgressEvent.UncacheableRun());
+      reportSkippedOnce(
+          "a request to the index failed", Hint.of("test the wheels before you rely on them"));
+      return UNKNOWN;
+    }
+  }
+
+  /// Returns the published wheel of this release that best matches the current Python and platform.
+  ///
+  /// Normally skips `--find-links` folders, because they may contain the user's own builds. With
+  /// `--no-index`, those folders are the only source, so they are searched.
+  private Optional<DistributionFile> findPublishedWheel(SourcePackage source) {
+    PackageIndexClient index =
+        sdistIndex.isIndexDisabled() ? sdistIndex : sdistIndex.withoutFindLinks();
+    List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));
+    List<DistributionFile> files =
+        index.listFiles(source.name()).stream()
+            .filter(file -> file.belongsTo(source.release()))
+            .toList();
+    return files.stream().anyMatch(file -> !file.isWheel() && file.mayHaveAnyHash(sdistHashes))
+        ? wheelSelector.select(source.release(), files)
+        : Optional.empty();
+  }
+
+  private void reportSkippedOnce(String reason, Hint... hints) {
+    if (!skipReported.getAndSet(true)) {
+      listener.note(
+          Message.of("cannot check that the built wheels have all modules of the published wheels")
+              .withCause(reason)
+              .withHints(hints));
+    }
+  }
+}

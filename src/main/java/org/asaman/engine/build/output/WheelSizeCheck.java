@@ -1,0 +1,119 @@
+package org.asaman.engine.build.output;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipListing;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.sbom.KnownNativeLibrary;
+import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.formats.wheel.PublishedWheelFileList;
+
+/// Finds the built wheels that are much larger than the published ones, and what makes them so.
+public final class WheelSizeCheck {
+  private static final int MIN_RATIO = 2;
+  private static final long MIN_EXTRA_BYTES = 2_000_000;
+  private static final int MAX_LISTED_PARTS = 3;
+
+  private final SortedMap<ProjectName, List<String>> detailsByPackage =
+      new ConcurrentSkipListMap<>();
+  private final DiskCacheStore store;
+  private final TargetSystem system;
+
+  public WheelSizeCheck(DiskCacheStore store, TargetSystem system) {
+    this.store = store;
+    this.system = system;
+  }
+
+  /// Collects the wheel for [#groupedMessage] if it is much larger than the published one.
+  void check(BuiltWheel wheel, ZipListing published) {
+    if (!isMuchLarger(wheel.digest().size(), published)) {
+      return;
+    }
+    try (ZipArchive archive =
+        ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
+      Map<String, Long> sizesByPath = new TreeMap<>();
+      archive.members().forEach(member -> sizesByPath.put(member.name(), member.compressedSize()));
+      detailsByPackage.put(
+          wheel.release().name(),
+          describe(wheel.subject(), wheel.digest().size(), sizesByPath, published));
+    }
+  }
+
+  static boolean isMuchLarger(long size, ZipListing published) {
+    return !published.fileNames().isEmpty()
+        && size >= Math.max(MIN_RATIO * published.size(), published.size() + MIN_EXTRA_BYTES);
+  }
+
+  /// Names the libraries that only the built wheel has, if they make up most of the difference.
+  /// Otherwise names its largest files.
+  ///
+  /// @param sizesByPath the compressed size of each file in the built wheel
+  static List<String> describe(
+      String subject, long size, Map<String, Long> sizesByPath, ZipListing published) {
+    PublishedWheelFileList publishedPaths = new PublishedWheelFileList(published.fileNames());
+    List<String> libraries =
+        new PublishedWheelFileList(List.copyOf(sizesByPath.keySet())).bundledLibraryPaths();
+    Map<String, Long> addedSizes = new TreeMap<>();
+    sizesByPath.forEach((path, fileSize) -> {
+      if (libraries.contains(path) && !publishedPaths.hasLibrary(path)) {
+        String stem = BundledLibrary.stemOf(path);
+        addedSizes.merge(
+            KnownNativeLibrary.findByLibrary(stem).map(KnownNativeLibrary::name).orElse(stem),
+            fileSize,
+            Long::sum);
+      }
+    });
+    String sizes =
+        "%s: %s instead of %s"
+            .formatted(
+                subject,
+                ProblemFormatter.formatMegabytes(size),
+                ProblemFormatter.formatMegabytes(published.size()));
+    long addedBytes = addedSizes.values().stream().mapToLong(Long::longValue).sum();
+    return 2 * addedBytes >= size - published.size()
+        ? List.of(
+            "%s, as it bundles %d libraries instead of %d"
+                .formatted(sizes, libraries.size(), publishedPaths.bundledLibraryPaths().size()),
+            "  largest additions: " + listLargest(addedSizes, MAX_LISTED_PARTS))
+        : List.of(sizes + ", as its files are larger", "  largest: " + listLargest(sizesByPath, 1));
+  }
+
+  private static String listLargest(Map<String, Long> sizesByName, int count) {
+    return sizesByName.entrySet().stream()
+        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+        .limit(count)
+        .map(entry ->
+            entry.getKey() + " (" + ProblemFormatter.formatMegabytes(entry.getValue()) + ")")
+        .collect(Collectors.joining(", "));
+  }
+
+  /// Returns one note for all large wheels, with the hint for the first as an example.
+  Optional<Message> groupedMessage() {
+    if (detailsByPackage.isEmpty()) {
+      return Optional.empty();
+    }
+    int count = detailsByPackage.size();
+    return Optional.of(
+        Message.of(
+                count == 1
+                    ? "a built wheel is much larger than the published wheel"
+                    : count + " built wheels are much larger than the published wheels")
+            .withAbbreviatedDetails(
+                detailsByPackage.values().stream().flatMap(List::stream).toList())
+            .withHints(system.buildStrategy().onlyBinaryHint(detailsByPackage.firstKey()))
+            .withHints(Hint.onlyIf(count > 1, "do the same for the other packages, if needed")));
+  }
+}
