@@ -1,6 +1,6 @@
 """The projects that several files of hermetic tests copy. Each is built once in a run."""
 
-from harness.packages import example
+from harness.packages import OWN_BACKEND, example, sdist
 
 HERMETIC = "--hermetic --python 3.11"
 # The module links OpenSSL and libyaml, and its build writes down what it sees of the system.
@@ -39,6 +39,28 @@ PyMODINIT_FUNC PyInit_fast() {
 }
 """
 DEMO = {"pyproject.toml": PYPROJECT, "setup.py": SETUP, "fast.cpp": MODULE, "asaman_demo/__init__.py": ""}
+BACKEND = """
+import base64, hashlib, pathlib, subprocess, zipfile
+def build_wheel(folder, config_settings=None, metadata_directory=None):
+    name = pathlib.Path("name").read_text()
+    subprocess.run(["sh", "-e", "build.sh"], check=True)
+    files = {str(file.relative_to("out")): file.read_bytes() for file in pathlib.Path("out").rglob("*") if file.is_file()}
+    files[f"{name}-1.0.dist-info/METADATA"] = pathlib.Path("PKG-INFO").read_bytes()
+    files[f"{name}-1.0.dist-info/WHEEL"] = b"Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\nTag: py3-none-any\\n"
+    record = f"{name}-1.0.dist-info/RECORD,,\\n"
+    with zipfile.ZipFile(f"{folder}/{name}-1.0-py3-none-any.whl", "w") as wheel:
+        for path, data in files.items():
+            wheel.writestr(path, data)
+            record += f"{path},sha256={base64.urlsafe_b64encode(hashlib.sha256(data).digest()).decode()[:-1]},{len(data)}\\n"
+        wheel.writestr(f"{name}-1.0.dist-info/RECORD", record)
+    return f"{name}-1.0-py3-none-any.whl"
+"""
+LOAD = "import ctypes; library = ctypes.CDLL({})"
+
+
+def shell_sdist(name, script, files):
+    """An sdist whose wheel has what the folder `out` holds after the script."""
+    return sdist(name, "1.0", files | {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": OWN_BACKEND})
 
 
 def pure_app(shared):

@@ -6,26 +6,10 @@ import re
 
 import pytest
 from harness.index import Index
-from harness.packages import OWN_BACKEND, hashes, members, sdist, wheel
-from hermetic_projects import HERMETIC
+from harness.packages import hashes, members, wheel
+from hermetic_projects import HERMETIC, LOAD, shell_sdist
 
 pytestmark = pytest.mark.x86_64
-BACKEND = """
-import base64, hashlib, pathlib, subprocess, zipfile
-def build_wheel(folder, config_settings=None, metadata_directory=None):
-    name = pathlib.Path("name").read_text()
-    subprocess.run(["sh", "-e", "build.sh"], check=True)
-    files = {str(file.relative_to("out")): file.read_bytes() for file in pathlib.Path("out").rglob("*") if file.is_file()}
-    files[f"{name}-1.0.dist-info/METADATA"] = pathlib.Path("PKG-INFO").read_bytes()
-    files[f"{name}-1.0.dist-info/WHEEL"] = b"Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\nTag: py3-none-any\\n"
-    record = f"{name}-1.0.dist-info/RECORD,,\\n"
-    with zipfile.ZipFile(f"{folder}/{name}-1.0-py3-none-any.whl", "w") as wheel:
-        for path, data in files.items():
-            wheel.writestr(path, data)
-            record += f"{path},sha256={base64.urlsafe_b64encode(hashlib.sha256(data).digest()).decode()[:-1]},{len(data)}\\n"
-        wheel.writestr(f"{name}-1.0.dist-info/RECORD", record)
-    return f"{name}-1.0-py3-none-any.whl"
-"""
 HARDENED = """
 #if defined __AVX__ || !defined __SSE4_2__ || _FORTIFY_SOURCE != 2 || !__SSP_STRONG__
 #error
@@ -36,12 +20,6 @@ int starts(void) { z_stream stream = {0}; return inflateInit(&stream) == Z_OK &&
 int major(void) { return *yaml_get_version_string(); }
 """
 WRAPPED = b"an archive for Meson"
-LOAD = "import ctypes; library = ctypes.CDLL({})"
-
-
-def shell_sdist(name, script, files):
-    """An sdist whose wheel has what the folder `out` holds after the script."""
-    return sdist(name, "1.0", files | {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": OWN_BACKEND})
 
 
 def wrap(server, name, content):

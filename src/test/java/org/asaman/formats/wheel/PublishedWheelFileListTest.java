@@ -8,6 +8,15 @@ import org.junit.jupiter.api.Test;
 
 final class PublishedWheelFileListTest {
   @Test
+  void findsLibaecInsideLibsz() {
+    PublishedWheelFileList publishedPaths =
+        new PublishedWheelFileList(
+            List.of("a.libs/libaec-1a2b3c4d.so.0", "a.libs/libsz-1a2b3c4d.so.2"));
+    assertThat(publishedPaths.librariesNotIn(List.of("a.libs/libsz-0a0b0c0d.so.2"))).isEmpty();
+    assertThat(publishedPaths.librariesNotIn(List.of())).containsExactly("libaec", "libsz");
+  }
+
+  @Test
   void findsSharedLibrariesMissingFromRebuiltWheel() {
     PublishedWheelFileList publishedPaths =
         new PublishedWheelFileList(

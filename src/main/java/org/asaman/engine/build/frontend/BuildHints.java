@@ -21,7 +21,7 @@ public final class BuildHints {
 
   public static final Hint NON_HERMETIC =
       Hint.snippet(
-          "or, to build with this machine's Python and libraries, set in asaman's `sync` settings table",
+          "or, to build with this machine's Python and libraries, set in asaman's `sync` table",
           List.of("hermetic = false"));
 
   /// A value for the `sources` setting, with placeholders for what only the user knows.

@@ -22,7 +22,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// Finds the hermetic wheels that bundle a [KnownSystemLibrary], and writes one note for them all.
 /// pip would have linked such a wheel to the system's copy, which follows the system's settings.
 public final class BundledSystemLibraryCheck {
-  private static final int MAX_LISTED_PACKAGES = 3;
+  private static final int MAX_LISTED_PACKAGES = 2;
 
   private final List<Finding> findings = new CopyOnWriteArrayList<>();
   private final DiskCacheStore store;
@@ -87,10 +87,10 @@ public final class BundledSystemLibraryCheck {
       }
     }
     return Message.of(
-            (findings.size() == 1
-                    ? "a built wheel bundles"
-                    : findings.size() + " built wheels bundle")
-                + " libraries instead of using your system's")
+            findings.size() == 1
+                ? "a built wheel uses its own libraries instead of your system's"
+                : findings.size()
+                    + " built wheels use their own libraries instead of your system's")
         .withDetails(effects)
         .withHints(mergeSnippets(findings.stream().map(Finding::settingsHint).toList()))
         .withHints(hintsForRemaining(findings));
@@ -111,7 +111,7 @@ public final class BundledSystemLibraryCheck {
 
   /// Returns the hints for the libraries that no setting can take from Debian 12.
   private static List<Hint> hintsForRemaining(List<Finding> findings) {
-    String names = listNames(findings, advice -> !advice.remaining().isEmpty());
+
     List<String> variables =
         findings.stream()
             .flatMap(finding -> finding.advice().remaining().stream())
@@ -121,12 +121,15 @@ public final class BundledSystemLibraryCheck {
             .toList();
     List<Hint> hints = new ArrayList<>();
     if (!variables.isEmpty()) {
+      String names =
+          listNames(
+              findings,
+              advice ->
+                  advice.remaining().stream().anyMatch(library -> library.variable().isPresent()));
       hints.add(
-          Hint.snippet(
-              "Debian 12 cannot replace all libraries of " + names + ", so set at run time",
-              variables));
+          Hint.snippet("to make " + names + " read Debian's settings, set at run time", variables));
     }
-    if (!names.isEmpty()) {
+    if (findings.stream().anyMatch(finding -> !finding.advice().remaining().isEmpty())) {
       hints.add(BuildHints.NON_HERMETIC);
     }
     return hints;

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.formats.sbom.KnownNativeLibrary;
+import org.asaman.formats.wheel.BundledLibrary;
 
 /// A library that behaves differently in a wheel than on a system, such as OpenSSL. `bundling.tsv`
 /// lists them, with what it takes to use the copy of Debian 12 instead.
@@ -59,12 +60,19 @@ record KnownSystemLibrary(
         cells.get(7));
   }
 
+  /// Returns the library that a bundled file belongs to, unless the file is only one of its
+  /// helpers.
   static Optional<KnownSystemLibrary> of(BuildRecord.Graft graft) {
     return graft
         .owner()
         .flatMap(owner -> KnownNativeLibrary.findByName(owner.name()))
         .flatMap(project ->
-            ALL.stream().filter(library -> library.name.equals(project.name())).findFirst());
+            ALL.stream().filter(library -> library.name.equals(project.name())).findFirst())
+        .filter(library ->
+            library.sonames.isEmpty()
+                || library.sonames.stream()
+                    .map(BundledLibrary::stemOf)
+                    .anyMatch(BundledLibrary.stemOf(graft.file())::equals));
   }
 
   /// Returns true if code must be compiled for Debian 12's version to run with it.

@@ -17,7 +17,6 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.sbom.KnownNativeLibrary;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.PublishedWheelFileList;
 
@@ -25,10 +24,9 @@ import org.asaman.formats.wheel.PublishedWheelFileList;
 public final class WheelSizeCheck {
   private static final int MIN_RATIO = 2;
   private static final long MIN_EXTRA_BYTES = 2_000_000;
-  private static final int MAX_LISTED_PARTS = 3;
+  private static final int MAX_LISTED_LIBRARIES = 3;
 
-  private final SortedMap<ProjectName, List<String>> detailsByPackage =
-      new ConcurrentSkipListMap<>();
+  private final SortedMap<ProjectName, Finding> findings = new ConcurrentSkipListMap<>();
   private final DiskCacheStore store;
   private final TargetSystem system;
 
@@ -36,6 +34,12 @@ public final class WheelSizeCheck {
     this.store = store;
     this.system = system;
   }
+
+  /// The lines about one large wheel.
+  ///
+  /// @param isDueToLibraries true if the libraries that only the built wheel has make up at least
+  ///   half of the difference
+  record Finding(boolean isDueToLibraries, List<String> details) {}
 
   /// Collects the wheel for [#groupedMessage] if it is much larger than the published one.
   void check(BuiltWheel wheel, ZipListing published) {
@@ -46,9 +50,9 @@ public final class WheelSizeCheck {
         ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
       Map<String, Long> sizesByPath = new TreeMap<>();
       archive.members().forEach(member -> sizesByPath.put(member.name(), member.compressedSize()));
-      detailsByPackage.put(
+      findings.put(
           wheel.release().name(),
-          describe(wheel.subject(), wheel.digest().size(), sizesByPath, published));
+          explain(wheel.subject(), wheel.digest().size(), sizesByPath, published));
     }
   }
 
@@ -57,11 +61,10 @@ public final class WheelSizeCheck {
         && size >= Math.max(MIN_RATIO * published.size(), published.size() + MIN_EXTRA_BYTES);
   }
 
-  /// Names the libraries that only the built wheel has, if they make up most of the difference.
-  /// Otherwise names its largest files.
+  /// Names the largest of the added libraries, or else the wheel's largest file.
   ///
   /// @param sizesByPath the compressed size of each file in the built wheel
-  static List<String> describe(
+  static Finding explain(
       String subject, long size, Map<String, Long> sizesByPath, ZipListing published) {
     PublishedWheelFileList publishedPaths = new PublishedWheelFileList(published.fileNames());
     List<String> libraries =
@@ -69,11 +72,7 @@ public final class WheelSizeCheck {
     Map<String, Long> addedSizes = new TreeMap<>();
     sizesByPath.forEach((path, fileSize) -> {
       if (libraries.contains(path) && !publishedPaths.hasLibrary(path)) {
-        String stem = BundledLibrary.stemOf(path);
-        addedSizes.merge(
-            KnownNativeLibrary.findByLibrary(stem).map(KnownNativeLibrary::name).orElse(stem),
-            fileSize,
-            Long::sum);
+        addedSizes.merge(BundledLibrary.stemOf(path), fileSize, Long::sum);
       }
     });
     String sizes =
@@ -83,12 +82,16 @@ public final class WheelSizeCheck {
                 ProblemFormatter.formatMegabytes(size),
                 ProblemFormatter.formatMegabytes(published.size()));
     long addedBytes = addedSizes.values().stream().mapToLong(Long::longValue).sum();
-    return 2 * addedBytes >= size - published.size()
-        ? List.of(
-            "%s, as it bundles %d libraries instead of %d"
-                .formatted(sizes, libraries.size(), publishedPaths.bundledLibraryPaths().size()),
-            "  largest additions: " + listLargest(addedSizes, MAX_LISTED_PARTS))
-        : List.of(sizes + ", as its files are larger", "  largest: " + listLargest(sizesByPath, 1));
+    boolean isDueToLibraries = 2 * addedBytes >= size - published.size();
+    return new Finding(
+        isDueToLibraries,
+        isDueToLibraries
+            ? List.of(
+                "%s, with %d libraries instead of %d"
+                    .formatted(
+                        sizes, libraries.size(), publishedPaths.bundledLibraryPaths().size()),
+                "  largest additions: " + listLargest(addedSizes, MAX_LISTED_LIBRARIES))
+            : List.of(sizes, "  largest file: " + listLargest(sizesByPath, 1)));
   }
 
   private static String listLargest(Map<String, Long> sizesByName, int count) {
@@ -102,18 +105,30 @@ public final class WheelSizeCheck {
 
   /// Returns one note for all large wheels, with the hint for the first as an example.
   Optional<Message> groupedMessage() {
-    if (detailsByPackage.isEmpty()) {
+    if (findings.isEmpty()) {
       return Optional.empty();
     }
-    int count = detailsByPackage.size();
-    return Optional.of(
+    int count = findings.size();
+    Message message =
         Message.of(
-                count == 1
-                    ? "a built wheel is much larger than the published wheel"
-                    : count + " built wheels are much larger than the published wheels")
+            count == 1
+                ? "a built wheel is much larger than the published wheel"
+                : count + " built wheels are much larger than the published wheels");
+    if (system.bundlesLibraries()
+        && findings.values().stream().anyMatch(Finding::isDueToLibraries)) {
+      message =
+          message.withCause(
+              "conda-forge builds its libraries with more features, which need more libraries");
+    }
+    return Optional.of(
+        message
             .withAbbreviatedDetails(
-                detailsByPackage.values().stream().flatMap(List::stream).toList())
-            .withHints(system.buildStrategy().onlyBinaryHint(detailsByPackage.firstKey()))
+                findings.values().stream().flatMap(finding -> finding.details().stream()).toList())
+            .withHints(
+                Hint.onlyIf(
+                    !findings.values().stream().allMatch(Finding::isDueToLibraries),
+                    "if it has debug information, pass `--strip` to remove that"))
+            .withHints(system.buildStrategy().onlyBinaryHint(findings.firstKey()))
             .withHints(Hint.onlyIf(count > 1, "do the same for the other packages, if needed")));
   }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
@@ -349,6 +350,47 @@ final class CondaDependencyResolverTest {
               new CondaSolverResult.HeldBackPackage(
                   "libxml", "1.1", "", "", /* isAfterCutoff= */ true));
     }
+  }
+
+  /// The channel has libxml 1.0, 1.1 and 2.0, but none of these builds.
+  @ParameterizedTest
+  @CsvSource({
+    "0.9-h1a2b3c4_0, libxml 2.0",
+    "1.1-h1a2b3c4_3, libxml 2.0",
+    "2.0-h1a2b3c4_1, ''",
+    "2.1-h1a2b3c4_0, ''"
+  })
+  void upgradesAWithdrawnBuildButNeverDowngradesIt(String withdrawnBuild, String newBuild)
+      throws IOException {
+    try (DiskCacheStore store = DiskCacheStore.open(scratch.resolve("store"))) {
+      CondaToolchainProvider toolchainProvider = createProvider(store);
+      List<CondaPackage> library =
+          List.of(
+              new CondaPackage("linux-64/libxml-" + withdrawnBuild + ".conda", Digest.ofUtf8("")));
+      PinnedToolchain toolchain =
+          resolveWithOldLibxml(toolchainProvider).with(new PackagePins(library, List.of()));
+
+      CondaSolverResult solution = toolchainProvider.upgrade(toolchain, List.of(), library);
+
+      assertThat(
+              solution.packages().stream()
+                  .map(CondaPackage::displayName)
+                  .collect(Collectors.joining()))
+          .isEqualTo(newBuild);
+      assertThat(solution.withdrawnNames())
+          .isEqualTo(newBuild.isEmpty() ? List.of("libxml") : List.of());
+      assertThat(toolchainProvider.findHeldBack(toolchain, List.of(), library))
+          .hasSize(newBuild.isEmpty() ? 0 : 1);
+    }
+  }
+
+  @Test
+  void keepsTheDetectedVersionBoundIfTheSettingChoosesOnlyAVariant() throws IOException {
+    // Only libxml 2.0 has a package of headers, and the project asks for an older one.
+    assertThat(resolvePins("dated", "a.c", "", "libraries = ['libxml=*=0*']"))
+        .contains("libxml")
+        .doesNotContain("libxml-devel");
+    assertThat(resolvePins("dated", "a.c", "", "libraries = ['libxml']")).contains("libxml-devel");
   }
 
   private static List<String> fileNames(CondaSolverResult solution) {
