@@ -18,8 +18,8 @@ COMPILE = "set -x; cc ${{CFLAGS--O2}} -fPIC -c a.c -o a.o; cc -shared a.o -o out
 
 def write_project(project: Project, code: str, options: str, settings: str) -> None:
     files = {"a.c": code, "out/demo/__init__.py": LOAD.format("__path__[0] + '/libown.so'")}
-    project.at("links").write(shell_sdist("demo", COMPILE.format(options), files))
-    project.write({"requirements.txt": "--no-index\n--find-links links\ndemo==1.0\n", "asaman.toml": f"[packages.demo]\n{settings}\n"})
+    project.write(shell_sdist("demo", COMPILE.format(options), files))
+    project.write({"requirements.txt": "./demo-1.0.tar.gz\n", "asaman.toml": f"[packages.demo]\n{settings}\n"})
 
 
 def paste(project: Project, log: str, key: str) -> None:
@@ -62,10 +62,11 @@ def test_the_hint_for_gpl_code_gives_a_wheel_without_it(project: Project) -> Non
 
 
 def test_upgrade_replaces_a_library_that_the_channel_has_withdrawn(project: Project) -> None:
-    """The mirror lists all pins but libyaml, and later a new libyaml. The cache has the pinned files."""
+    """The mirror has the files of all pins. Its index lacks libyaml, and later lists a new one."""
     code = "char *yaml_get_version_string(void); int version(void) { return *yaml_get_version_string(); }"
     write_project(project, code, "-lyaml", 'libraries = ["yaml"]')
-    project.run(SYNC)
+    project.run(f"{SYNC}; asaman bundle requirements.txt -o bundle.tar")
+    contents = {hashlib.sha256(content).hexdigest(): content for content in members(project / "bundle.tar").values()}
     pins = re.findall(r'"(linux-64|noarch)/((\S+)-([^-]+)-([^-]+)\.(?:conda|tar\.bz2)) (\d+) sha256:(\w+)"', project.read("requirements.build.toml"))
     others = sorted({pin[2] for pin in pins} - {"python", "yaml"})
     records: dict[str, dict[str, object]] = {"linux-64": {}, "noarch": {}}
@@ -77,6 +78,7 @@ def test_upgrade_replaces_a_library_that_the_channel_has_withdrawn(project: Proj
             project.write({f"mirror/{folder}/repodata.json": json.dumps({"info": {"subdir": folder}, "packages": packages})})
 
     for pin in pins:
+        project.write({f"mirror/{pin[0]}/{pin[1]}": contents[pin[-1]]})
         if pin[2] != "yaml":
             publish(*pin)
     upgrade = f"{SYNC} --toolchain-mirror {project / 'mirror'} --upgrade yaml"
