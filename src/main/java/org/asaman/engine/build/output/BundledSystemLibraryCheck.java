@@ -111,7 +111,6 @@ public final class BundledSystemLibraryCheck {
 
   /// Returns the hints for the libraries that no setting can take from Debian 12.
   private static List<Hint> hintsForRemaining(List<Finding> findings) {
-
     List<String> variables =
         findings.stream()
             .flatMap(finding -> finding.advice().remaining().stream())

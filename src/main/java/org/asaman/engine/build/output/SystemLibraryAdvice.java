@@ -38,6 +38,7 @@ record SystemLibraryAdvice(
         unfit = findUnfit(graph, fitting)) {
       fitting.removeAll(unfit);
     }
+    // The system's library brings all below it, so of those only the crypto policy is worth a line.
     Set<KnownSystemLibrary> visible = findRelevant(graph, graph.findReachable(isIn(fitting)));
     Set<KnownSystemLibrary> affected =
         filter(
@@ -51,6 +52,7 @@ record SystemLibraryAdvice(
     }
     Set<KnownSystemLibrary> remaining =
         filter(affected, library -> visible.contains(library) && !fitting.contains(library));
+    // Settings for Debian help only if they solve the crypto policy and every clash.
     boolean fitsDebian =
         !remaining.equals(affected)
             && remaining.stream()
@@ -114,7 +116,7 @@ record SystemLibraryAdvice(
   }
 
   /// Returns the settings that leave the replaceable libraries to the system, by their TOML keys.
-  /// Each keeps its present value, as pasting it replaces that.
+  /// The lists and `CPPFLAGS` keep their present entries, as the user replaces them.
   ///
   /// @param userLibraries the `libraries` setting without asaman's defaults
   Map<String, Object> settings(
