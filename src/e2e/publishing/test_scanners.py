@@ -9,7 +9,7 @@ from harness.index import Index
 from harness.packages import OWN_BACKEND, members, sdist, tarball, wheel
 from harness.project import Project
 from harness.shared import Shared
-from pinning.test_hermetic_shipping import BACKEND
+from pinning.hermetic_projects import BACKEND
 from publishing.scanners import Advisory, Grype, Trivy
 from publishing.test_evidence import judges
 
