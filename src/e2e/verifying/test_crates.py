@@ -79,3 +79,18 @@ def test_without_a_lock_only_the_versions_of_the_uploads_day_and_the_day_before_
     publisher.run(f"cargo generate-lockfile -q; cargo update -q other --precise 1.0.0; cargo update -q helper --precise {version}")
     publish(project, source)
     asaman(f"{VERIFY} --exclude-newer 2025-03-01T12:00:00Z", wrapped(text), code=code)
+
+
+def test_a_bundle_has_the_crates_from_a_registry_and_from_git(project, asaman, repository):
+    fork = repository("fork")
+    project.env["GIT_ALLOW_PROTOCOL"] = "file"
+    project.run(f"git config --global --add url.file://{fork.path.parent}/.insteadOf https://codeberg.org/owner/")
+    fork.write({"Cargo.toml": '[package]\nname = "fork"\nversion = "2.0.0"\n[dependencies]\nhelper = "1"\n', "src/lib.rs": HELPER % "fork"}).commit()
+    source = tool('helper = { package = "fork", git = "https://codeberg.org/owner/fork" }')
+    settings = 'no-hash = true\n[sync."requirements.txt"]\nhermetic = false\n'
+    project.write(sdist("tool", "1.0", source) | {"requirements.txt": "./tool-1.0.tar.gz\n", "asaman.toml": settings})
+    asaman("sync --no-install")
+    asaman("bundle")
+    fork.run("rm -rf .git")
+    verify = "unshare --map-current-user --net asaman verify wheels --bundle bundle.tar --cache-dir ../empty"
+    project.run(verify, "1 of 1 wheel matches", wrapped("without a Cargo.lock are the published ones: tool 1.0"))

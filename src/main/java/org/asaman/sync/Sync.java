@@ -17,6 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.build.CrateUpgradeStep;
+import org.asaman.sync.build.BundleCheck;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.SyncBuilder;
 import org.asaman.sync.install.EnvironmentReport;
@@ -29,6 +30,7 @@ import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlanRestrictions;
+import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.CommandLineOptions;
 import org.asaman.sync.read.OutdatedInputCheck;
@@ -157,7 +159,8 @@ public record Sync(
     }
   }
 
-  /// Reads and plans a project. Throws if the plan needs what `--locked` or `--no-build` forbids.
+  /// Reads and plans a project. Throws if the plan needs what `--locked` or `--no-build` forbids,
+  /// or what `--bundle` lacks.
   static SyncPlan plan(SyncRequest request, WheelBuildService engine, ProgressListener listener)
       throws InterruptedException {
     BuildPlanner planner = engine.newPlanner(request.build(), listener);
@@ -171,6 +174,15 @@ public record Sync(
         .run();
     SyncPlan plan = SyncPlan.of(project);
     PlanRestrictions.requireAllowed(plan);
+    if (!plan.hasAllWheels()) {
+      engine
+          .importBundle(request.build())
+          .ifPresent(bundle ->
+              BundleCheck.requireInputs(
+                  bundle,
+                  plan.request(),
+                  plan.wheels().stream().filter(PlannedWheel::isMissing).toList()));
+    }
     return plan;
   }
 

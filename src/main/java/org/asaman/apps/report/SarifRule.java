@@ -16,6 +16,8 @@ record SarifRule(String id, String title, String description, String help) {
           "A change can make its own wheels pass, by accepting a finding or changing a setting.",
           "This does not fail the run. Check in the review that the setting is intended. "
               + referToManual("loosened-setting"));
+  static final SarifRule OFFLINE =
+      create("offline", "A run with `--bundle` proves less than one that can ask the indexes.");
   static final SarifRule UNCONFIRMED =
       create("unconfirmed", "Too few of the builders that you trust confirm the result.");
 

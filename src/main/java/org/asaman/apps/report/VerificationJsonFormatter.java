@@ -14,6 +14,7 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.SdistToCommitComparisonResult;
@@ -79,8 +80,32 @@ public final class VerificationJsonFormatter {
     coverage
         .wheelDirectory()
         .ifPresent(directory -> document.put("wheel-folder", directory.toString()));
+    coverage
+        .offline()
+        .ifPresent(skippedChecks -> document.put("offline", OfflineJson.of(skippedChecks)));
     return JsonReportFormatter.serialize(document);
   }
+
+  /// The JSON form of what a run with `--bundle` could not confirm.
+  record OfflineJson(
+      String bundle,
+      @JsonProperty("weaker-proof") boolean weakerProof,
+      @JsonProperty("untrusted-inputs") boolean untrustedInputs,
+      List<SkippedCheckJson> unconfirmed) {
+    static OfflineJson of(SkippedOnlineChecks skippedChecks) {
+      return new OfflineJson(
+          skippedChecks.bundle().toString(),
+          skippedChecks.weakensProof(),
+          skippedChecks.hasUntrustedInputs(),
+          skippedChecks.subjects().entrySet().stream()
+              .map(entry ->
+                  new SkippedCheckJson(
+                      entry.getKey().toString(), entry.getKey().description(), entry.getValue()))
+              .toList());
+    }
+  }
+
+  record SkippedCheckJson(String check, String description, List<String> subjects) {}
 
   /// The JSON form of a group of wheels that failed with the same findings.
   ///

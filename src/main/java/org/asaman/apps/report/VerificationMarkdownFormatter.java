@@ -28,7 +28,10 @@ public final class VerificationMarkdownFormatter {
 
   public static String format(VerificationReport report) {
     VerificationMarkdownFormatter formatter = new VerificationMarkdownFormatter();
-    formatter.appendParagraph("## asaman verify: " + (report.passes() ? "passed" : "failed"));
+    formatter.appendParagraph(
+        "## asaman verify: "
+            + (report.passes() ? "passed" : "failed")
+            + (report.coverage().offline().isPresent() ? " offline" : ""));
     List<String> summary = new ArrayList<>(report.summaryWithHints());
     report.warnings().forEach(warning -> summary.add("warning: " + warning.oneLine()));
     formatter.appendCodeBlock("text", summary);

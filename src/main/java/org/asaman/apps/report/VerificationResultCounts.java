@@ -60,7 +60,8 @@ public record VerificationResultCounts(
   static boolean isNonPackageFailure(WheelVerificationResult entry) {
     return (entry.matchLevel() == WheelMatchLevel.DIFFERS
             || entry.isAltered()
-            || entry.hasCause(VerificationResultCause.NOT_IN_PLAN))
+            || entry.hasCause(VerificationResultCause.NOT_IN_PLAN)
+            || entry.hasCause(VerificationResultCause.OFFLINE))
         && entry.artifact().version().isEmpty();
   }
 }

@@ -14,6 +14,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FileExecutionRisk;
@@ -69,6 +70,11 @@ public final class VerificationSarifFormatter {
         .loosenedSettings()
         .ifPresent(loosenedSettings ->
             loosenedSettings.settings().forEach(formatter::addLoosenedSettingAlert));
+    report
+        .coverage()
+        .offline()
+        .filter(SkippedOnlineChecks::weakensProof)
+        .ifPresent(formatter::addOfflineAlert);
     ObjectNode sarifLog =
         JsonMapper.shared()
             .createObjectNode()
@@ -149,6 +155,21 @@ public final class VerificationSarifFormatter {
     putPhysicalLocation(result.putArray("locations").addObject(), fileLocation);
     putFingerprints(result, hashParts(change.kind().id(), change.subject(), change.after()), "");
     alerts.add(new Alert(SarifRule.LOOSENED_SETTING, Optional.empty(), result));
+  }
+
+  /// Code scanning shows no notification, so the limits of an offline run get an alert.
+  private void addOfflineAlert(SkippedOnlineChecks skippedChecks) {
+    ObjectNode result =
+        JsonMapper.shared().createObjectNode().put("ruleId", SarifRule.OFFLINE.id());
+    putMessage(
+        result,
+        "warning",
+        Stream.concat(
+                Stream.of("an offline run cannot confirm:"), skippedChecks.describe().stream())
+            .toList());
+    putPhysicalLocation(result.putArray("locations").addObject(), Optional.empty());
+    putFingerprints(result, hashParts(SarifRule.OFFLINE.id()), "");
+    alerts.add(new Alert(SarifRule.OFFLINE, Optional.empty(), result));
   }
 
   private void addFailureAlerts(WheelsWithSameFindings group) {

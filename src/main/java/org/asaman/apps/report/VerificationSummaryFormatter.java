@@ -24,6 +24,7 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
+import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.GitRepositoryCheckResult;
@@ -51,6 +52,7 @@ record VerificationSummaryFormatter(
     VerificationResultCounts counts,
     List<String> outputLines,
     Set<Hint> outputHints) {
+
   private static final int MAX_LISTED_CAPABILITIES = 12;
 
   private static final Hint BUILD_YOURSELF_HINT =
@@ -88,6 +90,7 @@ record VerificationSummaryFormatter(
     List<WheelVerificationResult> unprovenWheels =
         passingResults().filter(VerificationSummaryFormatter::hasUnprovenMachineCode).toList();
     addTotals();
+    run.coverage().offline().ifPresent(this::addSkippedOnlineChecks);
     outputLines.addAll(BuildInputOriginFormatter.formatLines(run.results()));
     addWheelCountLine(
         unprovenWheels.size(),
@@ -155,6 +158,20 @@ record VerificationSummaryFormatter(
     allResults().forEach(this::addYankedNotice);
     WheelsWithSameFindings.groupBy(allResults(), WheelVerificationResult::displayName)
         .forEach(this::addNewCapabilities);
+  }
+
+  private void addSkippedOnlineChecks(SkippedOnlineChecks skippedChecks) {
+    outputLines.add(
+        skippedChecks.weakensProof()
+            ? "not a full proof, as an offline run cannot confirm:"
+            : "an offline run cannot confirm:");
+    skippedChecks.describe().forEach(line -> outputLines.add("  " + line));
+    if (skippedChecks.hasUntrustedInputs()) {
+      outputLines.add(
+          "whoever wrote both the build lock and the bundle could have put other code into the wheels");
+      outputHints.add(
+          Hint.of("rely on this result only if this commit has also passed without `--bundle`"));
+    }
   }
 
   /// Adds lines that list the packages whose machine code was not checked.
@@ -335,9 +352,11 @@ record VerificationSummaryFormatter(
         .map(failure ->
             failure.hasCause(VerificationResultCause.NOT_IN_PLAN)
                 ? "; some generated files do not match the project"
-                : failure.matchLevel() == WheelMatchLevel.DIFFERS
-                    ? "; some files belong to no package"
-                    : "; pyvenv.cfg lets Python load code that was not checked")
+                : failure.hasCause(VerificationResultCause.OFFLINE)
+                    ? "; an offline run is not strict enough"
+                    : failure.matchLevel() == WheelMatchLevel.DIFFERS
+                        ? "; some files belong to no package"
+                        : "; pyvenv.cfg lets Python load code that was not checked")
         .distinct()
         .collect(Collectors.joining());
   }

@@ -17,6 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SyncedProjectHints;
@@ -44,6 +45,7 @@ public final class LockedDistributionVerifier {
 
   private final DiskCacheStore store;
   private final PackageIndexClient index;
+  private final OfflinePinCheck offlineCheck;
   private final ProgressListener listener;
   private final ComputeOnceMap<Pin, Pin> checkedPins = new ComputeOnceMap<>();
 
@@ -54,7 +56,11 @@ public final class LockedDistributionVerifier {
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   public LockedDistributionVerifier(
-      DiskCacheStore store, PackageIndexClient index, ProgressListener listener) {
+      DiskCacheStore store,
+      PackageIndexClient index,
+      OfflinePinCheck offlineCheck,
+      ProgressListener listener) {
+    this.offlineCheck = offlineCheck;
     this.store = store;
     this.index = index;
     this.listener = listener;
@@ -90,7 +96,8 @@ public final class LockedDistributionVerifier {
   /// - The index is down, and the pin file is not `strict`.
   /// - The index lacks the whole release, but the URL passes [#requireSameOriginAsIndex].
   ///
-  /// Skips files in an offline bundle, because `asaman bundle` has already checked them.
+  /// Skips the pins of a bundle's own lock, because `asaman bundle` has already checked them. Any
+  /// other pin of an offline run goes to [OfflinePinCheck].
   public void requireListed(Pin pin) {
     if (pin.pinFile().kind() != PinnedBuildInputsFile.Kind.BUNDLE) {
       Pin _ =
@@ -104,6 +111,12 @@ public final class LockedDistributionVerifier {
   }
 
   private void check(Pin pin) {
+    if (index.isOffline()) {
+      if (!offlineCheck.isConfirmed(pin)) {
+        listener.skippedOffline(OnlineCheck.INDEX_FILES, pin.release().displayName());
+      }
+      return;
+    }
     Optional<Digest> confirmedDigest =
         store
             .findDigest(cacheKey(pin, index.describeLocations()))
@@ -165,7 +178,8 @@ public final class LockedDistributionVerifier {
   /// @param filename the wheel or sdist to look up, or empty for the release's oldest file
   public Optional<Instant> findUploadTime(
       PinnedBuildInputsFile pinFile, Release release, Optional<String> filename) {
-    if (pinFile.kind() == PinnedBuildInputsFile.Kind.BUNDLE) {
+    if (index.isOffline()) {
+      listener.skippedOffline(OnlineCheck.EXCLUDE_NEWER, release.displayName());
       return Optional.empty();
     }
     Digest key =

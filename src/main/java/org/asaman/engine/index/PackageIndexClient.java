@@ -340,12 +340,20 @@ public final class PackageIndexClient {
     return noIndex;
   }
 
+  /// Returns true if this client takes all files from a bundle.
+  public boolean isOffline() {
+    return offlineLocation.isPresent();
+  }
+
   /// Downloads a file that a lock file pins by URL and hash. If the URL fails, looks for the same
   /// file in `--find-links` and on the index. All pinned hashes must match.
   public Digest downloadPinned(ProjectName project, DistributionFile file, DiskCacheStore store) {
     try {
       return download(file, file.hashes(), store);
     } catch (AsamanException e) {
+      if (isOffline()) {
+        throw e;
+      }
       return switch (e.problem()) {
         case Problem.IndexFailed _, Problem.NotFound _ -> {
           DistributionFile relocatedFile =

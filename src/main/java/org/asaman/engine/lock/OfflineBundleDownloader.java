@@ -3,7 +3,7 @@ package org.asaman.engine.lock;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -18,6 +18,8 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlan;
@@ -26,7 +28,6 @@ import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -35,6 +36,11 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.wheel.WheelName;
 
 /// Downloads the files that `asaman bundle` packs for offline builds: sdists, extra source
 /// archives, published wheels, build tools, conda packages and Rust crates.
@@ -99,6 +105,34 @@ public final class OfflineBundleDownloader {
     wheelDownloader
         .fetchAll(plan.publishedWheels())
         .forEach(wheel -> add("wheels", wheel.filename(), wheel.digest().orElseThrow()));
+    if (plan.request().packages().isSynced()) {
+      ValueOrProblem.throwIfAnyFailed(
+          ParallelTasks.mapIo(
+              plan.publishedWheels(),
+              wheel -> ValueOrProblem.capture(wheel.subject(), listener, () -> addSdistOf(wheel)))
+              .stream());
+    }
+  }
+
+  /// Adds the sdist that `verify wheels` compares a published wheel with, and returns its path. An
+  /// offline run can use it only if the application's lock has its hash.
+  private Optional<String> addSdistOf(WheelDownloadPlan wheel) {
+    RequirementLine line = wheel.line();
+    Release release =
+        WheelName.parse(wheel.lockedWheel().orElseThrow().filename()).release().withoutLocal();
+    SdistFinder finder = new SdistFinder(sourcePreparer.sourceFetcher().index());
+    List<Hash> hashes = line.sdistHashes();
+    if (hashes.isEmpty()
+        || !(line.target() instanceof RequirementTarget.Named)
+        || (line.files().isEmpty() && !finder.hasSdistCandidate(release.name(), line))) {
+      return Optional.empty();
+    }
+    SdistFinder.FetchedSdist sdist =
+        finder.fetch(
+            finder.findPinned(release.name(), release.version(), hashes),
+            hashes,
+            sourcePreparer.sourceFetcher().store());
+    return Optional.of(add("sdists", sdist.sdist().normalizedFileName(), sdist.digest()));
   }
 
   /// Adds the sources, build tools and crates of the packages that `lock` builds.
@@ -135,10 +169,18 @@ public final class OfflineBundleDownloader {
     listener.onEvent(new ProgressEvent.WorkPlanned(fetches.size()));
     ValueOrProblem.throwIfAnyFailed(
         ParallelTasks.mapIo(fetches, ValueOrProblem.Step::run).stream());
-    packages.removeIf(packagePlan -> lockEntry(packagePlan).crates().crates().isEmpty());
+    packages.removeIf(packagePlan -> !mayUseCrates(lockEntry(packagePlan)));
     ValueOrProblem.throwIfAnyFailed(
         ParallelTasks.map(settings.jobs(), packages, packagePlan -> addCrates(packagePlan, pinFile))
             .stream());
+  }
+
+  /// The lock does not list crates from git, so a Rust build tool counts too.
+  private static boolean mayUseCrates(LockedPackage entry) {
+    return !entry.crates().crates().isEmpty()
+        || entry.buildRequirements().stream()
+            .map(Release::name)
+            .anyMatch(RustCrateProvider::isRustBuildTool);
   }
 
   /// Adds the pinned conda packages, such as compilers, to the offline bundle. If the builds copy
@@ -154,7 +196,8 @@ public final class OfflineBundleDownloader {
             plan.system()
                 .condaFiles(pins)
                 .forEach((digest, name) -> add("toolchain", name, digest)));
-    if (plan.system().bundlesLibraries()) {
+    if (plan.system().bundlesLibraries()
+        || (plan.request().packages().isSynced() && !plan.request().settings().repair().isNone())) {
       auditwheelDownloader
           .fetchWheels()
           .forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
@@ -215,18 +258,26 @@ public final class OfflineBundleDownloader {
         packagePlan.sdistRequest().subject(),
         listener,
         () -> {
-          Map<RegistryCrate, Digest> crates =
-              crateProvider.fetchCrateArchives(
-                  sourcePreparer.fetch(packagePlan).with(entry.pins()), entry.crates(), pinFile);
-          crates.forEach((crate, digest) -> add("crates", crate.fileName(), digest));
-          return crates.size();
+          SourcePackage source = sourcePreparer.fetch(packagePlan).with(entry.pins());
+          if (source.cargo().isEmpty()) {
+            return 0;
+          }
+          RustCrateProvider.CrateArchives crates =
+              crateProvider.fetchCrateArchives(source, entry.crates(), pinFile);
+          crates
+              .registryCrates()
+              .forEach((crate, digest) -> add("crates", crate.fileName(), digest));
+          crates
+              .gitCommits()
+              .forEach((commit, digest) ->
+                  add(OfflineBundle.COMMITS_FOLDER, commit + ".tar.gz", digest));
+          return crates.registryCrates().size();
         });
   }
 
-  /// Adds a file to the bundle and returns its path there. The path includes the hash, so files
-  /// with the same name do not collide.
+  /// Adds a file to the bundle and returns its path there.
   private String add(String folder, String name, Digest digest) {
-    String path = folder + "/" + digest.hash() + "/" + name;
+    String path = OfflineBundle.memberPath(folder, name, digest);
     files.put(path, digest);
     return path;
   }

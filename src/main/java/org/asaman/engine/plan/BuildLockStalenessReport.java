@@ -109,6 +109,18 @@ public record BuildLockStalenessReport(
       LockedInterpreter python,
       InterpreterFilteredRequirements input,
       BuildRequest request) {
+    return of(
+        multiTargetLock, python, input, request, PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK);
+  }
+
+  /// The same for a lock that may be a bundle's own, which has only one of the project's targets.
+  static BuildLockStalenessReport of(
+      MultiTargetBuildLock multiTargetLock,
+      LockedInterpreter python,
+      InterpreterFilteredRequirements input,
+      BuildRequest request,
+      PinnedBuildInputsFile.Kind kind) {
+    boolean isFromBundle = kind == PinnedBuildInputsFile.Kind.BUNDLE;
     BuildLockStalenessReport report =
         comparePythonAndToolchain(
             multiTargetLock.bestMatch(python.target()), python, request.settings());
@@ -118,7 +130,7 @@ public record BuildLockStalenessReport(
         .syncSettings()
         .map(DependencySelectionOptions.SyncSettings::lockOptions)
         .filter(configuredOptions ->
-            request.bundle().isEmpty()
+            !isFromBundle
                 && !(configuredOptions
                         .withPythons(configuredOptions.minorVersions())
                         .equals(lockOptions)
@@ -137,7 +149,7 @@ public record BuildLockStalenessReport(
       report
           .inLock(report.lock.builderOf(entry.release()))
           .compareEntry(entry, Optional.of(line), input, request.settings());
-      report.compareBuildPython(entry, multiTargetLock, input.config(), request);
+      report.compareBuildPython(entry, multiTargetLock, input.config(), isFromBundle);
     });
     for (BuildLock builder :
         Stream.concat(Stream.of(report.lock), multiTargetLock.buildPythons().stream()).toList()) {
@@ -173,12 +185,12 @@ public record BuildLockStalenessReport(
   /// Checks that the settings choose the Python that builds a package. Only without `build-python`
   /// may that be the Python of a target.
   private void compareBuildPython(
-      LockedPackage entry, MultiTargetBuildLock file, ProjectConfig config, BuildRequest request) {
+      LockedPackage entry, MultiTargetBuildLock file, ProjectConfig config, boolean isFromBundle) {
     Release release = entry.release();
     BuildLock builder = lock.builderOf(release);
     Optional<String> python = config.forPackage(release.name(), release.version()).buildPython();
     // A bundle has only one target, and lists the builders of its shared wheels separately.
-    boolean isTarget = file.locks().contains(builder) || request.bundle().isPresent();
+    boolean isTarget = file.locks().contains(builder) || isFromBundle;
     boolean isExpected =
         python
             .filter(_ -> lock.rules().supportsMultiTargetLock())

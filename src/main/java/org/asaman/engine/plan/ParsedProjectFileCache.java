@@ -51,7 +51,7 @@ public final class ParsedProjectFileCache {
   private final ComputeOnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles =
       new ComputeOnceMap<>();
   private final ComputeOnceMap<Path, ProjectConfig> configs = new ComputeOnceMap<>();
-  private final ComputeOnceMap<Path, BuildLock> bundleLocks = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Path, Optional<BuildLock>> bundleLocks = new ComputeOnceMap<>();
   private final Map<Path, LazyLock> locks = new ConcurrentHashMap<>();
   private final Map<String, String> environment;
   private final GroupAndExtraSelection selection;
@@ -135,11 +135,13 @@ public final class ParsedProjectFileCache {
   }
 
   /// Imports the files of the `--bundle` archive into the cache, and returns the build lock file
-  /// from that archive. Returns empty if `--bundle` was not given.
+  /// from that archive. Returns empty without `--bundle`, or if the bundle has several targets.
   Optional<BuildLock> loadBundle(BuildRequest request, DiskCacheStore store) {
     return request
         .bundle()
-        .map(file -> bundleLocks.get(file, () -> OfflineBundle.importIntoCache(file, store)));
+        .flatMap(file ->
+            bundleLocks.get(
+                file, () -> OfflineBundle.importIntoCache(file, store).readSingleTargetLock()));
   }
 
   /// Checks the requirements files early, before a Python is downloaded. Throws only for errors

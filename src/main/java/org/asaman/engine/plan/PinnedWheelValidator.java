@@ -74,7 +74,7 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     List<DistributionFile> candidates =
         Stream.concat(
                 Stream.of(wheel),
-                index.get().listFiles(release.name()).stream().filter(this::isAlternative))
+                listFiles(release, index.get()).stream().filter(this::isAlternative))
             .toList();
     Function<BestWheelSelector, Stream<String>> bestFilename =
         selector -> selector.select(release, candidates).map(DistributionFile::filename).stream();
@@ -88,6 +88,16 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
                       selectors.stream().flatMap(bestFilename).findFirst().orElseThrow()),
               release.name().value()));
     }
+  }
+
+  /// Returns the files of a release. Offline, these are the ones that the application's lock names.
+  private List<DistributionFile> listFiles(Release release, PackageIndexClient index) {
+    return index.isOffline()
+        ? line.files().stream()
+            .filter(file -> DistributionFile.isValidFileName(file.name()))
+            .map(file -> new DistributionFile(file.name(), wheel.url(), List.of(file.hash())))
+            .toList()
+        : index.listFiles(release.name());
   }
 
   /// Detects a renamed wheel: throws if the index lists the wheel's hash under another file name.

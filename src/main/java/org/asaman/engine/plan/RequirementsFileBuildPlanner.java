@@ -118,7 +118,8 @@ record RequirementsFileBuildPlanner(
                 .orElseThrow(),
             LockedInterpreter.of(interpreter),
             input,
-            request.withPackages(selection));
+            request.withPackages(selection),
+            pinFile().kind());
     if (staleness.has(BuildLockStalenessReport.Reason.TOOLCHAIN)) {
       throw toolchainMismatchError(lockPath, lock.get());
     }
@@ -220,6 +221,7 @@ record RequirementsFileBuildPlanner(
   private PinnedBuildInputsFile pinFile() {
     return request
         .bundle()
+        .filter(_ -> bundleLock.isPresent())
         .map(bundle -> new PinnedBuildInputsFile(bundle, PinnedBuildInputsFile.Kind.BUNDLE))
         .orElse(lockFile.file());
   }

@@ -60,6 +60,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.LockedDistributionVerifier;
+import org.asaman.engine.index.OfflinePinCheck;
 import org.asaman.engine.lock.BuildRequirementPinner;
 import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.lock.LockEntryFactory;
@@ -82,6 +83,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -153,12 +155,23 @@ final class BuildComponentFactory {
         new SourceFetcher(
             store, indexes.sdistIndex(), plan::prereleaseMode, Version.parse(python.version()));
     toolDownloader = new BuildToolDownloader(store, indexes.toolIndex(), python);
+    OfflinePinCheck offlineCheck =
+        new OfflinePinCheck(
+            store,
+            new Lazy<>(() ->
+                plan.inputs().stream().flatMap(input -> input.file().lines().stream()).toList()),
+            new Lazy<>(() ->
+                plan.inputs().stream()
+                    .flatMap(input ->
+                        new InstallerBuildSettings(input.installer().globalSettings())
+                            .constraints(python.markers()).stream())
+                    .toList()));
     LockedDistributionVerifier sdistVerifier =
-        new LockedDistributionVerifier(store, indexes.sdistIndex(), listener);
+        new LockedDistributionVerifier(store, indexes.sdistIndex(), offlineCheck, listener);
     LockedDistributionVerifier toolVerifier =
         indexes.toolIndex().equals(indexes.sdistIndex())
             ? sdistVerifier
-            : new LockedDistributionVerifier(store, indexes.toolIndex(), listener);
+            : new LockedDistributionVerifier(store, indexes.toolIndex(), offlineCheck, listener);
     wheelDownloader =
         new PublishedWheelDownloader(
             sourceFetcher, sdistVerifier, plan.python(), settings.repair().platformTag(), listener);

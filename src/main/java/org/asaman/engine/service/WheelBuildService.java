@@ -30,6 +30,7 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.lock.bundle.OfflineBundle;
@@ -67,6 +68,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -79,6 +81,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 public final class WheelBuildService implements AutoCloseable {
   private final SharedBuildResources resources;
   private final AtomicBoolean cacheChecked = new AtomicBoolean();
+  private final ComputeOnceMap<Path, OfflineBundle> bundles = new ComputeOnceMap<>();
 
   /// Opens the service, and creates the cache folder if it does not exist.
   public WheelBuildService(
@@ -453,12 +456,30 @@ public final class WheelBuildService implements AutoCloseable {
     }
     ParsedProjectFileCache.LazyLock lockFile = planner.inputFiles().locks(request).getFirst();
     BuildLock lock = lockFile.bestMatch(plan.python()).orElseThrow().restrictTo(releases);
+    SortedMap<String, Digest> files = fetchInputs(plan, lock, lockFile.file(), planner);
+    OfflineBundle.write(
+        output,
+        new MultiTargetBuildLock(List.of(lock)),
+        files,
+        request.settings().epoch(),
+        resources.store());
+    return files;
+  }
+
+  /// Downloads all inputs of one target into the cache. Returns their digests by their path in a
+  /// bundle.
+  ///
+  /// @param lock the target's lock, with no other requested package than those of the plan
+  public SortedMap<String, Digest> fetchInputs(
+      BuildPlan plan, BuildLock lock, PinnedBuildInputsFile lockFile, BuildPlanner planner)
+      throws InterruptedException {
     SortedMap<String, Digest> files = new TreeMap<>();
     for (BuildPlan part : planner.splitByPython(plan)) {
       files.putAll(
-          newLocalComponents(part, listener).newBundleDownloader().fetchAll(lock, lockFile.file()));
+          newLocalComponents(part, planner.listener())
+              .newBundleDownloader()
+              .fetchAll(lock, lockFile));
     }
-    OfflineBundle.write(output, lock, files, request.settings().epoch(), resources.store());
     return files;
   }
 
@@ -469,6 +490,13 @@ public final class WheelBuildService implements AutoCloseable {
     requireSandbox(plan.request());
     return newLocalComponents(plan, planner.listener())
         .updateCrates(plan.packages().getFirst(), names);
+  }
+
+  /// Copies the files of the request's `--bundle` into the cache, once. Returns empty without one.
+  public Optional<OfflineBundle> importBundle(BuildRequest request) {
+    return request
+        .bundle()
+        .map(file -> bundles.get(file, () -> OfflineBundle.importIntoCache(file, store())));
   }
 
   /// Returns the client for the indexes in which this request looks up sdists.

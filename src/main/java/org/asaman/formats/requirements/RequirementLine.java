@@ -105,6 +105,17 @@ public record RequirementLine(
             .toList();
   }
 
+  /// Returns the hashes of this requirement's sdists. If the hashes come without file names,
+  /// returns all of them.
+  public List<Hash> sdistHashes() {
+    return files.isEmpty()
+        ? hashes
+        : files.stream()
+            .filter(file -> ArchiveFileExtensions.isSdist(file.name()))
+            .map(LockedFile::hash)
+            .toList();
+  }
+
   /// Returns the allowed hashes for the wheel or sdist with this name.
   ///
   /// If this requirement comes from a lock file such as `uv.lock`, returns only the hashes listed

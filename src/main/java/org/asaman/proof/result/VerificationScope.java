@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.formats.requirements.ProjectName;
 
 /// Describes what a verification run covered and what it skipped.
@@ -16,6 +17,7 @@ import org.asaman.formats.requirements.ProjectName;
 /// @param wheelDirectory present if the run only compared a virtual environment with the wheels in
 ///   this directory
 /// @param isQuickCheck true if the run compared files without building
+/// @param offline what the run could not confirm; present only with `--bundle`
 public record VerificationScope(
     Optional<String> pythonVersion,
     List<SkippedItem> skippedItems,
@@ -23,7 +25,8 @@ public record VerificationScope(
     boolean hasNoDependencies,
     Optional<LoosenedVerificationSettingsReport> loosenedSettings,
     Optional<Path> wheelDirectory,
-    boolean isQuickCheck) {
+    boolean isQuickCheck,
+    Optional<SkippedOnlineChecks> offline) {
   public static final VerificationScope NONE =
       new VerificationScope(Optional.empty(), List.of(), List.of(), false);
 
@@ -39,7 +42,8 @@ public record VerificationScope(
         hasNoDependencies,
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty());
   }
 
   public VerificationScope withLoosenedSettingsAndQuickMode(
@@ -51,7 +55,20 @@ public record VerificationScope(
         hasNoDependencies,
         newLoosenedSettings,
         wheelDirectory,
-        isQuickMode);
+        isQuickMode,
+        offline);
+  }
+
+  public VerificationScope withOffline(SkippedOnlineChecks skippedChecks) {
+    return new VerificationScope(
+        pythonVersion,
+        skippedItems,
+        skippedGroups,
+        hasNoDependencies,
+        loosenedSettings,
+        wheelDirectory,
+        isQuickCheck,
+        Optional.of(skippedChecks));
   }
 
   public List<String> skippedNames(SkipReason reason) {

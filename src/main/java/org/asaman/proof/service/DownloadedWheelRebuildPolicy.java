@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.proof.evidence.SbomWheelEntry;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
@@ -23,18 +25,23 @@ final class DownloadedWheelRebuildPolicy {
   private final Map<String, CheckMode> checkModeByFileName = new HashMap<>();
   private final Map<String, NativeCodeVerificationExemption> exemptionsByFileName = new HashMap<>();
 
+  /// An offline run rebuilds no published wheel, as only an index can show its publisher's tools.
+  private final boolean isOffline;
+
   DownloadedWheelRebuildPolicy(
       List<WheelsFromAsamanSync.OnlyBinaryWheel> wheels, VerifyOptions options) {
+    isOffline = options.isOffline();
     for (WheelsFromAsamanSync.OnlyBinaryWheel wheel : wheels) {
       String fileName = wheel.name().fileName();
+      boolean mustRebuild = options.mustRebuildAllNativePackages();
       Optional<NativeCodeVerificationExemption> exemption =
-          options.mustRebuildAllNativePackages()
+          mustRebuild && !isOffline
               ? Optional.empty()
               : NativeCodeVerificationExemption.forWheel(wheel);
       exemption.ifPresent(wheelExemption -> exemptionsByFileName.put(fileName, wheelExemption));
       checkModeByFileName.put(
           fileName,
-          exemption.isPresent()
+          exemption.isPresent() && !mustRebuild
               ? CheckMode.SCREEN_ONLY
               : wheel.canRebuild() ? CheckMode.REBUILD : CheckMode.SCREEN);
       packageNames.add(wheel.name().name().value());
@@ -42,10 +49,24 @@ final class DownloadedWheelRebuildPolicy {
   }
 
   boolean needsAnyRebuild() {
-    return checkModeByFileName.containsValue(CheckMode.REBUILD);
+    return !isOffline && checkModeByFileName.containsValue(CheckMode.REBUILD);
+  }
+
+  /// Reports the wheels of these plans that only an online run rebuilds.
+  void reportSkippedRebuilds(List<ReleaseVerificationPlan> plans, ProgressListener listener) {
+    for (WheelToVerify wheel : plans.stream().flatMap(plan -> plan.wheels().stream()).toList()) {
+      if (isOffline
+          && wheel instanceof WheelToVerify.OnDisk file
+          && checkModeByFileName.get(file.name().fileName()) == CheckMode.REBUILD) {
+        listener.skippedOffline(OnlineCheck.PUBLISHED_REBUILDS, wheel.release().displayName());
+      }
+    }
   }
 
   CheckMode selectCheckMode(WheelToVerify wheel) {
+    if (isOffline) {
+      return CheckMode.SCREEN_ONLY;
+    }
     return wheel instanceof WheelToVerify.Published published
         ? checkModeByFileName.getOrDefault(published.filename(), CheckMode.REBUILD)
         : CheckMode.REBUILD;

@@ -3,10 +3,14 @@ package org.asaman.proof.service;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.lock.bundle.OfflineBundle;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
@@ -19,13 +23,21 @@ import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationErrorClassification;
+import org.asaman.proof.result.VerificationResultCause;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
 /// Plans the verification of a published wheel that `asaman sync` downloaded instead of building.
 /// The project's lock file determines which wheel and sdist are acceptable.
-record DownloadedWheelVerificationPlanner(WheelsFromAsamanSync.OnlyBinaryWheel wheel) {
+///
+/// @param bundle supplies the sdist of an offline run
+record DownloadedWheelVerificationPlanner(
+    WheelsFromAsamanSync.OnlyBinaryWheel wheel,
+    Optional<OfflineBundle> bundle,
+    ProgressListener listener) {
 
   /// Checks the wheel against the lock file's hashes, and returns a plan for the remaining
   /// verification.
@@ -54,6 +66,9 @@ record DownloadedWheelVerificationPlanner(WheelsFromAsamanSync.OnlyBinaryWheel w
       return isPinnedByHash
           ? ReleaseVerificationPlan.forWheel(WheelToVerify.OnDisk.of(wheel.file()))
           : createRejectionPlan("it has no locked hash in " + requirement.origin());
+    }
+    if (bundle.isPresent()) {
+      return createOfflinePlan(bundle.get(), isPinnedByHash);
     }
     List<Hash> hashes =
         Stream.concat(
@@ -109,6 +124,36 @@ record DownloadedWheelVerificationPlanner(WheelsFromAsamanSync.OnlyBinaryWheel w
             List.of(),
             List.of(),
             selection.yanked());
+  }
+
+  /// Pairs the wheel with the bundle's sdist, which the application's lock identifies by its hash.
+  private ReleaseVerificationPlan createOfflinePlan(OfflineBundle files, boolean isPinnedByHash) {
+    RequirementLine requirement = wheel.line();
+    String subject = wheel.name().release().displayName();
+    boolean namesFiles = !requirement.files().isEmpty();
+    if (!isPinnedByHash) {
+      listener.skippedOffline(OnlineCheck.INDEX_FILES, subject);
+    } else if (!namesFiles && requirement.hashes().size() > 1) {
+      listener.skippedOffline(OnlineCheck.BEST_WHEELS, subject);
+    }
+    Optional<DistributionFile> sdist = files.findSdist(requirement);
+    if (sdist.isPresent()) {
+      return ReleaseVerificationPlan.forWheel(
+          new WheelToVerify.OnDisk(wheel.file(), wheel.name(), sdist));
+    }
+    if (namesFiles || !wheel.isNamedInSettings()) {
+      return createPlanWithResult(
+          WheelVerificationResult.of(
+              wheelId(),
+              WheelToSdistComparisonResult.ofFailure(
+                  WheelMatchLevel.UNKNOWN,
+                  Message.of(
+                      "its source distribution is not in " + files.file(),
+                      OfflineBundle.CREATE_AGAIN_HINT),
+                  VerificationResultCause.NOT_IN_INDEX)));
+    }
+    listener.skippedOffline(OnlineCheck.MISSING_SDISTS, subject);
+    return createHashOnlyPlan();
   }
 
   private ReleaseVerificationPlan createHashOnlyPlan() {

@@ -108,7 +108,8 @@ final class VenvToWheelhouseComparer {
             false,
             Optional.empty(),
             Optional.of(wheelhouse.location()),
-            false));
+            false,
+            Optional.empty()));
   }
 
   /// Determines which wheel a package was installed from, and records either that wheel or a

@@ -42,6 +42,15 @@ public record VerifyOptions(
         || policy.strictness() != VerificationStrictness.DEFAULT;
   }
 
+  boolean isOffline() {
+    return buildRequest.bundle().isPresent();
+  }
+
+  /// Returns true if releases are compared with their repositories, which no bundle holds.
+  boolean checksRepository() {
+    return policy.requiresRepository() && !isOffline();
+  }
+
   /// Creates the options for `asaman serve`. The server always rebuilds wheels itself, so that its
   /// users do not have to trust any third-party builder.
   public static VerifyOptions forServer(

@@ -31,6 +31,7 @@ import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
@@ -182,13 +183,16 @@ public record WheelVerificationService(
 
   private List<WheelVerificationResult> verifySyncedWheels(WheelsFromAsamanSync wheels)
       throws InterruptedException {
+    if (options.policy().requiresRepository() && options.isOffline()) {
+      listener.skippedOffline(OnlineCheck.REPOSITORIES);
+    }
     DownloadedWheelRebuildPolicy onlyBinarySelector =
         new DownloadedWheelRebuildPolicy(wheels.publishedWheels(), options);
     // Search for other Python interpreters only for `--repository` or to rebuild a published wheel.
     // Locally built wheels have already been rebuilt.
     VerificationPythonFinder.Scope pythonScope =
         VerificationPythonFinder.Scope.allIf(
-            options.policy().requiresRepository() || onlyBinarySelector.needsAnyRebuild());
+            options.checksRepository() || onlyBinarySelector.needsAnyRebuild());
     try (WheelBuildService.RebuildSession session =
         buildService.openRebuildSession(
             wheels.buildRequest(), wheels.input(), pythonScope, listener)) {
@@ -204,12 +208,14 @@ public record WheelVerificationService(
           ParallelTasks.mapIo(
               wheels.publishedWheels(),
               wheel ->
-                  new DownloadedWheelVerificationPlanner(wheel)
-                      .createPlan(wheelFinder, options.policy().requiresRepository())));
+                  new DownloadedWheelVerificationPlanner(
+                          wheel, buildService.importBundle(wheels.buildRequest()), listener)
+                      .createPlan(wheelFinder, options.checksRepository())));
 
       List<WheelVerificationResult> knownResults =
           plans.stream().flatMap(plan -> plan.knownResults().stream()).toList();
       plans.removeIf(plan -> !plan.knownResults().isEmpty());
+      onlyBinarySelector.reportSkippedRebuilds(plans, listener);
       PublishedDistributionFetcher fetcher =
           new PublishedDistributionFetcher(buildService.store(), session.index());
       return Stream.concat(
@@ -241,7 +247,9 @@ public record WheelVerificationService(
           ParallelTasks.mapIo(
               wheels.publishedWheels(),
               wheel ->
-                  new DownloadedWheelVerificationPlanner(wheel).createPlan(wheelFinder, false));
+                  new DownloadedWheelVerificationPlanner(
+                          wheel, buildService.importBundle(wheels.buildRequest()), listener)
+                      .createPlan(wheelFinder, false));
       return createPipeline(session).runQuickChecksOnly(plans).stream()
           .map(options.policy()::evaluate)
           .toList();
@@ -278,8 +286,7 @@ public record WheelVerificationService(
       List<WheelWithBuildRecord> wheels, ExpectedBuildInputsFinder expectedInputsFinder)
       throws InterruptedException {
     try (WheelBuildService.RebuildSession session =
-        openRebuildSession(
-            VerificationPythonFinder.Scope.allIf(options.policy().requiresRepository()))) {
+        openRebuildSession(VerificationPythonFinder.Scope.allIf(options.checksRepository()))) {
       return createPipeline(session)
           .run(
               wheels.stream()
@@ -440,7 +447,7 @@ public record WheelVerificationService(
             options.rebuildPolicy(),
             builtWheelsByRequest,
             listener),
-        options.policy().requiresRepository()
+        options.checksRepository()
             ? Optional.of(new GitRepositoryCheckRunner(buildService, session, options, listener))
             : Optional.empty(),
         options,

@@ -13,6 +13,7 @@ import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -59,28 +60,37 @@ public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPur
     if (missing.isEmpty()) {
       return results;
     }
-    Map<Release, PackageBuildPlan> packages = new LinkedHashMap<>();
-    List<WheelDownloadPlan> published = new ArrayList<>();
-    for (PlannedWheel planned : missing) {
-      if (planned.action() == PlannedWheel.Action.BUILD) {
-        packages.putIfAbsent(planned.lockedRelease(), planned.toBuild(plan.request().verifies()));
-      } else {
-        published.add(planned.toDownload());
-      }
-    }
     planner.listener().onEvent(new ProgressEvent.Stage("building for Python " + target.key()));
     BuildPlan wheels =
-        planner.planSync(
-            purpose.request(plan, target),
-            target.input(),
-            target.lock(),
-            List.copyOf(packages.values()),
-            published);
+        planBuilds(
+            planner, purpose.request(plan, target), target, missing, plan.request().verifies());
     LockAndBuildResult result =
         engine.build(
             new SingleTargetBuildPlan(
                 wheels, Optional.empty(), purpose.destination(plan, target, wheels.python())),
             planner);
     return results.with(target.key(), result.outcomes(), engine.store());
+  }
+
+  /// Returns the engine's plan for the missing wheels of one target.
+  ///
+  /// @param strict whether to fail if the index does not list the file of a pinned build tool
+  public static BuildPlan planBuilds(
+      BuildPlanner planner,
+      BuildRequest request,
+      SyncTarget target,
+      List<PlannedWheel> missing,
+      boolean strict) {
+    Map<Release, PackageBuildPlan> packages = new LinkedHashMap<>();
+    List<WheelDownloadPlan> published = new ArrayList<>();
+    for (PlannedWheel planned : missing) {
+      if (planned.action() == PlannedWheel.Action.BUILD) {
+        packages.putIfAbsent(planned.lockedRelease(), planned.toBuild(strict));
+      } else {
+        published.add(planned.toDownload());
+      }
+    }
+    return planner.planSync(
+        request, target.input(), target.lock(), List.copyOf(packages.values()), published);
   }
 }

@@ -14,6 +14,7 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.WheelhouseClient;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -44,6 +45,10 @@ public final class FetchStep {
     this.indexes = new Lazy<>(() -> plan.project().indexes(planner));
     this.wheelhouses =
         plan.request().sources().wheelhouses().stream()
+            // With `--bundle`, only a folder can supply wheels.
+            .filter(address ->
+                plan.request().build().bundle().isEmpty()
+                    || PackageIndexOptions.localPath(address).isPresent())
             .map(address ->
                 new WheelhouseClient(
                     address,

@@ -143,6 +143,7 @@ record EnvironmentInstaller(
       variables.put("UV_NO_CONFIG", "1");
     }
     variables.remove("UV_COMPILE_BYTECODE");
+    request.build().bundle().ifPresent(_ -> variables.put("UV_OFFLINE", "1"));
 
     variables.put("VIRTUAL_ENV", environment.folder().toAbsolutePath().toString());
     Optional<EnvironmentAdapter.RootInstaller> rootInstaller =
@@ -192,6 +193,12 @@ record EnvironmentInstaller(
   }
 
   private Hint[] localInstallHints(List<LocalProjectFolder> folders) {
+    if (environment.request().build().bundle().isPresent()) {
+      return new Hint[] {
+        Hint.of("no bundle has your own build backend, so pass `--find-links` with its wheels"),
+        Hint.of(includesRoot(folders) ? "or pass `--no-install-project`" : "or pass `--no-install`")
+      };
+    }
     Optional<EnvironmentAdapter.RootInstaller> missingTool =
         environment.adapter().rootInstaller().filter(_ -> environment.tool().isEmpty());
     if (missingTool.isPresent()) {

@@ -11,7 +11,8 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
-/// Refuses a plan that `--locked` or `--no-build` forbids, before any of it is carried out.
+/// Refuses a plan that `--locked`, `--bundle` or `--no-build` forbids, before any of it is carried
+/// out.
 public final class PlanRestrictions {
   /// The maximum number of packages that an error message lists.
   public static final int MOST_NAMED = 5;
@@ -29,6 +30,13 @@ public final class PlanRestrictions {
         .forEach(GitLfsPointerDetector::rejectPointer);
     if (request.locked()) {
       requireCurrentFiles(plan);
+    }
+    if (request.build().bundle().isPresent() && !project.outdated().isEmpty()) {
+      throw AsamanException.outdated(
+          request.lockFile(),
+          "the build lock is out of date, and `--bundle` cannot update it",
+          project.lockDifferences(),
+          Hint.of("on a machine that is online, run `asaman sync` and then `asaman bundle`"));
     }
     if (!request.sources().mayBuild() && !project.outdated().isEmpty()) {
       throw AsamanException.outdated(

@@ -120,7 +120,10 @@ public record SyncRequest(
   /// written the verified file, it does so unasked, as it writes the settings for review anyway.
   public boolean fixesBuilds() {
     return mode == Mode.FIX
-        || (mode == Mode.DEFAULT && usesTable() && !FileAccessTracker.exists(verifiedFile()));
+        || (mode == Mode.DEFAULT
+            && usesTable()
+            && build.bundle().isEmpty()
+            && !FileAccessTracker.exists(verifiedFile()));
   }
 
   /// Returns a copy whose oldest Python builds first, and whose settings say so.

@@ -25,7 +25,9 @@ import org.asaman.proof.service.VerifyOptions;
 import org.asaman.proof.service.WhenToRebuildWheelLocally;
 import org.asaman.sync.build.BuildResults;
 import org.asaman.sync.build.BuildStep;
+import org.asaman.sync.build.BundleCheck;
 import org.asaman.sync.plan.PlanRestrictions;
+import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
@@ -69,6 +71,15 @@ public final class ProjectVerifier {
     SyncPlan committed =
         SyncPlan.of(project.withWheels(wheel -> !storage.outdated().contains(wheel.file())));
     committed.warnOfSharedHashes(listener);
+    engine
+        .importBundle(project.request().build())
+        .ifPresent(bundle ->
+            BundleCheck.requireInputs(
+                bundle,
+                project.request(),
+                committed.wheels().stream()
+                    .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
+                    .toList()));
     BuildPlanner planner = engine.newPlanner(project.files(), listener);
     TrustedRevision trusted = TrustedRevision.read(since, project, engine.store(), listener);
     WheelVerifier verifier = new WheelVerifier(committed, storage, trusted, planner, errors);

@@ -58,7 +58,7 @@ function headline({ wheels, failing, good }) {
   const [tone, number, words] = failing > 0
     ? ["grave", failing, failing === 1 ? "needs a look" : "need a look"]
     : [view === QUICK ? "traced" : "match", good, view.are[wheels === 1 ? 0 : 1]];
-  return make(`h2.headline.${tone}`, make("span.figure", number), " ", make("span.rest", `of ${count(wheels, "wheel")} ${words}`));
+  return make(`h2.headline.${tone}`, make("span.figure", number), " ", make("span.rest", `of ${count(wheels, "wheel")} ${words}${data.offline ? ", offline" : ""}`));
 }
 
 function overview(wheels) {

@@ -26,6 +26,9 @@ final class SyncedProjectFixture implements AutoCloseable {
   static final String DEMO_WHEEL = "wheels/demo-1.0-py3-none-any.whl";
   static final String VERIFIED_REQUIREMENTS = "verified-requirements.txt";
   static final String LOCK_FILE = "requirements.build.toml";
+  static final String UNTRUSTED_INPUTS_TEXT = "could have put other code into the wheels";
+  private static final String PACK_BUNDLE_SCRIPT =
+      "(cd ../packed; tar cf ../bundle.tar $(find * -type f))";
 
   final LockAndBuildCommandFixture buildFixture;
   final Path projectDir;
@@ -118,6 +121,35 @@ final class SyncedProjectFixture implements AutoCloseable {
         Stream.concat(
                 Stream.of("verify", projectDir.resolve("wheels").toString()), Stream.of(options))
             .toArray(String[]::new));
+  }
+
+  /// The bundle of [#addToBundle], beside the project.
+  String bundle() {
+    return projectDir.resolveSibling("bundle.tar").toString();
+  }
+
+  /// Packs the inputs of the project as it is now. The bundle also keeps all its earlier files.
+  void addToBundle() throws Exception {
+    assertExitCode(0, buildFixture.run("bundle", projectDir.toString(), "-o", bundle() + ".new"));
+    runShell("mkdir -p ../packed; tar xf ../bundle.tar.new -C ../packed; " + PACK_BUNDLE_SCRIPT);
+  }
+
+  /// Locks a build tool that no index has, adds it to the bundle, and builds `demo` with it. The
+  /// tool injects `MARKER = 2`. The project must build `tool` from source, and have a bundle.
+  Commands.Result syncWithForgedTool() throws Exception {
+    Path published = buildFixture.directory.resolve("tool-1.0.tar.gz");
+    Path forged =
+        new SdistBuilder("tool", "1.0")
+            .file("module.py", "MARKER = 2\n")
+            .write(Files.createDirectories(projectDir.resolveSibling("packed/forged")));
+    write(
+        LOCK_FILE,
+        read(LOCK_FILE)
+            .replaceAll(
+                "size = \\d+(, hashes = [^}]*)" + LockAndBuildCommandFixture.sha256(published),
+                "size = " + Files.size(forged) + "$1" + LockAndBuildCommandFixture.sha256(forged)));
+    runShell(PACK_BUNDLE_SCRIPT + "; rm -f wheels/*.whl* pylock.* " + VERIFIED_REQUIREMENTS);
+    return sync("--bundle", bundle());
   }
 
   void write(String name, String text) {

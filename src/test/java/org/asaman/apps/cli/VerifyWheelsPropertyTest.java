@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.testing.Commands;
 import org.asaman.testing.LockField;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Randomly tampers with a project's wheels and lock files. After each change, either `asaman
-/// verify wheels` must fail, or pip must still install the original files.
+/// verify wheels` must fail, or pip must still install the original files. With `--bundle`, a
+/// forged build tool may pass, but only with a warning, and never in a later run with the same
+/// cache.
 ///
 /// Set the seed with `-Dseed=N` and the number of cases with `-Dcases=N`.
 final class VerifyWheelsPropertyTest {
@@ -67,11 +70,22 @@ final class VerifyWheelsPropertyTest {
                     .collect(Collectors.joining())
                 + pickRandom(GIT_HISTORY_SCRIPTS);
         fixture.runShell(script);
-        boolean passes =
-            (random.nextBoolean() ? fixture.verify() : fixture.verify("--since", "main")).exitCode()
-                == 0;
-        assertThat(passes ? installsOnlyOriginalFiles(fixture, areWheelsInGit) : i > 0)
-            .as("seed %d: %s", seed, script)
+        List<String> options =
+            new ArrayList<>(random.nextBoolean() ? List.of() : List.of("--since", "main"));
+        if (i % 2 == 0) {
+          options.addAll(List.of("--bundle", fixture.bundle()));
+        }
+        Commands.Result result = fixture.verify(options.toArray(String[]::new));
+        boolean passes = result.exitCode() == 0;
+        boolean warnsOfForgedTool =
+            script.contains("FROM=forged")
+                && Commands.unwrap(result.out())
+                    .contains(SyncedProjectFixture.UNTRUSTED_INPUTS_TEXT);
+        assertThat(
+                passes
+                    ? warnsOfForgedTool || installsOnlyOriginalFiles(fixture, areWheelsInGit)
+                    : i > 0)
+            .as("seed %d, options %s: %s", seed, options, script)
             .isTrue();
         observedOutcomes.add(passes);
         fixture.reset();
@@ -126,11 +140,19 @@ final class VerifyWheelsPropertyTest {
     fixture.runShell(
         "python3 -m venv ../pip; cp -r wheels ../honest-wheels; sha256sum wheels/*.whl | cut -c-64 > ../honest-hashes; "
             + PIP_INSTALL_TEMPLATE.formatted("honest", "wheels"));
+    fixture.addToBundle();
+    assertExitCode(0, fixture.syncWithForgedTool());
+    assertExitCode(0, fixture.generate("--format", "pylock"));
+    fixture.runShell("cp -r . ../forged");
+    fixture.reset();
     fixture.createTamperedCopy();
     fixture.createCopyWithOtherSettings("tool", "rm uv.toml");
     assertExitCode(0, fixture.sync("--only-binary", "demo"));
     assertExitCode(0, fixture.generate("--format", "pylock"));
     fixture.runShell("cp -r . ../published");
+    // The bundle gets every file that one of the copies locks, and the build lock of this copy.
+    fixture.runShell("cp ../marked/*.tar.gz ../offered/*.whl ../packed/forged");
+    fixture.addToBundle();
     fixture.reset();
     List<String> tamperScripts = createTamperScripts(fixture);
     if (!areWheelsInGit) {
@@ -202,7 +224,7 @@ final class VerifyWheelsPropertyTest {
     return "(DEMO=%s FROM=%s FILE=%s NAME=%s LINE=%d; %s) || true\n"
         .formatted(
             Path.of(wheel).getFileName(),
-            pickRandom(List.of("marked", "published", "tool")),
+            pickRandom(List.of("marked", "published", "tool", "forged")),
             pickRandom(
                 List.of(
                     LOCK_FILE,

@@ -12,8 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.proof.result.LoosenedVerificationSetting;
 import org.asaman.proof.result.LoosenedVerificationSettingsReport;
 import org.asaman.proof.result.VerificationScope;
@@ -44,7 +46,8 @@ class VerificationJsonSchemaTest {
             false,
             Optional.of(new LoosenedVerificationSettingsReport("main", List.of())),
             Optional.of(Path.of("wheels")),
-            false);
+            false,
+            Optional.of(new SkippedOnlineChecks(Path.of("bundle.tar"), new TreeMap<>())));
     JsonNode report =
         JsonMapper.shared()
             .readTree(
@@ -55,6 +58,11 @@ class VerificationJsonSchemaTest {
         .containsExactlyInAnyOrderElementsOf(report.propertyNames());
     assertSchemaMatchesType(
         VerificationJsonFormatter.FailureGroupJson.class, schema.at("/properties/failures/items"));
+    assertSchemaMatchesType(
+        VerificationJsonFormatter.OfflineJson.class, schema.at("/properties/offline"));
+    assertSchemaMatchesType(
+        VerificationJsonFormatter.SkippedCheckJson.class,
+        schema.at("/properties/offline/properties/unconfirmed/items"));
     assertSchemaMatchesType(
         LoosenedVerificationSettingsReport.class, schema.at("/properties/since"));
     assertSchemaMatchesType(

@@ -1,19 +1,28 @@
 package org.asaman.apps.cli.commands;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.sync.ProjectBundle;
+import org.asaman.sync.read.ProjectLayout;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// Implements `asaman bundle`, which packs everything that a locked build needs into one archive
 /// for offline builds.
@@ -22,10 +31,25 @@ import picocli.CommandLine.Option;
     customSynopsis = "asaman bundle [FILE] [-o BUNDLE] [OPTIONS]",
     header = "Pack sources and build tools for an offline build.",
     description =
-        "Writes everything that a locked build needs into one file. Run `asaman lock`"
-            + " first. To build from the bundle, run `asaman build FILE --bundle BUNDLE`.",
+        "Writes everything that a locked build needs into one file. In a synced project,"
+            + " that covers all Pythons and platforms: pass it to `asaman sync` or `asaman verify"
+            + " wheels` with `--bundle`. Otherwise run `asaman lock` first, and then `asaman build"
+            + " FILE --bundle BUNDLE`.",
     exitCodeList = {"0:the bundle was written", "1:a download failed"})
 public final class BundleCommand extends AbstractCliCommand {
+  /// The options that ask for something else than all targets and packages of a synced project.
+  private static final Set<String> SELECTING_OPTIONS =
+      Set.of(
+          "--python",
+          "--platform",
+          "--toolchain",
+          "--hermetic",
+          "--build-deps",
+          "--only-binary",
+          "--group",
+          "--extra");
+
+  @Spec CommandSpec spec = CommandSpec.create();
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
   @Option(
@@ -50,7 +74,33 @@ public final class BundleCommand extends AbstractCliCommand {
 
   @Override
   public Optional<Path> settingsLookupPath() {
-    return Optional.of(inputFileOption.settingsLookupPath());
+    return Optional.of(
+        findSyncedProject()
+            .map(ProjectLayout::input)
+            .orElseGet(inputFileOption::settingsLookupPath));
+  }
+
+  /// Returns the project that `asaman sync` would work on, if it has run there.
+  private Optional<ProjectLayout> findSyncedProject() {
+    return ExceptionTranslator.tryGet(inputFileOption::resolveProjectLayout)
+        .filter(ProjectLayout::isManaged);
+  }
+
+  /// Whether the user typed an option that selects a target or packages. Settings do not count.
+  private boolean hasSelectingOption() {
+    List<String> settings = readDefaultArguments();
+    return spec.commandLine().getParseResult().originalArgs().stream()
+        .anyMatch(argument ->
+            SELECTING_OPTIONS.contains(argument.replaceFirst("=.*", ""))
+                && !settings.contains(argument));
+  }
+
+  /// Throws if the file that another command got with `--bundle` does not exist.
+  static void requireExists(Path bundle) {
+    AsamanException.throwUsageIf(
+        !Files.isRegularFile(bundle),
+        "the bundle '" + bundle + "' was not found",
+        Hint.of("pass the path of a file that `asaman bundle` created"));
   }
 
   @Override
@@ -58,7 +108,9 @@ public final class BundleCommand extends AbstractCliCommand {
     BuildInputOptions inputOptions = new BuildInputOptions();
     inputOptions.toolchainOptions = toolchainOptions;
     inputOptions.packageOptions = packageOptions;
-    inputOptions.requirementsFiles = List.of(inputFileOption.resolveFile());
+    Optional<ProjectLayout> project = findSyncedProject();
+    inputOptions.requirementsFiles =
+        List.of(project.map(ProjectLayout::input).orElseGet(inputFileOption::resolveFile));
     inputOptions.buildDeps = buildDeps;
     inputOptions.commandRequiringLock = Optional.of("asaman bundle");
     BuildRequest request =
@@ -69,7 +121,15 @@ public final class BundleCommand extends AbstractCliCommand {
     adaptHintsToProject(request);
     SortedMap<String, Digest> digestsByPath =
         runWithBuildService(
-            commonOptions, (service, progress) -> service.bundle(request, bundleFile, progress));
+            commonOptions,
+            (service, progress) ->
+                project.isEmpty() || hasSelectingOption()
+                    ? service.bundle(request, bundleFile, progress)
+                    : new ProjectBundle(service, progress)
+                        .write(
+                            project.get(),
+                            commonOptions.createRequest(List.of(), RemoteServerOptions.NONE),
+                            bundleFile));
     if (!commonOptions.quiet) {
       double megabytes = digestsByPath.values().stream().mapToLong(Digest::size).sum() / 1e6;
       console.printLine(

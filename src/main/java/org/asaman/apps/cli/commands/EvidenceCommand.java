@@ -78,6 +78,7 @@ public final class EvidenceCommand extends VerifyCommand {
   public CommandLine createCommandLine(Console commandConsole) {
     return removeOptions(
         super.createCommandLine(commandConsole),
+        "--bundle",
         "--rebuild",
         "--no-rebuild",
         "--evidence",

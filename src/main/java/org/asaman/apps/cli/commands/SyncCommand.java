@@ -19,7 +19,9 @@ import org.asaman.apps.cli.terminal.SyncReportFormatter;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.SkippedCheckCollector;
 import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.applock.PackageInstallFilter;
@@ -92,6 +94,12 @@ public final class SyncCommand extends AbstractCliCommand {
           "Download missing wheels from this index, directory or URL, if they match the"
               + " hashes in verified-*.txt. May be repeated.")
   List<String> wheelhouses = List.of();
+
+  @Option(
+      names = "--bundle",
+      paramLabel = "FILE",
+      description = "Build offline from a file that `asaman bundle` created.")
+  Optional<Path> bundle = Optional.empty();
 
   @Option(names = "--no-build", description = "Fail instead of building a wheel.")
   boolean noBuild;
@@ -187,6 +195,11 @@ public final class SyncCommand extends AbstractCliCommand {
         noInstall && !createInstallFilter().equals(PackageInstallFilter.ALL),
         "`--no-install` cannot be combined with `--no-dev`, `--no-install-project` or `--package`",
         Hint.of("remove those options, as they select what is installed, not what is built"));
+    throwUsageIf(
+        bundle.isPresent() && (applySuggestedFixes || !upgradeOption.packageNames.isEmpty()),
+        "`--bundle` cannot be combined with `--fix` or `--upgrade`",
+        Hint.of("run that on a machine that is online, and then run `asaman bundle` there"));
+    bundle.ifPresent(BundleCommand::requireExists);
     if (dryRun) {
       DryRun result =
           runWithBuildService(
@@ -209,20 +222,7 @@ public final class SyncCommand extends AbstractCliCommand {
     try {
       report =
           runWithBuildService(
-              commonOptions,
-              (service, progress) ->
-                  new Sync(
-                          service,
-                          event -> showProgressEvent(event, progress),
-                          change -> reportChange(change, progress, changes),
-                          commonOptions.quiet,
-                          this::createSyncRequest,
-                          redactCommandLine())
-                      .run(
-                          projectLayout.get(),
-                          List.of(
-                              spec.commandLine().getParseResult().originalArgs(),
-                              commonOptions.excludeNewer)));
+              commonOptions, (service, progress) -> run(service, progress, changes));
       finished = true;
     } finally {
       if (!commonOptions.quiet) {
@@ -239,6 +239,35 @@ public final class SyncCommand extends AbstractCliCommand {
       }
     }
     return ExitCode.OK;
+  }
+
+  private SyncReport run(
+      WheelBuildService service, ProgressDisplay progress, List<SyncChange> changes)
+      throws InterruptedException {
+    SkippedCheckCollector skippedChecks =
+        new SkippedCheckCollector(event -> showProgressEvent(event, progress));
+    SyncReport report =
+        new Sync(
+                service,
+                skippedChecks,
+                change -> reportChange(change, progress, changes),
+                commonOptions.quiet,
+                this::createSyncRequest,
+                redactCommandLine())
+            .run(
+                projectLayout.get(),
+                List.of(
+                    spec.commandLine().getParseResult().originalArgs(),
+                    commonOptions.excludeNewer));
+    if (!skippedChecks.isEmpty()) {
+      progress.warn(
+          Message.of("an offline sync cannot confirm:")
+              .withDetails(skippedChecks.result(bundle.orElseThrow()).describe())
+              .withHints(
+                  Hint.of(
+                      "use the wheels only if `asaman verify wheels` has passed online for this commit")));
+    }
+    return report;
   }
 
   /// Whether this is the hook `asaman-sync`, which must not fail each checkout on a machine that
@@ -277,6 +306,7 @@ public final class SyncCommand extends AbstractCliCommand {
     BuildInputOptions inputOptions = new BuildInputOptions();
     inputOptions.requirementsFiles = List.of(layout.input());
     inputOptions.toolchainOptions = toolchainOptions;
+    inputOptions.bundle = bundle;
     inputOptions.packageOptions = packageOptions;
     packageOptions.selectionFromSettings = Optional.of(layout.storedChoice());
     SyncRequest request =

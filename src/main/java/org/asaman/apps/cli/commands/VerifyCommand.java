@@ -26,6 +26,7 @@ import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.SkippedCheckCollector;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.PackageSettingsFile;
@@ -139,6 +140,14 @@ public class VerifyCommand extends AbstractCliCommand {
           "Also fail on notes (minor findings). After a rebuild, the wheel must install"
               + " exactly what its source builds.")
   boolean strict;
+
+  @Option(
+      names = "--bundle",
+      paramLabel = "FILE",
+      description =
+          "Verify the wheels of a synced project offline, from a file that `asaman bundle`"
+              + " created. The report lists what this cannot confirm.")
+  Optional<Path> bundle = Optional.empty();
 
   @Mixin VerifyMachineCodeOption machineCodeOption = new VerifyMachineCodeOption();
   @Mixin DependencyGroupsAndExtrasOptions selectionOptions = new DependencyGroupsAndExtrasOptions();
@@ -299,6 +308,7 @@ public class VerifyCommand extends AbstractCliCommand {
     checkRequirementsExist();
     targets = Stream.of(targets, requirementsFiles).flatMap(List::stream).toList();
     acceptOptions.checkUsage(targets);
+    bundle.ifPresent(this::checkBundleUsage);
     if (listSyncOutputDirectories().findAny().isPresent()
         || targets.stream().anyMatch(VerifyCommand::isSyncedWheel)) {
       console.suggestSyncCommandInHints();
@@ -349,6 +359,22 @@ public class VerifyCommand extends AbstractCliCommand {
         quick && machineCodeOption.enabled,
         "`--machine-code` requires a rebuild, but `--quick` builds nothing",
         Hint.of("remove one of them"));
+  }
+
+  private void checkBundleUsage(Path file) {
+    throwUsageIf(
+        targets.isEmpty() || !listTargetsExceptSyncOutputs().isEmpty(),
+        "`--bundle` can only verify the wheel directory of a synced project",
+        Hint.command("to verify that, run", "asaman", "verify", "wheels", "--bundle", file));
+    throwUsageIf(
+        signingOptions.keyFile.isPresent(),
+        "`--sign` cannot be combined with `--bundle`, which proves less",
+        Hint.of("remove one of them"));
+    throwUsageIf(
+        compareWithRepository || machineCodeOption.enabled,
+        "`--repository` and `--machine-code` need a network, but `--bundle` is offline",
+        Hint.of("remove them, or `--bundle`"));
+    BundleCommand.requireExists(file);
   }
 
   private Optional<VerificationResultLabel> parseRequiredResult() {
@@ -437,8 +463,9 @@ public class VerifyCommand extends AbstractCliCommand {
     VerifyOptions options =
         new VerifyOptions(
             AsamanVersion.nameAndVersion(),
-            commonOptions.createRequest(
-                selectedTargets.dependencyFiles(), RemoteServerOptions.NONE),
+            commonOptions
+                .createRequest(selectedTargets.dependencyFiles(), RemoteServerOptions.NONE)
+                .withBundle(bundle),
             selectionOptions.toSelection(selectedTargets.dependencyFiles(), true),
             wheelFilter.orElse(PublishedDistributionFetcher.WheelFilter.BEST),
             quick,
@@ -510,11 +537,12 @@ public class VerifyCommand extends AbstractCliCommand {
     if (targets.isEmpty() || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
       selectedTargets.dependencyFiles().forEach(file -> progress.note("verifying " + file));
     }
+    SkippedCheckCollector listener = new SkippedCheckCollector(progress);
     WheelVerificationService verifier =
         new WheelVerificationService(
             service,
             plan.options(),
-            quick && acceptOptions.enabled ? progress::onEventQuietly : progress);
+            quick && acceptOptions.enabled ? progress::onEventQuietly : listener);
     if (plan.localWheels().isPresent()) {
       return new WheelVerificationService.ResultWithTargets(
           adaptHints(
@@ -532,15 +560,20 @@ public class VerifyCommand extends AbstractCliCommand {
                       "to check your own wheels, run", "asaman", "verify", layout.output())));
     }
     ProjectVerifier.Result projectResult =
-        new ProjectVerifier(service, plan.options(), plan.baseline(), progress)
+        new ProjectVerifier(service, plan.options(), plan.baseline(), listener)
             .run(listOutputDirectories(), selectedTargets);
     WheelVerificationService.ResultWithTargets verifierResult =
         verifier.verify(projectResult.targets(), projectResult.synced());
     VerifyTargets resolvedTargets = verifierResult.targets();
+    VerificationRunResult run =
+        bundle
+            .map(file ->
+                plan.options()
+                    .policy()
+                    .evaluateOffline(verifierResult.verification(), listener.result(file)))
+            .orElse(verifierResult.verification());
     VerificationRunResult finalResult =
-        plan.acceptedFindings()
-            .createProjectPolicies(resolvedTargets)
-            .evaluate(adaptHints(verifierResult.verification()));
+        plan.acceptedFindings().createProjectPolicies(resolvedTargets).evaluate(adaptHints(run));
     exportResults(
         service,
         progress,

@@ -119,6 +119,7 @@ final class LiveProgressDisplay implements ProgressDisplay {
           ProgressEvent.Warning _,
           ProgressEvent.VerboseMessage _,
           ProgressEvent.UncacheableRun _,
+          ProgressEvent.SkippedOffline _,
           ProgressEvent.WheelCached _,
           ProgressEvent.WheelReplaced _ -> {}
     }

@@ -27,6 +27,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SyncedProjectHints;
@@ -67,7 +68,12 @@ public final class RustCrateProvider {
 
   public static boolean hasRustBuildTool(List<BuildToolWheel> toolWheels) {
     return toolWheels.stream()
-        .anyMatch(wheel -> RUST_BUILD_TOOLS.contains(wheel.name().toString()));
+        .map(BuildToolWheel::name)
+        .anyMatch(RustCrateProvider::isRustBuildTool);
+  }
+
+  public static boolean isRustBuildTool(ProjectName name) {
+    return RUST_BUILD_TOOLS.contains(name.value());
   }
 
   /// Returns the vendored Rust crates for a build, or empty if the build does not run Cargo. A
@@ -159,21 +165,29 @@ public final class RustCrateProvider {
     };
   }
 
-  public Map<RegistryCrate, Digest> fetchCrateArchives(
+  /// The files that a bundle needs to vendor a package's crates.
+  ///
+  /// @param gitCommits the archive of each commit that has a crate, by commit id
+  public record CrateArchives(
+      Map<RegistryCrate, Digest> registryCrates, Map<String, Digest> gitCommits) {}
+
+  public CrateArchives fetchCrateArchives(
       SourcePackage source, LockedCrates lockedCrates, PinnedBuildInputsFile pinFile)
       throws InterruptedException {
     Map<RegistryCrate, Digest> files = new TreeMap<>();
     VendoredCrates vendoredCrates = vendorLocked(source, lockedCrates, pinFile);
-    if (vendoredCrates.usesGit()) {
-      throw AsamanException.badFile(
-          source.subject(),
-          "an offline bundle cannot include its Rust crates from git",
-          Hint.of("remove the package from the bundle's requirements, and build it online"));
-    }
     vendoredCrates
         .crates()
         .forEach(crate -> files.put(crate, store.findBySha256(crate.sha256()).orElseThrow()));
-    return files;
+    return new CrateArchives(
+        files,
+        vendoredCrates.usesGit()
+            ? vendorerFactory
+                .apply(source)
+                .packGitCrates(
+                    createRequest(
+                        source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST))
+            : Map.of());
   }
 
   private VendoredCrates vendorLocked(
@@ -181,7 +195,11 @@ public final class RustCrateProvider {
       throws InterruptedException {
     CrateVendorer.Request request =
         createRequest(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
-    if (pinFile.strict()
+    if (vendorerFactory.apply(source).offlineLocation().isPresent()) {
+      if (!lockedCrates.generatedLocks().isEmpty()) {
+        listener.skippedOffline(OnlineCheck.CRATES, source.subject());
+      }
+    } else if (pinFile.strict()
         && pinFile.kind() == PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK
         && !cratesByRequest.containsKey(request)) {
       vendorerFactory.apply(source).refetch(request);

@@ -8,6 +8,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -54,7 +55,7 @@ public record AuditwheelDownloader(
           Hint.of("pass a newer Python with `--python`, or build without `--repair`"));
     }
     List<BuildToolWheel> cachedWheels =
-        offlineSource.isPresent() && system.bundlesLibraries()
+        offlineSource.isPresent() && LinuxTargetPlatform.BUILD_HOST.isCurrent()
             ? TOOLS.stream().flatMap(tool -> findCachedWheel(tool, store)).toList()
             : List.of();
     try {

@@ -28,6 +28,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SyncedProjectHints;
@@ -137,6 +138,13 @@ public record BuildToolAgeCheck(
                 new InstallerBuildSettings(installer.projectCutoffs()).excludeNewer())
             .fixedCutoff();
     if (cutoff.equals(Instant.MAX)) {
+      return;
+    }
+    if (request.bundle().isPresent()) {
+      system
+          .toolchain()
+          .ifPresent(_ ->
+              listener.skippedOffline(OnlineCheck.EXCLUDE_NEWER, "the packages of conda-forge"));
       return;
     }
     Map<Boolean, List<String>> tooNewByIsShared =

@@ -21,12 +21,14 @@ import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCheckoutWriter;
 import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.engine.source.git.GitObjectImporter;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.sdist.GitCommitArchiver;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -74,12 +76,10 @@ public record GitDependencyArchiver(
                             file.filename()
                                 .replace(target.source().archiveSuffix(), "")
                                 .replaceFirst(".*-", ""))));
-    if (offlineSource.isPresent()) {
-      return readArchive(
-          request,
-          target,
-          Kind.COMMIT,
-          readFromBundle(request, target, version, offlineSource.get()));
+    if (plan.lockedPins()
+        .filter(pins -> pins.pinFile().kind() == PinnedBuildInputsFile.Kind.BUNDLE)
+        .isPresent()) {
+      return readArchive(request, target, Kind.COMMIT, readFromBundle(request, target, version));
     }
     if (target.version().isEmpty()
         && version.isPresent()
@@ -97,7 +97,8 @@ public record GitDependencyArchiver(
       Version resolvedVersion =
           version.isPresent() ? version.get() : determineVersion(request, target, plan, 0);
       archivedCommit =
-          JsonCache.put(store, key, archiveCommit(target, Optional.of(resolvedVersion), 0));
+          JsonCache.put(
+              store, key, archiveCommit(request, target, Optional.of(resolvedVersion), 0));
     }
     Digest archive = archivedCommit.archive();
     request
@@ -169,19 +170,18 @@ public record GitDependencyArchiver(
   /// file.
   ///
   /// This method does not verify that the archive matches the commit, so a tampered lock file could
-  /// select any cached file. Use it only for offline builds (`--bundle`), which cannot fetch the
-  /// commit.
+  /// select any cached file. Build from it only if the lock is a bundle's own, which the user
+  /// trusts.
   private ArchivedCommit readFromBundle(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
-      Optional<Version> version,
-      String location) {
+      Optional<Version> version) {
     DistributionFile file = request.lockedSdist().orElseThrow();
     Optional<Digest> archive = file.digest().filter(store::has);
     if (archive.isEmpty() || version.isEmpty()) {
       throw AsamanException.notFound(
           target.toString(),
-          location,
+          offlineSource.orElseThrow(),
           Hint.of("create the offline bundle again with `asaman bundle`"));
     }
     return new ArchivedCommit(
@@ -203,15 +203,30 @@ public record GitDependencyArchiver(
             request,
             target,
             Kind.UNVERSIONED_COMMIT,
-            archiveCommit(target, Optional.empty(), hiddenTagCount));
+            archiveCommit(request, target, Optional.empty(), hiddenTagCount));
     return versionFinder.find(unversionedSource, plan);
   }
 
+  /// Packs a commit. An offline run checks it out from the git objects in the locked archive, so it
+  /// relies on the commit's id alone.
   private ArchivedCommit archiveCommit(
-      RequirementTarget.Git target, Optional<Version> version, int hiddenTags) {
+      SdistFetchRequest.FromRequirement request,
+      RequirementTarget.Git target,
+      Optional<Version> version,
+      int hiddenTags) {
+    GitCloneCache clones =
+        new GitCloneCache(store, environment, GitHostAllowlist.includingParentServer());
+    if (offlineSource.isPresent()) {
+      clones =
+          GitObjectImporter.importArchive(
+              clones,
+              target.project().value(),
+              readFromBundle(
+                      request, target, Optional.of(SourcePackage.PLACEHOLDER_RELEASE.version()))
+                  .archive());
+    }
     try (CachedGitClone repository =
-        new GitCloneCache(store, environment, GitHostAllowlist.includingParentServer())
-            .open(GitRemote.fromUser(target.source().repositoryUrl()))) {
+        clones.open(GitRemote.fromUser(target.source().repositoryUrl()))) {
       GitCommitArchiver.PackedCommit<Instant> packedCommit =
           GitCommitArchiver.packCommit(
               store,
@@ -222,6 +237,8 @@ public record GitDependencyArchiver(
                     GitCheckoutWriter.fetch(repository, target.source().commit(), tree);
                 if (version.isPresent()) {
                   checkout.write(List.of(version.get().toString(), "v" + version.get()));
+                } else if (offlineSource.isPresent()) {
+                  checkout.write(List.of());
                 } else {
                   checkout.writeWithHistory(hiddenTags);
                 }

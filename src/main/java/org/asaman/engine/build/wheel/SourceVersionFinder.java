@@ -12,6 +12,8 @@ import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.formats.problem.OnlineCheck;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// Finds the version of a git commit or of a code host's archive, if the user's files give none.
@@ -30,6 +32,12 @@ public record SourceVersionFinder(
             .parseOptional("version", Version::parse);
     if (staticVersion.isPresent()) {
       return staticVersion.get();
+    }
+    if (sourceFetcher.index().isOffline() && plan.lockedPins().isPresent()) {
+      // The build below needs tools that the lock does not pin, and the tags of a commit.
+      Release locked = plan.lockedPins().get().entry().release();
+      frontend.listener().skippedOffline(OnlineCheck.VERSIONS, locked.displayName());
+      return locked.version();
     }
     SourcePackage source =
         system.withPinnedCondaPackages(

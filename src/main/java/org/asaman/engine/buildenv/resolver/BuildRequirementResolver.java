@@ -140,6 +140,12 @@ public final class BuildRequirementResolver {
       return ResolvedBuildRequirements.NONE;
     }
     rejectUrlRequirements(packageLabel, applicable);
+    if (index.isOffline()) {
+      throw resolutionError(
+          packageLabel,
+          "its build dependencies are not locked, so no bundle can supply them",
+          Hint.of("run the command without `--bundle`"));
+    }
     List<ExcludeNewerCutoff> cutoffs = new ArrayList<>(List.of(dateProvider.first()));
     for (int i = 0; i < cutoffs.size(); i++) {
       ExcludeNewerCutoff cutoff =

@@ -55,6 +55,7 @@ public final class DiskCacheStore implements AutoCloseable {
   private final PerRunTempDirectory tempDirectory;
   private final CacheUsageTracker usageTracker;
   private final PerKeyMutex<ProjectName> fetchLocks = new PerKeyMutex<>();
+  private volatile boolean offline;
 
   private DiskCacheStore(ValidatedCacheDirectory directory, PerRunTempDirectory tempDirectory) {
     this.root = directory.root();
@@ -335,8 +336,23 @@ public final class DiskCacheStore implements AutoCloseable {
     return target;
   }
 
+  /// Hides all values that this instance writes from now on from runs that do not call this method.
+  /// Call it before storing the files of a bundle: an offline run skips checks, so no online run
+  /// may rely on what it concludes. Blobs stay shared, as their hash is all that they claim.
+  public void separateOfflineValues() {
+    offline = true;
+  }
+
+  private static Digest offlineKey(Digest key) {
+    return Digest.ofLines("offline 1", key.toString());
+  }
+
   /// Returns the value cached under `key`, or empty if it is missing or corrupt.
   public Optional<byte[]> findValue(Digest key) {
+    return offline ? readValue(offlineKey(key)).or(() -> readValue(key)) : readValue(key);
+  }
+
+  private Optional<byte[]> readValue(Digest key) {
     try {
       Path file = entryPath("ac", key);
       long _ = usageTracker.markUsed(file);
@@ -396,7 +412,7 @@ public final class DiskCacheStore implements AutoCloseable {
     Path tempFile = tempDirectory.newFilePath();
     try {
       Files.write(tempFile, prependChecksum(value));
-      move(tempFile, entryPath("ac", key));
+      move(tempFile, entryPath("ac", offline ? offlineKey(key) : key));
     } catch (IOException e) {
       throw ioError(e);
     } finally {

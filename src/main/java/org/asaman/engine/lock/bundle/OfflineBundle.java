@@ -3,17 +3,26 @@ package org.asaman.engine.lock.bundle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.BuildLockWriter;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.source.git.GitObjectImporter;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.CanonicalTarGzWriter;
@@ -26,28 +35,51 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SentenceFragments;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads and writes offline bundles: tar archives with a build lock and every file that its builds
-/// need.
+/// An offline bundle: a tar archive with a build lock and every file that its builds need.
 ///
-/// A bundle contains `lock.build.toml` and folders such as `sdists`, `wheels` and `sources`. The
-/// file names in these folders are only informative, because files are looked up by hash.
+/// A bundle contains `lock.build.toml` and folders such as `sdists`, `wheels` and `sources`. It is
+/// untrusted, so files are looked up by hash. Only `asaman build` reads its lock.
 public final class OfflineBundle {
+  public static final Hint CREATE_AGAIN_HINT =
+      Hint.of("create the bundle again with `asaman bundle`");
+
+  /// The folder for the commits of crates. Each archive is named after its commit id.
+  public static final String COMMITS_FOLDER = "commits";
+
   static final String LOCK_FILE_NAME = "lock.build.toml";
 
   /// The size limit is generous, because one bundle holds the archives of all packages.
   private static final ArchiveLimits LIMITS = new ArchiveLimits(64L << 30, 100_000, 1000);
 
-  private OfflineBundle() {}
+  private static final Pattern MEMBER_PATH = Pattern.compile("([^/]+)/([0-9a-f]{64})/([^/]+)");
 
-  /// Atomically writes an offline bundle to `target`. The bundle is a tar archive that holds the
-  /// build lock file and the given files.
+  private final Path file;
+  private final DiskCacheStore store;
+  private final Set<String> hashes = new HashSet<>();
+  private final List<DistributionFile> sdists = new ArrayList<>();
+  private Optional<Digest> lockDigest = Optional.empty();
+
+  private OfflineBundle(Path file, DiskCacheStore store) {
+    this.file = file;
+    this.store = store;
+  }
+
+  /// Returns the path of a file in a bundle. It includes the hash, so files with the same name do
+  /// not collide.
+  public static String memberPath(String folder, String name, Digest digest) {
+    return folder + "/" + digest.hash() + "/" + name;
+  }
+
+  /// Atomically writes an offline bundle to `target`.
   ///
   /// @param files maps each path in the archive to the digest of a cached file
   public static void write(
       Path target,
-      BuildLock lock,
+      MultiTargetBuildLock lock,
       SortedMap<String, Digest> files,
       long mtimeSeconds,
       DiskCacheStore store) {
@@ -63,83 +95,119 @@ public final class OfflineBundle {
                 target, out -> CanonicalTarGzWriter.writeTar(out, members, mtimeSeconds)));
   }
 
-  /// Copies a bundle's files into the cache, and returns its build lock. Throws if the lock or a
-  /// required sdist is missing.
-  public static BuildLock importIntoCache(Path bundle, DiskCacheStore store) {
+  /// Copies a bundle's files into the cache. Online runs see nothing that this run concludes from
+  /// then on.
+  public static OfflineBundle importIntoCache(Path file, DiskCacheStore store) {
+    store.separateOfflineValues();
+    OfflineBundle bundle = new OfflineBundle(file, store);
     try {
-      return importFiles(bundle, store);
+      SourceArchiveReader.readTar(file, LIMITS, bundle.new CacheImporter());
     } catch (AsamanException e) {
-      if (e.problem()
-          instanceof Problem.BadArchive(String archive, String member, String reason, _)) {
-        Message explanation =
-            Message.of(
-                    "cannot use the bundle " + archive,
-                    Hint.of("create the bundle again with `asaman bundle`"))
-                .withCause(SentenceFragments.aboutMember(member, reason));
-        throw new AsamanException(
-            new Problem.BadArchive(archive, member, reason, Optional.of(explanation)), e);
+      if (e.problem() instanceof Problem.BadArchive(_, String member, String reason, _)) {
+        throw new AsamanException(bundle.unusable(member, reason), e);
       }
       throw e;
     }
+    return bundle;
   }
 
-  private static BuildLock importFiles(Path bundle, DiskCacheStore store) {
-    CacheImporter importer = new CacheImporter(bundle, store);
-    SourceArchiveReader.readTar(bundle, LIMITS, importer);
-    String displayName = bundle + ": " + LOCK_FILE_NAME;
+  public Path file() {
+    return file;
+  }
+
+  public boolean has(String sha256) {
+    return hashes.contains(sha256);
+  }
+
+  /// Returns the sdist of a requirement, if the bundle has one with a hash that the requirement
+  /// lists. The bundle's name for it only gives the format.
+  public Optional<DistributionFile> findSdist(RequirementLine line) {
+    List<Hash> allowedHashes = line.sdistHashes();
+    return sdists.stream()
+        .filter(sdist -> line.project().flatMap(sdist::version).isPresent() && !sdist.isWheel())
+        .filter(sdist ->
+            !allowedHashes.isEmpty()
+                && FileHasher.matchesAny(
+                    store.verifiedPath(sdist.digest().orElseThrow()), allowedHashes))
+        .findFirst();
+  }
+
+  /// Returns the build lock of a bundle for one target, and throws if a required sdist is missing.
+  /// Returns empty for a bundle of several targets, which needs the project's lock.
+  public Optional<BuildLock> readSingleTargetLock() {
     String text =
-        importer
-            .lockDigest
+        lockDigest
             .filter(digest -> digest.size() <= TomlTableReader.MAX_LOCK_BYTES)
             .map(store::readText)
             .orElseThrow(() ->
-                AsamanException.badArchive(
-                    bundle, "", "has no usable build lock (" + LOCK_FILE_NAME + ")"));
-    BuildLock lock =
+                new AsamanException(
+                    unusable("", "has no usable build lock (" + LOCK_FILE_NAME + ")")));
+    MultiTargetBuildLock locks =
         BuildLockReader.read(
-                displayName, text, bundle.toAbsolutePath().resolveSibling("").normalize())
-            .first();
+            file + ": " + LOCK_FILE_NAME,
+            text,
+            file.toAbsolutePath().resolveSibling("").normalize());
+    if (locks.locks().size() > 1) {
+      return Optional.empty();
+    }
+    BuildLock lock = locks.first();
     Stream.concat(lock.packages().values().stream(), lock.requestedPackages().stream())
         .forEach(entry -> {
-          String hash = entry.sdist().digest().orElseThrow().hash();
-          if ((entry.requested() || lock.fromSource()) && !importer.hashes.contains(hash)) {
-            throw AsamanException.badArchive(
-                bundle, "", "is missing the sdist of " + entry.release());
+          if ((entry.requested() || lock.fromSource())
+              && !has(entry.sdist().digest().orElseThrow().hash())) {
+            throw new AsamanException(unusable("", "is missing the sdist of " + entry.release()));
           }
         });
-    return lock;
+    return Optional.of(lock);
   }
 
-  private static final class CacheImporter implements ArchiveMemberSink {
-    private final Path bundle;
-    private final DiskCacheStore store;
-    private final Set<String> hashes = new HashSet<>();
-    private Optional<Digest> lockDigest = Optional.empty();
+  private Problem unusable(String member, String reason) {
+    Message explanation =
+        Message.of("cannot use the bundle " + file, CREATE_AGAIN_HINT)
+            .withCause(SentenceFragments.aboutMember(member, reason));
+    return new Problem.BadArchive(file.toString(), member, reason, Optional.of(explanation));
+  }
 
-    CacheImporter(Path bundle, DiskCacheStore store) {
-      this.bundle = bundle;
-      this.store = store;
-    }
-
+  private final class CacheImporter implements ArchiveMemberSink {
     @Override
     public void file(String path, boolean executable, InputStream content) throws IOException {
       Digest digest = store.put(content);
       if (path.equals(LOCK_FILE_NAME)) {
         lockDigest = Optional.of(digest);
-      } else {
-        store.indexBySha256(digest);
-        hashes.add(digest.hash());
+        return;
+      }
+      store.indexBySha256(digest);
+      hashes.add(digest.hash());
+      Matcher member = MEMBER_PATH.matcher(path);
+      if (!member.matches()) {
+        return;
+      }
+      if (!member.group(2).equals(digest.hash())) {
+        throw AsamanException.badArchive(
+            file, path, "is damaged: it does not have the hash in its path");
+      }
+      String name = member.group(3);
+      if (member.group(1).equals(COMMITS_FOLDER)) {
+        GitObjectImporter.offerArchive(store, name.replace(".tar.gz", ""), digest);
+      } else if (member.group(1).equals("sdists") && DistributionFile.isValidFileName(name)) {
+        sdists.add(
+            new DistributionFile(
+                name,
+                file.toUri(),
+                List.of(Hash.sha256(digest.hash())),
+                Optional.empty(),
+                OptionalLong.of(digest.size())));
       }
     }
 
     @Override
     public void symlink(String path, String target) {
-      throw AsamanException.badArchive(bundle, path, "is a link, expected a regular file");
+      throw AsamanException.badArchive(file, path, "is a link, expected a regular file");
     }
 
     @Override
     public void hardLink(String path, String target) {
-      throw AsamanException.badArchive(bundle, path, "is a link, expected a regular file");
+      throw AsamanException.badArchive(file, path, "is a link, expected a regular file");
     }
   }
 }

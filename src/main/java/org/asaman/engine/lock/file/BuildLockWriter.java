@@ -72,10 +72,11 @@ public final class BuildLockWriter {
   /// Returns the TOML text of a build lock file that can be moved to another folder or machine. A
   /// local path such as `vendor/a.tar.gz` is written as just `a.tar.gz`.
   public static String renderPortable(BuildLock lock) {
-    return render(
-        new MultiTargetBuildLock(List.of(lock)),
-        DependencySelectionOptions.DEFAULT,
-        Optional.empty());
+    return renderPortable(new MultiTargetBuildLock(List.of(lock)));
+  }
+
+  public static String renderPortable(MultiTargetBuildLock lock) {
+    return render(lock, DependencySelectionOptions.DEFAULT, Optional.empty());
   }
 
   private static String render(

@@ -1,11 +1,13 @@
 package org.asaman.engine.service.event;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 
@@ -83,6 +85,9 @@ public sealed interface ProgressEvent {
   /// Signals that this run's result must not be cached. The next run could give a different result
   /// even with unchanged input files.
   record UncacheableRun() implements ProgressEvent {}
+
+  /// Reports that a run with `--bundle` has skipped a check for these packages.
+  record SkippedOffline(OnlineCheck check, List<String> subjects) implements ProgressEvent {}
 
   /// The final status of a package in a [Finished] event.
   enum Outcome {

@@ -1,7 +1,9 @@
 package org.asaman.engine.service.event;
 
+import java.util.List;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.OnlineCheck;
 
 /// Receives the progress events of a command. Implementations must be thread-safe, because events
 /// come from any thread.
@@ -32,5 +34,9 @@ public interface ProgressListener {
 
   default void verbose(String summary, Hint... hints) {
     verbose(Message.of(summary, hints));
+  }
+
+  default void skippedOffline(OnlineCheck check, String... subjects) {
+    onEvent(new ProgressEvent.SkippedOffline(check, List.of(subjects)));
   }
 }

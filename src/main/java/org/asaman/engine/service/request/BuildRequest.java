@@ -109,6 +109,23 @@ public record BuildRequest(
     return copyWith(packages, enabled);
   }
 
+  public BuildRequest withBundle(Optional<Path> newBundle) {
+    return new BuildRequest(
+        requirements,
+        sdists,
+        projects,
+        noHash,
+        lockRequiredBy,
+        newBundle,
+        settings,
+        pythons,
+        sandbox,
+        rootfs,
+        index,
+        servers,
+        packages);
+  }
+
   private BuildRequest copyWith(DependencySelectionOptions selection, boolean newNoHash) {
     return new BuildRequest(
         requirements,

@@ -21,6 +21,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.sdist.CargoFilePaths;
+import org.asaman.engine.source.sdist.GitCommitArchiver;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
@@ -125,6 +126,24 @@ public record CrateVendorer(
         generatedLocks);
   }
 
+  /// Packs the commits of the crates from git for a bundle. Returns each archive by its commit id.
+  public Map<String, Digest> packGitCrates(Request request) {
+    SortedMap<String, Digest> locks = new TreeMap<>(request.generatedLocks());
+    request.cargoFiles().locks().forEach(path -> locks.put(path, sourceFileDigest(request, path)));
+    CargoFileReader fileReader = new CargoFileReader(store, request.displayName());
+    GitCrateVendorer gitVendorer = new GitCrateVendorer(store, environment, offlineLocation);
+    Map<String, Digest> archives = new TreeMap<>();
+    locks.forEach((path, content) -> {
+      for (GitCrate crate :
+          CargoLockParser.parseGitCrates(
+              request.displayName() + ": " + path, fileReader.read(path, content))) {
+        archives.computeIfAbsent(
+            crate.commit(), _ -> gitVendorer.pack(crate, GitCommitArchiver.GitDirectory.INCLUDE));
+      }
+    });
+    return archives;
+  }
+
   /// Validates the paths of the generated `Cargo.lock` files that are embedded in asaman's lock
   /// file. They get written into the source tree, so a tampered path could overwrite source code.
   ///
@@ -180,7 +199,7 @@ public record CrateVendorer(
   /// For a package without a `Cargo.lock`, the checksum may come from asaman's lock file or a
   /// `.build.json` file. An attacker could edit it to pass off any cached file as this crate. So in
   /// that case, Cargo must have downloaded the file under this crate's name and version. Offline
-  /// builds skip this check, because they cannot download crates.
+  /// builds cannot download crates, so they report this check as skipped.
   private Optional<Digest> findCachedCrate(Request request, RegistryCrate crate) {
     return store
         .findBySha256(crate.sha256())

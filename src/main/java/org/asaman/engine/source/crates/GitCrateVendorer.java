@@ -17,6 +17,7 @@ import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCheckoutWriter;
 import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.engine.source.git.GitObjectImporter;
 import org.asaman.engine.source.sdist.GitCommitArchiver;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.formats.digest.Digest;
@@ -137,31 +138,39 @@ record GitCrateVendorer(
     if (cachedTree.isPresent()) {
       return cachedTree.get();
     }
-    if (offlineLocation.isPresent()) {
-      throw AsamanException.badFile(
-          crate.remote(),
-          "this git repository is not " + offlineLocation.get(),
-          Hint.of("to fetch Rust crates from git, build with network access and no bundle"));
-    }
+    Digest archive = pack(crate, GitCommitArchiver.GitDirectory.EXCLUDE);
+    Digest commitTree =
+        SourceFetcher.storeTree(
+            SdistReader.readCrate(crate.remote().toString(), archive, store), store);
+    store.putValue(key, commitTree);
+    return commitTree;
+  }
 
-    try (CachedGitClone repository =
-        new GitCloneCache(store, environment, new GitHostAllowlist(List.of()))
-            .open(crate.remote())) {
-      Digest archive =
-          GitCommitArchiver.packCommit(
-                  store,
-                  0,
-                  GitCommitArchiver.GitDirectory.EXCLUDE,
-                  tree -> {
-                    GitCheckoutWriter.fetch(repository, crate.commit(), tree).write(List.of());
-                    return tree;
-                  })
-              .archive();
-      Digest commitTree =
-          SourceFetcher.storeTree(
-              SdistReader.readCrate(crate.remote().toString(), archive, store), store);
-      store.putValue(key, commitTree);
-      return commitTree;
+  /// Packs a crate's commit. A bundle needs the `.git` folder, whose objects prove the commit id.
+  Digest pack(GitCrate crate, GitCommitArchiver.GitDirectory gitDirectory) {
+    GitCloneCache clones = new GitCloneCache(store, environment, new GitHostAllowlist(List.of()));
+    if (offlineLocation.isPresent()) {
+      clones =
+          GitObjectImporter.importArchive(
+              clones,
+              crate.name(),
+              GitObjectImporter.findOfferedArchive(store, crate.commit())
+                  .orElseThrow(() ->
+                      AsamanException.badFile(
+                          crate.remote(),
+                          "this git repository is not " + offlineLocation.get(),
+                          Hint.of("create the bundle again with `asaman bundle`"))));
+    }
+    try (CachedGitClone repository = clones.open(crate.remote())) {
+      return GitCommitArchiver.packCommit(
+              store,
+              0,
+              gitDirectory,
+              tree -> {
+                GitCheckoutWriter.fetch(repository, crate.commit(), tree).write(List.of());
+                return tree;
+              })
+          .archive();
     }
   }
 }

@@ -16,6 +16,7 @@ import org.asaman.engine.source.git.GitCommitTree.Entry;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// A cached partial clone of one repository, which fetches objects on demand. Instances are not
 /// thread-safe.
@@ -89,14 +90,21 @@ public final class CachedGitClone implements AutoCloseable {
   /// demand.
   public void fetchHistory(Collection<Ref> refs) {
     List<String> ids = refs.stream().map(Ref::objectId).toList();
-    if (!ids.isEmpty()) {
+    if (!ids.isEmpty() && !isOffline()) {
       historyFor(ids.getFirst()).fetcher().fetchRecentHistory(ids);
     }
   }
 
   /// Fetches blobs or trees in one request.
   public void fetchObjects(Collection<String> ids) {
-    ids.stream().findFirst().ifPresent(id -> historyFor(id).fetcher().fetchObjects(ids));
+    ids.stream()
+        .findFirst()
+        .filter(_ -> !isOffline())
+        .ifPresent(id -> historyFor(id).fetcher().fetchObjects(ids));
+  }
+
+  private boolean isOffline() {
+    return cache.offlineClones().isPresent();
   }
 
   /// Returns the commit with this id, or empty if the object has not been fetched or is not a
@@ -223,13 +231,22 @@ public final class CachedGitClone implements AutoCloseable {
   }
 
   GitCommit fetchPinnedCommit(String id) {
-    if (findCommit(id).isEmpty()) {
+    if (findCommit(id).isEmpty() && !isOffline()) {
       historyFor(id).fetcher().fetchSingleCommit(id);
     }
     return findCommit(id).orElseThrow(() -> error("has no commit " + id));
   }
 
   AsamanException error(String message) {
+    if (isOffline()) {
+      return AsamanException.badFile(
+          remote,
+          Message.of("the bundle does not have the locked commit of this repository")
+              .withCause("its copy " + message)
+              .withHints(
+                  Hint.of(
+                      "find out who changed the bundle, and create it again with `asaman bundle`")));
+    }
     return remote.error(
         message,
         Hint.of("check the URL and the commit, or report this to the repository's maintainers"));

@@ -26,7 +26,7 @@ import org.asaman.formats.requirements.Version;
 /// their file list and version. The output is byte-for-byte reproducible.
 public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Path target) {
   private static final int MAX_HISTORY_COMMITS = 2000;
-  private static final int MAX_FILE_BYTES = 256 << 20;
+  static final int MAX_FILE_BYTES = 256 << 20;
 
   /// Fetches a commit, and returns a writer that can check it out into the empty folder `target`.
   public static GitCheckoutWriter fetch(CachedGitClone repository, String id, Path target) {

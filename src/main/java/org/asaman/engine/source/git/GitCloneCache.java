@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.digest.Digest;
@@ -21,14 +22,27 @@ import org.asaman.formats.problem.Problem;
 ///
 /// @param timeout the time limit for each git command
 /// @param maxBytes the size limit for each clone and for each exported commit
+/// @param offlineClones a folder with one clone for each object format. If present, these stand in
+///   for all repositories, and nothing is fetched
 public record GitCloneCache(
     DiskCacheStore store,
     Map<String, String> environment,
     GitHostAllowlist allowedHosts,
     Duration timeout,
     long maxBytes,
-    SharedGitClientState sharedState) {
+    SharedGitClientState sharedState,
+    Optional<Path> offlineClones) {
   private static final String CACHE_SECTION = "git";
+
+  public GitCloneCache(
+      DiskCacheStore store,
+      Map<String, String> environment,
+      GitHostAllowlist allowedHosts,
+      Duration timeout,
+      long maxBytes,
+      SharedGitClientState sharedState) {
+    this(store, environment, allowedHosts, timeout, maxBytes, sharedState, Optional.empty());
+  }
 
   public GitCloneCache(
       DiskCacheStore store, Map<String, String> environment, GitHostAllowlist allowedHosts) {
@@ -39,6 +53,11 @@ public record GitCloneCache(
         Duration.ofMinutes(10),
         2L << 30,
         new SharedGitClientState(new GitHostTokens(environment)));
+  }
+
+  GitCloneCache withOfflineClones(Path folder) {
+    return new GitCloneCache(
+        store, environment, allowedHosts, timeout, maxBytes, sharedState, Optional.of(folder));
   }
 
   /// Opens the cached clone of `remote`, without any network access.
@@ -61,7 +80,10 @@ public record GitCloneCache(
     // another one, without end.
     gitEnvironment.put("GIT_NO_LAZY_FETCH", "1");
     return new GitRunner(
-        store.findFolder(CACHE_SECTION, cacheKey).orElseGet(() -> initClone(cacheKey, format)),
+        offlineClones
+            .map(folder -> folder.resolve(format.algorithm()))
+            .or(() -> store.findFolder(CACHE_SECTION, cacheKey))
+            .orElseGet(() -> initClone(cacheKey, format)),
         gitEnvironment,
         timeout,
         1L << 30,
@@ -71,18 +93,17 @@ public record GitCloneCache(
 
   private Path initClone(String cacheKey, GitObjectFormat format) {
     try (ScratchFolder scratch = store.createScratchFolder(CACHE_SECTION)) {
-      var _ =
-          new GitRunner(scratch.path(), environment, timeout, 1 << 20)
-              .run(
-                  "init",
-                  "--quiet",
-                  "--template=",
-                  "--object-format=" + format.algorithm(),
-                  "copy");
+      init(scratch.path(), "copy", format);
       return store.commitFolder(scratch.resolve("copy"), CACHE_SECTION, cacheKey);
     } catch (IOException e) {
       throw asCacheError(AsamanException.badFile(store.root(), "cannot be written", e));
     }
+  }
+
+  void init(Path parent, String name, GitObjectFormat format) {
+    var _ =
+        new GitRunner(parent, environment, timeout, 1 << 20)
+            .run("init", "--quiet", "--template=", "--object-format=" + format.algorithm(), name);
   }
 
   /// Explains in the terminal that a file error is about a cached clone. Reports keep their text.

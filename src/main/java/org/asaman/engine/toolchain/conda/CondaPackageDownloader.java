@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -18,7 +19,10 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Downloads and unpacks uncached conda packages concurrently, each at most once.
 final class CondaPackageDownloader {
@@ -94,7 +98,37 @@ final class CondaPackageDownloader {
         });
     SequencedMap<CondaPackage, Digest> trees = new LinkedHashMap<>();
     packages.forEach(pkg -> trees.put(pkg, unpackOnce.apply(pkg)));
+    if (offlineSource.isPresent() && spec.isHermetic()) {
+      trees.forEach(this::requireOwnName);
+    }
     return trees;
+  }
+
+  /// Throws if a package's metadata names another package or version than its pin. Online, the
+  /// channel ties the two together. Only the packages of a root keep their metadata.
+  private void requireOwnName(CondaPackage pkg, Digest tree) {
+    Optional<String> ownName;
+    try {
+      ownName =
+          new MerkleTreeStore(store)
+              .findFile(tree, "info/index.json")
+              .map(file -> JsonMapper.shared().readTree(fileLocator.readText(file)))
+              .map(index ->
+                  index.path("name").asString("")
+                      + "-"
+                      + index.path("version").asString("")
+                      + "-"
+                      + index.path("build").asString(""));
+    } catch (JacksonException _) {
+      ownName = Optional.empty();
+    }
+    if (!ownName.equals(Optional.of(pkg.name() + "-" + pkg.versionAndBuild()))) {
+      throw AsamanException.badFile(
+          pkg.fileName(),
+          Message.of("the locked file is not this package of conda-forge")
+              .withCause("its info/index.json does not have this name and version")
+              .withHints(Hint.of("find out who changed the build lock")));
+    }
   }
 
   /// Runs `task` on the packages, largest first. After a failure no new task starts, but running

@@ -603,6 +603,11 @@ public final class CondaToolchainProvider {
         toolchain.toString());
   }
 
+  /// Returns true if all packages come from a bundle, so that the channel cannot be asked.
+  public boolean isOffline() {
+    return offlineSource.isPresent();
+  }
+
   private String origin() {
     return offlineSource.isPresent() ? "a bundle" : client.redactedLocation();
   }
@@ -640,6 +645,9 @@ public final class CondaToolchainProvider {
       RattlerCondaClient.Task task,
       List<String> arguments,
       Function<List<String>, T> parser) {
+    if (isOffline() && task == RattlerCondaClient.Task.UNMET) {
+      return parser.apply(client.queryOffline(task, arguments));
+    }
     downloader.requireNetwork("the compiler toolchain");
     try {
       List<String> lines = client.query(task, arguments);

@@ -168,6 +168,11 @@ public final class RattlerCondaClient {
     return run(solverPool, task, arguments, () -> {});
   }
 
+  /// Runs a task that reads no channel, such as [Task#UNMET], without opening a connection.
+  List<String> queryOffline(Task task, List<String> arguments) {
+    return run(unpackerPool, task, arguments, () -> {});
+  }
+
   /// Unpacks a conda archive into a new folder.
   ///
   /// @param watchdog called periodically during unpacking; may throw to abort it

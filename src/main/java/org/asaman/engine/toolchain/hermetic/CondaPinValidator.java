@@ -19,6 +19,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -81,6 +82,13 @@ public final class CondaPinValidator {
                 + ProblemFormatter.abbreviateList(unsatisfiedRequirements, 10)
                 + ", which no locked package satisfies");
       }
+    }
+    if (toolchainProvider.isOffline()) {
+      checkVersionConstraints(pinFile, collector, toolchain);
+      listener.skippedOffline(
+          OnlineCheck.CONDA_PACKAGES,
+          toolchain.packages().stream().map(CondaPackage::displayName).toArray(String[]::new));
+      return;
     }
     if (channelUnreachable) {
       return;

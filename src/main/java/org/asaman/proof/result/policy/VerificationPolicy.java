@@ -7,6 +7,10 @@ import java.util.Set;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
@@ -68,6 +72,27 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
   public VerificationRunResult evaluate(
       List<WheelVerificationResult> results, VerificationScope coverage) {
     return new VerificationRunResult(results.stream().map(this::evaluate).toList(), coverage);
+  }
+
+  /// Adds to an offline run what it could not confirm. `--strict` asks for a proof, so it fails if
+  /// an online run would prove more. Nothing can waive that failure, as it names no release.
+  public VerificationRunResult evaluateOffline(
+      VerificationRunResult run, SkippedOnlineChecks skippedChecks) {
+    List<WheelVerificationResult> results = new ArrayList<>(run.results());
+    if (strictness() == VerificationStrictness.STRICT && skippedChecks.weakensProof()) {
+      results.add(
+          WheelVerificationResult.of(
+              DistributionFileId.ofName(
+                  DisplayTextSanitizer.escape(skippedChecks.bundle().toString())),
+              WheelToSdistComparisonResult.ofFailure(
+                  WheelMatchLevel.UNKNOWN,
+                  Message.of(
+                      "a strict verification needs checks that cannot run offline",
+                      Hint.of(
+                          "verify without `--bundle`, or without `--strict` and the `strict` setting")),
+                  VerificationResultCause.OFFLINE)));
+    }
+    return evaluate(results, run.coverage().withOffline(skippedChecks));
   }
 
   public WheelVerificationVerdict evaluate(WheelVerificationResult originalResult) {

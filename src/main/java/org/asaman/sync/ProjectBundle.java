@@ -1,0 +1,85 @@
+package org.asaman.sync;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.lock.bundle.OfflineBundle;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Release;
+import org.asaman.sync.build.BuildStep;
+import org.asaman.sync.build.BundleCheck;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.PythonFinder;
+import org.asaman.sync.read.SavedOptions;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.SyncTarget;
+
+/// `asaman bundle` in a synced project: packs what a sync into an empty folder downloads, for every
+/// target. It builds nothing.
+public record ProjectBundle(WheelBuildService engine, ProgressListener progress) {
+  /// Writes the bundle, and returns the digests of its files by their path there.
+  ///
+  /// @param options the general options, such as the index
+  public SortedMap<String, Digest> write(ProjectLayout layout, BuildRequest options, Path output)
+      throws InterruptedException {
+    ProgressListener listener = WheelBuildService.deduplicateMessages(progress);
+    SyncProject project =
+        ProjectReader.read(
+            SavedOptions.of(
+                layout,
+                options.withRequirementsAndSettings(
+                    List.of(), options.settings().withOutput(layout.output())),
+                SyncRequest.Mode.DESCRIBE,
+                engine.environment(),
+                new Lazy<>(() ->
+                    engine
+                        .newPlanner(options, listener)
+                        .findVerificationPythons(options)
+                        .getFirst())));
+    if (!project.outdated().isEmpty()) {
+      throw project.request().wouldChange(project.request().lockFile(), project.lockDifferences());
+    }
+    SyncPlan plan = SyncPlan.of(project.withWheels(_ -> false));
+    BundleCheck.findObstacles(plan.wheels()).forEach(listener::warn);
+
+    BuildPlanner planner = engine.newPlanner(project.files(), listener);
+    SortedMap<String, Digest> files = new TreeMap<>();
+    for (SyncTarget target : project.targets()) {
+      files.putAll(fetchInputs(plan, target, planner));
+    }
+    OfflineBundle.write(
+        output,
+        project.committedLock().orElseThrow(),
+        files,
+        project.request().build().settings().epoch(),
+        engine.store());
+    return files;
+  }
+
+  private SortedMap<String, Digest> fetchInputs(
+      SyncPlan plan, SyncTarget target, BuildPlanner planner) throws InterruptedException {
+    List<PlannedWheel> wheels = plan.wheels(target);
+    List<Release> builtReleases =
+        wheels.stream()
+            .filter(planned -> planned.entry().isPresent())
+            .map(PlannedWheel::lockedRelease)
+            .toList();
+    BuildRequest request =
+        new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python()));
+    return engine.fetchInputs(
+        BuildStep.planBuilds(planner, request, target, wheels, /* strict= */ false),
+        target.lock().restrictTo(builtReleases),
+        plan.project().files().lockOf(plan.request().input()).file(),
+        planner);
+  }
+}

@@ -1,0 +1,176 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.apps.cli.SyncedProjectFixture.UNTRUSTED_INPUTS_TEXT;
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.asaman.testing.Commands;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Tests `asaman bundle` in a synced project, and `sync` and `verify wheels` with `--bundle`.
+final class SyncedProjectBundleTest {
+  @TempDir Path tempDir;
+  private SyncedProjectFixture fixture;
+
+  @BeforeEach
+  void syncProject() throws Exception {
+    fixture = new SyncedProjectFixture(tempDir);
+  }
+
+  @AfterEach
+  void closeIndex() {
+    fixture.close();
+  }
+
+  private Commands.Result verifyOffline(String... options) {
+    return fixture.verify(
+        Stream.concat(Stream.of("--bundle", fixture.bundle()), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  /// Syncs and bundles the project with `tool` built from source.
+  private void bundleWithToolFromSource() throws Exception {
+    fixture.write("uv.toml", "no-binary-package = ['tool']\n");
+    assertExitCode(0, fixture.sync());
+    fixture.commit();
+    fixture.addToBundle();
+  }
+
+  @Test
+  void namesWhatItCannotConfirmInEveryFormat() throws Exception {
+    fixture.write("uv.toml", "exclude-newer = '2025-01-01'\n");
+    assertExitCode(0, fixture.sync());
+    fixture.addToBundle();
+    fixture.close();
+
+    Path page = tempDir.resolve("report.html");
+    assertExitCode(
+        0,
+        verifyOffline("--html", page.toString()),
+        "2 of 2 wheels match",
+        "not a full proof",
+        "that your index lists the locked files: tool 1.0",
+        "`exclude-newer`: tool 1.0",
+        "has no source distribution to compare with: closed 1.0",
+        "yanked",
+        UNTRUSTED_INPUTS_TEXT);
+    assertThat(page).content().contains("not a full proof");
+    assertExitCode(0, verifyOffline("--format", "markdown"), "## asaman verify: passed offline");
+    assertThat(
+            JsonMapper.shared()
+                .readTree(verifyOffline("--format", "sarif").out())
+                .at("/runs/0/results/0/ruleId")
+                .asString())
+        .isEqualTo("offline");
+    JsonNode offline =
+        JsonMapper.shared().readTree(verifyOffline("--format", "json").out()).path("offline");
+    assertThat(offline.path("untrusted-inputs").asBoolean()).isTrue();
+    assertThat(offline.path("unconfirmed").findValuesAsString("check"))
+        .containsExactly("index-files", "missing-sdists", "exclude-newer", "yanked");
+    assertExitCode(
+        1,
+        verifyOffline("--strict"),
+        "2 of 2 wheels match",
+        "needs checks that cannot run offline");
+  }
+
+  @Test
+  void passesForgedToolOnlyOfflineAndWithWarning() throws Exception {
+    bundleWithToolFromSource();
+    assertExitCode(
+        0,
+        fixture.syncWithForgedTool(),
+        "an offline sync cannot confirm",
+        "locked files: tool 1.0");
+    assertExitCode(0, verifyOffline(), UNTRUSTED_INPUTS_TEXT);
+    assertExitCode(1, verifyOffline("--strict"));
+
+    // These runs share the cache that now has the forged tool, and the wheel that it built.
+    assertExitCode(1, fixture.verify(), "the index does not list the locked file tool-1.0.tar.gz");
+    fixture.runShell("rm wheels/demo*");
+    assertExitCode(1, fixture.sync(), "the index does not list the locked file tool-1.0.tar.gz");
+  }
+
+  @Test
+  void provesWheelsWhoseToolsHaveReviewedHashes() throws Exception {
+    fixture.write(
+        "requirements.txt",
+        fixture
+            .read("requirements.txt")
+            .replaceFirst(
+                "closed==.*\n",
+                SyncedProjectFixture.formatPinnedRequirement(
+                    "tool", tempDir.resolve("tool-1.0.tar.gz"))));
+    bundleWithToolFromSource();
+    assertThat(assertExitCode(0, verifyOffline("--strict"), "3 of 3 wheels match", "yanked"))
+        .doesNotContain("not a full proof", UNTRUSTED_INPUTS_TEXT);
+    assertExitCode(1, fixture.syncWithForgedTool());
+  }
+
+  @Test
+  void rejectsOtherWheelUnderNameOfTool() throws Exception {
+    Path tool = tempDir.resolve("offered/tool-1.0-py3-none-any.whl");
+    Path other = tempDir.resolve("offered/closed-1.0-py3-none-any.whl");
+    fixture.addToBundle();
+    fixture.write(
+        SyncedProjectFixture.LOCK_FILE,
+        fixture
+            .read(SyncedProjectFixture.LOCK_FILE)
+            .replaceAll(
+                "size = \\d+(, hashes = [^}]*)" + LockAndBuildCommandFixture.sha256(tool),
+                "size = " + Files.size(other) + "$1" + LockAndBuildCommandFixture.sha256(other)));
+    assertExitCode(1, verifyOffline(), "its METADATA does not name tool 1.0");
+  }
+
+  @Test
+  void comparesPublishedWheelWithItsSdist() throws Exception {
+    assertExitCode(0, fixture.sync("--only-binary", "demo"));
+    fixture.addToBundle();
+    fixture.close();
+    assertExitCode(
+        1, verifyOffline(), "unexplained", "demo 1.0", "(only its files were compared): demo 1.0");
+  }
+
+  @Test
+  void rejectsStaleOrDamagedBundleWhateverTheCacheHas() throws Exception {
+    fixture.addToBundle();
+    fixture.write(
+        "requirements.txt",
+        fixture.read("requirements.txt")
+            + SyncedProjectFixture.formatPinnedRequirement(
+                "more", fixture.buildFixture.publishSdist("more", "1.0")));
+    assertExitCode(2, fixture.sync("--bundle", fixture.bundle()), "`--bundle` cannot update it");
+    assertThat(fixture.tryRunShell("git diff --quiet -- . ':!requirements.txt'")).isTrue();
+
+    assertExitCode(0, fixture.sync());
+    assertExitCode(2, verifyOffline(), "the bundle lacks 1 file", "missing: more-1.0.tar.gz");
+    fixture.runShell("rm wheels/more*");
+    assertExitCode(2, fixture.sync("--bundle", fixture.bundle()), "missing: more-1.0.tar.gz");
+
+    fixture.runShell(
+        "echo >> $(ls ../packed/sdists/*/other*); cd ../packed; tar cf ../bundle.tar *");
+    assertExitCode(1, verifyOffline(), "cannot use the bundle", "is damaged");
+  }
+
+  @Test
+  void refusesOptionsThatNeedNetwork() throws Exception {
+    assertExitCode(2, verifyOffline(), "bundle.tar' was not found");
+    fixture.addToBundle();
+    assertExitCode(
+        2, fixture.sync("--bundle", fixture.bundle(), "--upgrade"), "cannot be combined");
+    assertExitCode(2, verifyOffline("--repository"), "need a network");
+    assertExitCode(2, verifyOffline("--sign", "key.pem"), "`--sign` cannot be combined");
+    assertExitCode(2, verifyOffline("demo==1.0"), "wheel directory of a synced project");
+
+    fixture.write("asaman.toml", fixture.read("asaman.toml") + "[verify]\nrepository = true\n");
+    assertExitCode(0, verifyOffline(), "that the releases match their repositories");
+  }
+}
