@@ -51,7 +51,7 @@ def test_a_project_whose_own_backend_needs_an_index_is_told_what_to_pass(shared,
     app.run("asaman sync --no-install; asaman bundle -o ../bundle.tar")
     app.env["UV_CACHE_DIR"] = str(app / "../uv-cache")
     offline(app, "sync", "pass `--find-links`", "`--no-install-project`", code=1)
-    offline(app, "sync --no-install-project", "base==1")
+    offline(app, "sync --no-install-project", "installed and verified in .venv")
     offline(app, "sync --find-links ../tools", "app==1")
 
 
@@ -75,7 +75,7 @@ def test_commits_urls_and_extra_sources_are_in_the_bundle(project, index, asaman
         extra = host.publish(tiny("extra")).split("sha256:")[1].strip()
         lines = f"cloned @ git+https://code.example/team/library@{library.commit()}\n"
         lines += pins.replace("==1.0", f" @ {host.root}/files/linked-1.0.tar.gz")
-        source = f'{{ url = "{host.root}/files/extra-1.0.tar.gz", sha256 = "{extra}", destination = "extra" }}'
+        source = f'{{ url = "{host.root}/files/extra-1.0.tar.gz", hashes = {{ sha256 = "{extra}" }}, to = "extra" }}'
         settings = f'[sync."requirements.txt"]\nhermetic = false\n[packages.linked]\nsources = [{source}]\n'
         project.write({"requirements.txt": lines, "asaman.toml": settings})
         asaman("sync --no-install")

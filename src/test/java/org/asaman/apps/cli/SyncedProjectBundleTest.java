@@ -96,7 +96,7 @@ final class SyncedProjectBundleTest {
     // These runs share the cache that now has the forged tool, and the wheel that it built.
     assertExitCode(1, fixture.verify(), "the index does not list the locked file tool-1.0.tar.gz");
     fixture.runShell("rm wheels/demo*");
-    assertExitCode(1, fixture.sync(), "the index does not list the locked file tool-1.0.tar.gz");
+    assertExitCode(2, fixture.sync(), "the index does not list the locked file tool-1.0.tar.gz");
   }
 
   @Test
@@ -116,6 +116,15 @@ final class SyncedProjectBundleTest {
   }
 
   @Test
+void confirmsToolByHashOfBuildConstraint() throws Exception {
+  fixture.write("uv.toml", "build-constraint-dependencies = [{ requirement = 'tool==1.0', hashes = ['sha256:%s'] }]"
+     .formatted(LockAndBuildCommandFixture.sha256(tempDir.resolve("offered/tool-1.0-py3-none-any.whl"))));
+  assertExitCode(0, fixture.sync());
+  fixture.addToBundle();
+  assertThat(assertExitCode(0, verifyOffline(), "2 of 2 wheels match")).doesNotContain(UNTRUSTED_INPUTS_TEXT);
+}
+
+@Test
   void rejectsOtherWheelUnderNameOfTool() throws Exception {
     Path tool = tempDir.resolve("offered/tool-1.0-py3-none-any.whl");
     Path other = tempDir.resolve("offered/closed-1.0-py3-none-any.whl");
@@ -127,7 +136,8 @@ final class SyncedProjectBundleTest {
             .replaceAll(
                 "size = \\d+(, hashes = [^}]*)" + LockAndBuildCommandFixture.sha256(tool),
                 "size = " + Files.size(other) + "$1" + LockAndBuildCommandFixture.sha256(other)));
-    assertExitCode(1, verifyOffline(), "its METADATA does not name tool 1.0");
+    fixture.runShell("rm wheels/demo*.json");
+assertExitCode(1, verifyOffline(), "its METADATA does not name tool 1.0");
   }
 
   @Test
@@ -147,7 +157,7 @@ final class SyncedProjectBundleTest {
         fixture.read("requirements.txt")
             + SyncedProjectFixture.formatPinnedRequirement(
                 "more", fixture.buildFixture.publishSdist("more", "1.0")));
-    assertExitCode(2, fixture.sync("--bundle", fixture.bundle()), "`--bundle` cannot update it");
+    assertExitCode(1, fixture.sync("--bundle", fixture.bundle()), "`--bundle` cannot update it");
     assertThat(fixture.tryRunShell("git diff --quiet -- . ':!requirements.txt'")).isTrue();
 
     assertExitCode(0, fixture.sync());
