@@ -12,7 +12,7 @@ FLIT = '[build-system]\nrequires = ["flit_core"]\nbuild-backend = "flit_core.bui
 
 def offline(project: Project, command: str, *expected: str, code: int = 0) -> str:
     """Not even the loopback is up, so the test's index is gone too."""
-    line = f"rm -rf ../empty; unshare --map-current-user --net asaman {command} --bundle ../bundle.tar --cache-dir ../empty"
+    line = f"unshare --map-current-user --net asaman {command} --bundle ../bundle.tar --cache-dir ../empty"
     return project.run(line, *map(wrapped, expected), code=code)
 
 
@@ -37,6 +37,7 @@ def test_a_clone_without_wheels_is_verified_and_installed(shared, project, index
     app.run("rm -r wheels")
 
     offline(app, "verify wheels", "2 of 2 wheels match", "(only its files were compared): plain 1")
+    app.run("rm -rf ../empty")
     offline(app, "sync --locked", "installed and verified in .venv")
     assert installed(app) == ours("web-1", "base-1") | {"app-1": "ours", "plain-1": "published"}
 
@@ -69,6 +70,7 @@ def test_commits_urls_and_extra_sources_are_in_the_bundle(project, index, asaman
     repository("data").write({"table": ""}).commit()
     library = repository("library").write(tiny("cloned"))
     library.run("tar xf cloned-1.0.tar.gz --strip-components=1; rm cloned-1.0.tar.gz PKG-INFO")
+    library.write({"pyproject.toml": library.read("pyproject.toml").replace('version = "1.0"', 'dynamic = ["version"]')})
     library.run("git init -qb main; git submodule add https://code.example/team/data data")
     with Index() as host:
         pins = host.publish(tiny("linked"))
@@ -103,8 +105,6 @@ def test_every_python_gets_its_wheels_also_from_a_build_python(project, asaman):
 @pytest.mark.slow
 @pytest.mark.x86_64
 @pytest.mark.conda
-def test_machine_code_for_both_platforms_is_rebuilt_repaired_and_loaded(shared, project, asaman):
+def test_machine_code_for_both_platforms_is_rebuilt_repaired_and_loaded(shared, project):
     project.run(f"cp -r {cross_team(shared)}/. .")
-    project.write({"asaman.toml": project.read("asaman.toml") + '[packages.fast]\nlibraries = ["yaml >=0.2"]\n'})
-    asaman("sync --no-install")
     rebuild_offline(project, "4 of 4 wheels match", "on linux-x86_64 and linux-aarch64")

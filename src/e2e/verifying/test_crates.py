@@ -4,7 +4,7 @@ import pytest
 from harness import CHECKOUT
 from harness.crates import Registry
 from harness.packages import OWN_BACKEND, members, metadata, sdist
-from harness.project import wrapped
+from harness.project import Project, wrapped
 
 pytestmark = [pytest.mark.cargo, pytest.mark.heavy]
 WHEEL = "tool-1.0-py3-none-linux_x86_64.whl"
@@ -81,16 +81,22 @@ def test_without_a_lock_only_the_versions_of_the_uploads_day_and_the_day_before_
     asaman(f"{VERIFY} --exclude-newer 2025-03-01T12:00:00Z", wrapped(text), code=code)
 
 
-def test_a_bundle_has_the_crates_from_a_registry_and_from_git(project, asaman, repository):
+def verify_from_bundle(project: Project, source: dict[str, str]) -> str:
+    settings = 'no-hash = true\n[sync."requirements.txt"]\nhermetic = false\n'
+    project.write(sdist("tool", "1.0", source) | {"requirements.txt": "./tool-1.0.tar.gz\n", "asaman.toml": settings})
+    project.run("asaman sync --no-install; asaman bundle")
+    return project.run("unshare --map-current-user --net asaman verify wheels --bundle bundle.tar --cache-dir ../empty", "1 of 1 wheel matches")
+
+
+def test_a_bundle_has_the_crates_of_a_cargo_lock_also_from_git(project, repository):
     fork = repository("fork")
     project.env["GIT_ALLOW_PROTOCOL"] = "file"
     project.run(f"git config --global --add url.file://{fork.path.parent}/.insteadOf https://codeberg.org/owner/")
-    fork.write({"Cargo.toml": '[package]\nname = "fork"\nversion = "2.0.0"\n[dependencies]\nhelper = "1"\n', "src/lib.rs": HELPER % "fork"}).commit()
+    fork.write({"Cargo.toml": '[package]\nname = "fork"\nversion = "2.0.0"\n', "src/lib.rs": HELPER % "fork"}).commit()
     source = tool('helper = { package = "fork", git = "https://codeberg.org/owner/fork" }')
-    settings = 'no-hash = true\n[sync."requirements.txt"]\nhermetic = false\n'
-    project.write(sdist("tool", "1.0", source) | {"requirements.txt": "./tool-1.0.tar.gz\n", "asaman.toml": settings})
-    asaman("sync --no-install")
-    asaman("bundle")
-    fork.run("rm -rf .git")
-    verify = "unshare --map-current-user --net asaman verify wheels --bundle bundle.tar --cache-dir ../empty"
-    project.run(verify, "1 of 1 wheel matches", wrapped("without a Cargo.lock are the published ones: tool 1.0"))
+    project.at("publisher").write(source).run("cargo generate-lockfile -q")
+    assert "Cargo.lock" not in verify_from_bundle(project, source | {"Cargo.lock": project.read("publisher/Cargo.lock")})
+
+
+def test_nothing_confirms_the_crates_of_a_generated_cargo_lock_offline(project):
+    assert wrapped("without a Cargo.lock are the published ones: tool 1.0").search(verify_from_bundle(project, tool('helper = "1"')))

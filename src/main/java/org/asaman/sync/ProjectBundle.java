@@ -6,11 +6,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.bundle.OfflineBundle;
+import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.build.BuildStep;
 import org.asaman.sync.build.BundleCheck;
@@ -51,6 +55,7 @@ public record ProjectBundle(WheelBuildService engine, ProgressListener progress)
     }
     SyncPlan plan = SyncPlan.of(project.withWheels(_ -> false));
     BundleCheck.findObstacles(plan.wheels()).forEach(listener::warn);
+    warnOfLocalTools(plan, listener);
 
     BuildPlanner planner = engine.newPlanner(project.files(), listener);
     SortedMap<String, Digest> files = new TreeMap<>();
@@ -64,6 +69,23 @@ public record ProjectBundle(WheelBuildService engine, ProgressListener progress)
         project.request().build().settings().epoch(),
         engine.store());
     return files;
+  }
+
+  private static void warnOfLocalTools(SyncPlan plan, ProgressListener listener) {
+    for (PlannedWheel planned : plan.wheels()) {
+      for (Release tool : planned.entry().map(LockedPackage::buildRequirements).orElse(List.of())) {
+        PackageManagerBuildConfig.NonIndexSource source =
+            planned.target().input().installer().nonIndexSources().get(tool.name());
+        if (source != null && source.folder().isPresent()) {
+          listener.warn(
+              Message.of("the bundle has no build dependencies for " + tool.displayName())
+                  .withCause(
+                      "this build tool is built from a local directory, so no lock pins them")
+                  .withHints(
+                      Hint.of("if it has any, depend on an sdist or a git commit of it instead")));
+        }
+      }
+    }
   }
 
   private SortedMap<String, Digest> fetchInputs(

@@ -116,15 +116,20 @@ final class SyncedProjectBundleTest {
   }
 
   @Test
-void confirmsToolByHashOfBuildConstraint() throws Exception {
-  fixture.write("uv.toml", "build-constraint-dependencies = [{ requirement = 'tool==1.0', hashes = ['sha256:%s'] }]"
-     .formatted(LockAndBuildCommandFixture.sha256(tempDir.resolve("offered/tool-1.0-py3-none-any.whl"))));
-  assertExitCode(0, fixture.sync());
-  fixture.addToBundle();
-  assertThat(assertExitCode(0, verifyOffline(), "2 of 2 wheels match")).doesNotContain(UNTRUSTED_INPUTS_TEXT);
-}
+  void confirmsToolByHashOfBuildConstraint() throws Exception {
+    fixture.write(
+        "uv.toml",
+        "build-constraint-dependencies = [{ requirement = 'tool==1.0', hashes = ['sha256:%s'] }]"
+            .formatted(
+                LockAndBuildCommandFixture.sha256(
+                    tempDir.resolve("offered/tool-1.0-py3-none-any.whl"))));
+    assertExitCode(0, fixture.sync());
+    fixture.addToBundle();
+    assertThat(assertExitCode(0, verifyOffline(), "2 of 2 wheels match"))
+        .doesNotContain(UNTRUSTED_INPUTS_TEXT);
+  }
 
-@Test
+  @Test
   void rejectsOtherWheelUnderNameOfTool() throws Exception {
     Path tool = tempDir.resolve("offered/tool-1.0-py3-none-any.whl");
     Path other = tempDir.resolve("offered/closed-1.0-py3-none-any.whl");
@@ -137,7 +142,7 @@ void confirmsToolByHashOfBuildConstraint() throws Exception {
                 "size = \\d+(, hashes = [^}]*)" + LockAndBuildCommandFixture.sha256(tool),
                 "size = " + Files.size(other) + "$1" + LockAndBuildCommandFixture.sha256(other)));
     fixture.runShell("rm wheels/demo*.json");
-assertExitCode(1, verifyOffline(), "its METADATA does not name tool 1.0");
+    assertExitCode(1, verifyOffline(), "its METADATA does not name tool 1.0");
   }
 
   @Test

@@ -1,23 +1,24 @@
 package org.asaman.engine.index;
 
-import org.asaman.formats.digest.Digest;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.LineLocation;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
 import java.util.List;
-import org.asaman.formats.requirements.LockedFile;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LineLocation;
+import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.api.io.TempDir;
 
 final class OfflinePinCheckTest {
   private static final String FILE_NAME = "tool-1.0.tar.gz";
@@ -27,12 +28,24 @@ final class OfflinePinCheckTest {
 
   /// Checks a pin with this content against an application's lock that has `tool` with these files.
   private boolean isConfirmed(String content, LockedFile... files) {
-    RequirementLine line = new RequirementLine(new LineLocation("uv.lock", 5), new RequirementTarget.Named(Requirement.parse("tool==1.0")),
-        List.of(PUBLISHED_HASH), Map.of(), List.of(files), Optional.empty());
+    RequirementLine line =
+        new RequirementLine(
+            new LineLocation("uv.lock", 5),
+            new RequirementTarget.Named(Requirement.parse("tool==1.0")),
+            List.of(PUBLISHED_HASH),
+            Map.of(),
+            List.of(files),
+            Optional.empty());
     try (DiskCacheStore store = DiskCacheStore.open(tempDir)) {
-      return new OfflinePinCheck(store, () -> List.of(line), List::of).isConfirmed(new LockedDistributionVerifier.Pin(
-          PinnedBuildInputsFile.strict(Path.of("uv.lock.build.toml"), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK),
-          Release.parse("tool==1.0"), FILE_NAME, store.putText(content), Optional.empty()));
+      return new OfflinePinCheck(store, () -> List.of(line), List::of)
+          .isConfirmed(
+              new LockedDistributionVerifier.Pin(
+                  PinnedBuildInputsFile.strict(
+                      Path.of("uv.lock.build.toml"), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK),
+                  Release.parse("tool==1.0"),
+                  FILE_NAME,
+                  store.putText(content),
+                  Optional.empty()));
     }
   }
 
@@ -41,7 +54,9 @@ final class OfflinePinCheckTest {
     assertThat(isConfirmed("published")).isTrue();
     assertThat(isConfirmed("published", new LockedFile(FILE_NAME, PUBLISHED_HASH))).isTrue();
     assertThat(isConfirmed("forged")).isFalse();
-    assertThat(isConfirmed("published", new LockedFile("tool-1.0-py3-none-any.whl", PUBLISHED_HASH))).isFalse();
+    assertThat(
+            isConfirmed("published", new LockedFile("tool-1.0-py3-none-any.whl", PUBLISHED_HASH)))
+        .isFalse();
   }
 
   @Test

@@ -140,17 +140,13 @@ public final class BuildRequirementResolver {
       return ResolvedBuildRequirements.NONE;
     }
     rejectUrlRequirements(packageLabel, applicable);
-    if (index.isOffline()) {
-      throw resolutionError(
-          packageLabel,
-          "its build dependencies are not locked, so no bundle can supply them",
-          Hint.of("run the command without `--bundle`"));
-    }
+
     List<ExcludeNewerCutoff> cutoffs = new ArrayList<>(List.of(dateProvider.first()));
     for (int i = 0; i < cutoffs.size(); i++) {
       ExcludeNewerCutoff cutoff =
           cutoffs.get(i).applyCooldown(constraints.settings().excludeNewer(), clock.instant());
       switch (resolveCached(
+          packageLabel,
           applicable,
           new Query(
               formatWithoutMarkers(applicable),
@@ -237,13 +233,20 @@ public final class BuildRequirementResolver {
         .toList();
   }
 
-  private Resolution resolveCached(List<Requirement> requirements, Query query) {
+  private Resolution resolveCached(
+      String packageLabel, List<Requirement> requirements, Query query) {
     String fingerprint = fingerprint(query);
     return resolutions.get(
         fingerprint,
         () -> {
           Optional<Resolution> cached =
               cachePolicy == CachePolicy.REFRESH ? Optional.empty() : readCache(fingerprint);
+          if (cached.isEmpty() && index.isOffline()) {
+            throw resolutionError(
+                packageLabel,
+                "its build dependencies are not locked, so no bundle can supply them",
+                Hint.of("run the command without `--bundle`"));
+          }
           return cached.isPresent()
               ? cached.get()
               : resolveAndCache(requirements, query, fingerprint);
