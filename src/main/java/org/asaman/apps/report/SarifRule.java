@@ -17,7 +17,7 @@ record SarifRule(String id, String title, String description, String help) {
           "This does not fail the run. Check in the review that the setting is intended. "
               + referToManual("loosened-setting"));
   static final SarifRule OFFLINE =
-      create("offline", "A run with `--bundle` proves less than one that can ask the indexes.");
+      create("offline", "An offline run proves less than one that can ask the indexes.");
   static final SarifRule UNCONFIRMED =
       create("unconfirmed", "Too few of the builders that you trust confirm the result.");
 

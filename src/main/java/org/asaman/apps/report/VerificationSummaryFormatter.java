@@ -169,8 +169,7 @@ record VerificationSummaryFormatter(
     if (skippedChecks.hasUntrustedInputs()) {
       outputLines.add(
           "whoever wrote both the build lock and the bundle could have put other code into the wheels");
-      outputHints.add(
-          Hint.of("rely on this result only if this commit has also passed without `--bundle`"));
+      outputHints.add(Hint.of("rely on this result only if this commit has also passed online"));
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.Locale;
 /// it. The JSON report names each constant.
 public enum OnlineCheck {
   INDEX_FILES(Gap.UNTRUSTED_INPUT, "that your index lists the locked files"),
+  URL_FILES(Gap.UNTRUSTED_INPUT, "that a URL without a hash serves the locked file"),
   CONDA_PACKAGES(
       Gap.UNTRUSTED_INPUT,
       "that conda-forge has the locked packages, and that the builds need them"),

@@ -59,6 +59,10 @@ public record RequirementLine(
             || target instanceof RequirementTarget.Git);
   }
 
+  public boolean isUrlWithoutHash() {
+    return target instanceof RequirementTarget.Url && hashes.isEmpty();
+  }
+
   /// Returns the explicit project name, or else the one inferred from the archive's file name.
   public Optional<ProjectName> project() {
     return target

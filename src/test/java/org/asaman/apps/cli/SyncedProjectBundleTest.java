@@ -87,7 +87,7 @@ final class SyncedProjectBundleTest {
     bundleWithToolFromSource();
     assertExitCode(
         0,
-        fixture.syncWithForgedTool(),
+        fixture.syncWithForgedSdist("tool"),
         "an offline sync cannot confirm",
         "locked files: tool 1.0");
     assertExitCode(0, verifyOffline(), UNTRUSTED_INPUTS_TEXT);
@@ -97,6 +97,23 @@ final class SyncedProjectBundleTest {
     assertExitCode(1, fixture.verify(), "the index does not list the locked file tool-1.0.tar.gz");
     fixture.runShell("rm wheels/demo*");
     assertExitCode(2, fixture.sync(), "the index does not list the locked file tool-1.0.tar.gz");
+  }
+
+  @Test
+  void takesFileOfUrlWithoutHashFromBundleOnlyOffline() throws Exception {
+    fixture.write("asaman.toml", "no-hash = true\n" + fixture.read("asaman.toml"));
+    fixture.write(
+        "requirements.txt",
+        "other @ " + fixture.buildFixture.index.url("/files/other-1.0.tar.gz") + "\n");
+    assertExitCode(0, fixture.sync());
+    fixture.addToBundle();
+    assertExitCode(0, fixture.syncWithForgedSdist("other"));
+    assertExitCode(
+        0,
+        verifyOffline(),
+        "a URL without a hash serves the locked file: other",
+        UNTRUSTED_INPUTS_TEXT);
+    assertExitCode(1, fixture.verify(), "hash mismatch");
   }
 
   @Test
@@ -112,7 +129,7 @@ final class SyncedProjectBundleTest {
     bundleWithToolFromSource();
     assertThat(assertExitCode(0, verifyOffline("--strict"), "3 of 3 wheels match", "yanked"))
         .doesNotContain("not a full proof", UNTRUSTED_INPUTS_TEXT);
-    assertExitCode(1, fixture.syncWithForgedTool());
+    assertExitCode(1, fixture.syncWithForgedSdist("tool"));
   }
 
   @Test

@@ -134,12 +134,12 @@ final class SyncedProjectFixture implements AutoCloseable {
     runShell("mkdir -p ../packed; tar xf ../bundle.tar.new -C ../packed; " + PACK_BUNDLE_SCRIPT);
   }
 
-  /// Locks a build tool that no index has, adds it to the bundle, and builds `demo` with it. The
-  /// tool injects `MARKER = 2`. The project must build `tool` from source, and have a bundle.
-  Commands.Result syncWithForgedTool() throws Exception {
-    Path published = buildFixture.directory.resolve("tool-1.0.tar.gz");
+  /// Locks an sdist of this project that no index has, adds it to the bundle, and builds all wheels
+  /// offline. The sdist injects `MARKER = 2`. Call [#addToBundle] first.
+  Commands.Result syncWithForgedSdist(String name) throws Exception {
+    Path published = buildFixture.directory.resolve(name + "-1.0.tar.gz");
     Path forged =
-        new SdistBuilder("tool", "1.0")
+        new SdistBuilder(name, "1.0")
             .file("module.py", "MARKER = 2\n")
             .write(Files.createDirectories(projectDir.resolveSibling("packed/forged")));
     write(

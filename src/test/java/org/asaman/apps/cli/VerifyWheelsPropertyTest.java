@@ -141,7 +141,7 @@ final class VerifyWheelsPropertyTest {
         "python3 -m venv ../pip; cp -r wheels ../honest-wheels; sha256sum wheels/*.whl | cut -c-64 > ../honest-hashes; "
             + PIP_INSTALL_TEMPLATE.formatted("honest", "wheels"));
     fixture.addToBundle();
-    assertExitCode(0, fixture.syncWithForgedTool());
+    assertExitCode(0, fixture.syncWithForgedSdist("tool"));
     assertExitCode(0, fixture.generate("--format", "pylock"));
     fixture.runShell("cp -r . ../forged");
     fixture.reset();

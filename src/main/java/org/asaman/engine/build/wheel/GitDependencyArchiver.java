@@ -76,10 +76,13 @@ public record GitDependencyArchiver(
                             file.filename()
                                 .replace(target.source().archiveSuffix(), "")
                                 .replaceFirst(".*-", ""))));
-    if (plan.lockedPins()
-        .filter(pins -> pins.pinFile().kind() == PinnedBuildInputsFile.Kind.BUNDLE)
-        .isPresent()) {
-      return readArchive(request, target, Kind.COMMIT, readFromBundle(request, target, version));
+    if (offlineSource.isPresent()) {
+      ArchivedCommit bundled = readFromBundle(request, target, version);
+      if (plan.lockedPins()
+          .filter(pins -> pins.pinFile().kind() == PinnedBuildInputsFile.Kind.BUNDLE)
+          .isPresent()) {
+        return readArchive(request, target, Kind.COMMIT, bundled);
+      }
     }
     if (target.version().isEmpty()
         && version.isPresent()
@@ -221,9 +224,7 @@ public record GitDependencyArchiver(
           GitObjectImporter.importArchive(
               clones,
               target.project().value(),
-              readFromBundle(
-                      request, target, Optional.of(SourcePackage.PLACEHOLDER_RELEASE.version()))
-                  .archive());
+              request.lockedSdist().flatMap(DistributionFile::digest).orElseThrow());
     }
     try (CachedGitClone repository =
         clones.open(GitRemote.fromUser(target.source().repositoryUrl()))) {

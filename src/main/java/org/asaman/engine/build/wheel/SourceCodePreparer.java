@@ -25,6 +25,7 @@ import org.asaman.formats.config.SettingsListSorter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -118,6 +119,11 @@ public record SourceCodePreparer(
 
   private SourcePackage fetchArchive(PackageBuildPlan plan) throws InterruptedException {
     SourcePackage source = sourceFetcher.fetch(plan.sdistRequest());
+    if (sourceFetcher.index().isOffline()
+        && plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement request
+        && request.line().isUrlWithoutHash()) {
+      listener.skippedOffline(OnlineCheck.URL_FILES, source.name().value());
+    }
     return source.kind() == SourcePackage.Kind.UNVERSIONED_ARCHIVE
             && plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement request
         ? sourceFetcher.withVersion(source, findVersion(source, plan), request)

@@ -245,7 +245,7 @@ public final class BuildRequirementResolver {
             throw resolutionError(
                 packageLabel,
                 "its build dependencies are not locked, so no bundle can supply them",
-                Hint.of("run the command without `--bundle`"));
+                Hint.of("run the command online, without a bundle"));
           }
           return cached.isPresent()
               ? cached.get()

@@ -251,6 +251,14 @@ public record SourceFetcher(
   }
 
   private SdistFile fetchLocked(RequirementLine line, DistributionFile file) {
+    if (line.isUrlWithoutHash() && line.target() instanceof RequirementTarget.Url url) {
+      // Only the lock has this hash, so accept a download, and no other file that the cache holds.
+      DistributionFile atUrl = file.withUrl(url.uri());
+      Digest _ =
+          url.name().isPresent()
+              ? index.downloadPinned(url.name().get(), atUrl, store)
+              : index.download(atUrl, atUrl.hashes(), store);
+    }
     return fetchLocked(
         line.target() instanceof RequirementTarget.Url url ? file.withUrl(url.uri()) : file,
         line.hashes(),

@@ -89,7 +89,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
                   Message.of(
                       "a strict verification needs checks that cannot run offline",
                       Hint.of(
-                          "verify without `--bundle`, or without `--strict` and the `strict` setting")),
+                          "verify online, or run `asaman verify` without `--strict` and the `strict` setting")),
                   VerificationResultCause.OFFLINE)));
     }
     return evaluate(results, run.coverage().withOffline(skippedChecks));
