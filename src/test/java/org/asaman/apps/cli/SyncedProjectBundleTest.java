@@ -113,7 +113,7 @@ final class SyncedProjectBundleTest {
         verifyOffline(),
         "a URL without a hash serves the locked file: other",
         UNTRUSTED_INPUTS_TEXT);
-    assertExitCode(1, fixture.verify(), "hash mismatch");
+    assertExitCode(1, fixture.verify(), "1 unknown");
   }
 
   @Test
