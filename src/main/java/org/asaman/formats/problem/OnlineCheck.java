@@ -8,8 +8,7 @@ public enum OnlineCheck {
   INDEX_FILES(Gap.UNTRUSTED_INPUT, "that your index lists the locked files"),
   URL_FILES(Gap.UNTRUSTED_INPUT, "that a URL without a hash serves the locked file"),
   CONDA_PACKAGES(
-      Gap.UNTRUSTED_INPUT,
-      "that conda-forge has the locked packages, and that the builds need them"),
+      Gap.UNTRUSTED_INPUT, "that conda-forge has the locked packages, and builds need them"),
   CRATES(
       Gap.UNTRUSTED_INPUT,
       "that the crates of sources without a Cargo.lock are the published ones"),

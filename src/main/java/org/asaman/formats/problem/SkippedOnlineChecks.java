@@ -10,6 +10,7 @@ import java.util.SortedMap;
 ///   is empty for a check that concerns all packages
 public record SkippedOnlineChecks(Path bundle, SortedMap<OnlineCheck, List<String>> subjects) {
   private static final int MAX_NAMED_SUBJECTS = 3;
+  private static final int MAX_LINE_LENGTH = 98;
 
   /// Whether an edited build lock and a matching bundle could have changed what a wheel contains.
   public boolean hasUntrustedInputs() {
@@ -25,11 +26,18 @@ public record SkippedOnlineChecks(Path bundle, SortedMap<OnlineCheck, List<Strin
   /// Returns one line for each check, however many packages it concerns.
   public List<String> describe() {
     return subjects.entrySet().stream()
-        .map(entry ->
-            entry.getKey().description()
-                + (entry.getValue().isEmpty()
-                    ? ""
-                    : ": " + ProblemFormatter.abbreviateList(entry.getValue(), MAX_NAMED_SUBJECTS)))
+        .map(entry -> describe(entry.getKey(), entry.getValue()))
         .toList();
+  }
+
+  private static String describe(OnlineCheck check, List<String> names) {
+    if (names.isEmpty()) {
+      return check.description();
+    }
+    String line =
+        check.description() + ": " + ProblemFormatter.abbreviateList(names, MAX_NAMED_SUBJECTS);
+    return line.length() <= MAX_LINE_LENGTH
+        ? line
+        : check.description() + ": " + ProblemFormatter.abbreviateList(names, 1);
   }
 }
