@@ -1,5 +1,6 @@
 package org.asaman.apps.cli;
 
+import static org.asaman.apps.cli.SyncedProjectFixture.DEMO_WHEEL;
 import static org.asaman.apps.cli.SyncedProjectFixture.LOCK_FILE;
 import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED_REQUIREMENTS;
 import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
@@ -70,11 +71,7 @@ final class VerifyWheelsPropertyTest {
                     .collect(Collectors.joining())
                 + pickRandom(GIT_HISTORY_SCRIPTS);
         fixture.runShell(script);
-        List<String> options =
-            new ArrayList<>(random.nextBoolean() ? List.of() : List.of("--since", "main"));
-        if (i % 2 == 0) {
-          options.addAll(List.of("--bundle", fixture.bundle()));
-        }
+        List<String> options = randomOptions(fixture, i);
         Commands.Result result = fixture.verify(options.toArray(String[]::new));
         boolean passes = result.exitCode() == 0;
         boolean warnsOfForgedTool =
@@ -92,6 +89,93 @@ final class VerifyWheelsPropertyTest {
       }
       assertThat(observedOutcomes).containsExactlyInAnyOrder(true, false);
     }
+  }
+
+  /// Generated files that were made with another patch must not pass for the reviewed one, online
+  /// or from a bundle.
+  @Test
+  void failsWheneverTheWheelLacksTheReviewedPatch() throws Exception {
+    try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
+      // Like an upstream commit, the patch has another layout, and a changelog that the sdist
+      // lacks.
+      String patch =
+          """
+          --- a/CHANGES.rst
+          +++ b/CHANGES.rst
+          @@ -1 +1,2 @@
+           1.0
+          +A fix.
+          --- a/src/module.py
+          +++ b/src/module.py
+          @@ -0,0 +1 @@
+          +FIXED = 1
+          """;
+      String settings = fixture.read("asaman.toml");
+      fixture.runShell("cp -r . ../unpatched");
+      fixture.write(
+          "asaman.toml",
+          settings
+              + "[packages.demo]\npatches = [{ path = 'fix.patch', fixes = ['CVE-2099-0001'] }]\n");
+      fixture.write("fix.patch", patch.replace("FIXED", "MARKER"));
+      assertExitCode(0, fixture.sync());
+      fixture.runShell("cp -r . ../marked");
+      fixture.write("fix.patch", patch);
+      assertExitCode(0, fixture.sync(), "CHANGES.rst");
+      fixture.addToBundle();
+      fixture.commit();
+
+      List<String> tamperScripts =
+          List.of(
+              "cp ../$FROM/" + DEMO_WHEEL + "* wheels",
+              "cp ../$FROM/" + VERIFIED_REQUIREMENTS + " .",
+              "cp ../$FROM/" + LOCK_FILE + " .",
+              "sed -i s/$(sha256sum "
+                  + DEMO_WHEEL
+                  + " | cut -c-64)/$(sha256sum ../$FROM/"
+                  + DEMO_WHEEL
+                  + " | cut -c-64)/ "
+                  + VERIFIED_REQUIREMENTS
+                  + "; cp ../$FROM/"
+                  + DEMO_WHEEL
+                  + " wheels",
+              "cp -r ../$FROM/{wheels," + VERIFIED_REQUIREMENTS + "," + LOCK_FILE + "} .",
+              "sed -i '/patch fix.patch/d' " + LOCK_FILE,
+              "sed -i 's/$/\\r/' fix.patch");
+      for (int i = 0; i < Integer.getInteger("cases", 12); i++) {
+        String script =
+            "FROM="
+                + pickRandom(List.of("marked", "unpatched"))
+                + "\n"
+                + Stream.generate(() -> pickRandom(tamperScripts) + "\n")
+                    .limit(i == 0 ? 0 : 1 + random.nextInt(3))
+                    .collect(Collectors.joining())
+                + pickRandom(GIT_HISTORY_SCRIPTS);
+        fixture.runShell(script);
+        List<String> options = randomOptions(fixture, i);
+        boolean passes = fixture.verify(options.toArray(String[]::new)).exitCode() == 0;
+        String isHonest =
+            "git diff --quiet honest -- "
+                + DEMO_WHEEL
+                + " "
+                + VERIFIED_REQUIREMENTS
+                + " "
+                + LOCK_FILE;
+        assertThat(passes ? fixture.tryRunShell(isHonest) : i > 0)
+            .as("seed %d, options %s: %s", seed, options, script)
+            .isTrue();
+        fixture.reset();
+      }
+    }
+  }
+
+  /// Returns the options of a verification. Every second case uses the bundle.
+  private List<String> randomOptions(SyncedProjectFixture fixture, int caseNumber) {
+    List<String> options =
+        new ArrayList<>(random.nextBoolean() ? List.of() : List.of("--since", "main"));
+    if (caseNumber % 2 == 0) {
+      options.addAll(List.of("--bundle", fixture.bundle()));
+    }
+    return options;
   }
 
   /// Edits each lock file field in turn, and checks that verification rejects every edit that is
