@@ -58,8 +58,8 @@ class SystemPathsTest {
               Map.entry("platform.LinuxTargetPlatform", "paths in a root file system"),
               Map.entry("remote.RemoteWorkerProbe", "files of a worker"),
               Map.entry("plan.PythonDiscovery", "where a root has more of them"),
-              Map.entry("sdist.SourceTreeEditor", "what stands in patches for no file"),
               Map.entry("patch.PatchPaths", "what stands in patches for no file"),
+              Map.entry("patch.PatchWriter", "what stands in patches for no file"),
               Map.entry("cache.PerRunTempDirectory", "tells machines apart that share a folder"),
               Map.entry("files.FilePermissions", "tells on Linux who runs this, if it is there"),
               Map.entry(

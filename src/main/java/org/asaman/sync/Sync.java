@@ -15,6 +15,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.build.BundleCheck;
 import org.asaman.sync.build.CrateUpgradeStep;
@@ -177,11 +178,13 @@ public record Sync(
     if (!plan.hasAllWheels()) {
       engine
           .importBundle(request.build())
-          .ifPresent(bundle ->
-              BundleCheck.requireInputs(
-                  bundle,
-                  plan.request(),
-                  plan.wheels().stream().filter(PlannedWheel::isMissing).toList()));
+          .ifPresent(bundle -> {
+            BundleCheck.requireInputs(
+                bundle,
+                plan.request(),
+                plan.wheels().stream().filter(PlannedWheel::isMissing).toList());
+            listener.onEvent(new ProgressEvent.SkippedOffline(OnlineCheck.YANKED, List.of()));
+          });
     }
     return plan;
   }

@@ -1,13 +1,16 @@
 package org.asaman.apps.cli;
 
+import static org.asaman.apps.cli.SyncedProjectFixture.LOCK_FILE;
 import static org.asaman.apps.cli.SyncedProjectFixture.UNTRUSTED_INPUTS_TEXT;
 import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.testing.Commands;
+import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,47 @@ final class SyncedProjectBundleTest {
     assertExitCode(0, fixture.sync());
     fixture.commit();
     fixture.addToBundle();
+  }
+
+  @Test
+  void refusesAnotherArchiveForALocalBuildTool() throws Exception {
+    Path honest =
+        new SdistBuilder("tool", "1.0")
+            .write(Files.createDirectory(fixture.projectDir.resolve("vendor")));
+    Path forged =
+        new SdistBuilder("tool", "9.9")
+            .file("module.py", "MARKER = 3\n")
+            .write(fixture.projectDir.resolve("vendor"));
+    String requirements = fixture.read("requirements.txt");
+    fixture.write("asaman.toml", "no-hash = true\n" + fixture.read("asaman.toml"));
+    fixture.write("requirements.txt", requirements + honest + "\n");
+    assertExitCode(0, fixture.sync());
+    String honestEntry = findToolEntry(fixture.read(LOCK_FILE));
+    fixture.write("requirements.txt", requirements + forged + "\n");
+    assertExitCode(0, fixture.sync("--upgrade"));
+
+    // The lock keeps the honest entry for the application, and the forged one for the build of
+    // `demo`.
+    String forgedEntry = findToolEntry(fixture.read(LOCK_FILE));
+    fixture.write("requirements.txt", requirements + honest + "\n");
+    fixture.write(
+        LOCK_FILE,
+        fixture
+            .read(LOCK_FILE)
+            .replace(
+                forgedEntry,
+                honestEntry + forgedEntry.replace("requested = true", "requested = false")));
+    fixture.runShell("rm wheels/*.whl* " + SyncedProjectFixture.VERIFIED_REQUIREMENTS);
+    assertExitCode(2, fixture.sync(), "tool 9.9 is not the one that your project specifies");
+  }
+
+  private static String findToolEntry(String lock) {
+    return Pattern.compile("(?s)\\[\\[packages]]\nname = \"tool\".*?\n\n")
+        .matcher(lock)
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group();
   }
 
   @Test

@@ -418,6 +418,10 @@ public final class BuildToolWheelBuilder {
               lockedTool.map(LockedTool::pinFile)));
     }
     Optional<PinnedVersionsOrigin.Locked> entry = lockedTool.flatMap(tool -> tool.entry());
+    // The build lock could name another archive than the user's requirement does.
+    if (entry.filter(pins -> !pins.entry().satisfies(line)).isPresent()) {
+      throw lockedTool.orElseThrow().staleLockError();
+    }
     return build(
         requester,
         name,

@@ -20,6 +20,7 @@ import org.asaman.engine.toolchain.python.SupportedWheelTags;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -64,8 +65,11 @@ public record PublishedWheelDownloader(
       DistributionFile file =
           selectWheel(
               line, plan.lockedWheel().map(List::of).orElseGet(() -> listAvailableFiles(line)));
+      // If only the build lock has a hash, the file must come from the user's URL, and not from the
+      // cache.
       Digest digest =
           file.digest()
+              .filter(_ -> !line.isUrlWithoutHash())
               .filter(sourceFetcher.store()::has)
               .orElseGet(() ->
                   sourceFetcher
@@ -87,6 +91,9 @@ public record PublishedWheelDownloader(
             localArchive.path().toString(),
             localArchive.path(),
             List.of(Hash.sha256(digest.hash())));
+      }
+      if (line.isUrlWithoutHash() && sourceFetcher.index().isOffline()) {
+        listener.skippedOffline(OnlineCheck.URL_FILES, name.value());
       }
       if (plan.lockedWheel().isPresent()
           && line.hashes().isEmpty()

@@ -251,13 +251,17 @@ public record SourceFetcher(
   }
 
   private SdistFile fetchLocked(RequirementLine line, DistributionFile file) {
+    // If only the build lock has a hash, take the file from the user's URL or path. The cache may
+    // hold any other file.
     if (line.isUrlWithoutHash() && line.target() instanceof RequirementTarget.Url url) {
-      // Only the lock has this hash, so accept a download, and no other file that the cache holds.
       DistributionFile atUrl = file.withUrl(url.uri());
       Digest _ =
           url.name().isPresent()
               ? index.downloadPinned(url.name().get(), atUrl, store)
               : index.download(atUrl, atUrl.hashes(), store);
+    }
+    if (line.hashes().isEmpty() && line.target() instanceof RequirementTarget.ArchivePath path) {
+      SdistFile _ = importLocalFile(path.path(), file.hashes());
     }
     return fetchLocked(
         line.target() instanceof RequirementTarget.Url url ? file.withUrl(url.uri()) : file,
