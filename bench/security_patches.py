@@ -84,4 +84,5 @@ if __name__ == "__main__":
     for line in options.list.read_text().splitlines():
         if not line.startswith("#"):
             package, release, fix, _ = line.split()
-            print(f"| {package} {release} | {fix[:8]} | {run(package, release, fix, options.repositories / package, options.folder / package)} |", flush=True)
+            cells = run(package, release, fix, options.repositories / package, options.folder / package)
+            print(f"| {package} {release} | {fix[:8]} | {cells} |", flush=True)
