@@ -17,7 +17,7 @@ public final class IndexOptionsFixture {
   }
 
   /// Returns options equivalent to `--no-index --find-links LINK`.
-  static PackageIndexOptions onlyFindLinks(URI... links) {
+  public static PackageIndexOptions onlyFindLinks(URI... links) {
     return new PackageIndexOptions(
         Optional.empty(), List.of(), List.of(), /* noIndex= */ true, List.of(links), List.of());
   }

@@ -71,7 +71,9 @@ class GreedyRequirementResolverTest {
         BuildRequirementResolver uvResolver =
             new BuildRequirementResolver(
                 RequirementResolverFixture.uv(caseStore, () -> indexes),
-                PackageIndexClient.offline("here"),
+                // Without an index, the resolver's own shortcut finds nothing, so uv must answer.
+                new PackageIndexClient(
+                    IndexOptionsFixture.onlyFindLinks(), () -> indexes, Map.of()),
                 RequirementResolverFixture.PYTHON,
                 InstantSource.system(),
                 CachePolicy.REFRESH);
