@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures `--platform linux-aarch64`. It needs mmdebstrap, and prints tables for docs/survey.md and results.md.
+"""Measures `--platform linux-aarch64`. It needs mmdebstrap, and prints tables for docs/reference/survey.md and results.md.
 
     arm.py sandboxes FOLDER   builds hermetic.txt in bubblewrap and in Landlock, and uses each wheel in Debian's Python for Arm
     arm.py suites FOLDER      after that, runs the tests of three projects with these wheels and with the published ones

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs `asaman sync` in the applications of first-runs.toml, and prints a table for docs/survey.md.
+"""Runs `asaman sync` in the applications of first-runs.toml, and prints a table for docs/reference/survey.md.
 
     first_runs.py FOLDER [--only PATTERN] [--step sync]
 

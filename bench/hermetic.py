@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures `--hermetic`. It needs root, and prints tables for docs/survey.md.
+"""Measures `--hermetic`. It needs root, and prints tables for docs/reference/survey.md.
 
     hermetic.py systems FOLDER    builds hermetic.txt from one lock, here and on a bare Debian 13, and uses each wheel
     hermetic.py python FOLDER     syncs hermetic.txt for --python, and uses each wheel in that Python of conda-forge

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs `asaman verify --machine-code` on each release of a list, and prints a table for docs/survey.md.
+"""Runs `asaman verify --machine-code` on each release of a list, and prints a table for docs/reference/survey.md.
 
 Each release gets a report in the results folder. A later run skips those, so you can stop at any time.
 Unknown options go to asaman.

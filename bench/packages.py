@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tries `asaman sync` on single releases with machine code, and prints a table for docs/survey.md.
+"""Tries `asaman sync` on single releases with machine code, and prints a table for docs/reference/survey.md.
 
     packages.py FOLDER [--only PATTERN] [--minutes 20]
 

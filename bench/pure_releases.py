@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs a first `asaman sync` on the pure releases in lists of pins, and prints a table for docs/survey.md.
+"""Runs a first `asaman sync` on the pure releases in lists of pins, and prints a table for docs/reference/survey.md.
 
     pure_releases.py FOLDER LIST... --index URL [--python 3.14]
 

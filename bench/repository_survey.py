@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Surveys `asaman verify --repository` against local copies of repositories, and prints the figures for docs/survey.md."""
+"""Surveys `asaman verify --repository` against local copies of repositories, and prints the figures for docs/reference/survey.md."""
 
 import argparse
 import json

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Applies upstream security commits, unedited, to the release before each, and prints a table for docs/survey.md.
+"""Applies upstream security commits, unedited, to the release before each, and prints a table for docs/reference/survey.md.
 
     security_patches.py LIST REPOSITORIES FOLDER
 

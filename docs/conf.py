@@ -15,7 +15,8 @@ extensions = ["myst_parser", "report_pages"]
 myst_heading_anchors = 4
 highlight_language = "none"
 smartquotes = False
-exclude_patterns = ["reports"]
+# Released versions print the paths of the last three, which now only point to their topics.
+exclude_patterns = ["reports", "ci.md", "ci-details.md", "native.md"]
 html_theme = "furo"
 html_static_path = ["static"]
 html_css_files = ["site.css"]
@@ -26,7 +27,7 @@ def navigate(app, page, text):
     """The sections of the first page are the groups of the navigation."""
     if page == "index":
         for section in text[0].split("\n## ")[1:]:
-            group, pages = section.partition("\n")[0], re.findall(r"\(([\w-]+)\.md\)", section)
+            group, pages = section.partition("\n")[0], re.findall(r"\(([\w/-]+)\.md\)", section)
             text[0] += "\n".join(["", "```{toctree}", ":hidden:", f":caption: {group}", "", *pages, "```", ""])
 
 class Links(SphinxTransform):
@@ -40,7 +41,7 @@ class Links(SphinxTransform):
                 link.clear()
                 link["refexplicit"] = False
         for link in list(self.document.findall(addnodes.download_reference)):
-            if link["reftarget"].startswith("reports/"):
+            if link["reftarget"].removeprefix("../").startswith("reports/"):
                 page = link["reftarget"].removesuffix(".json") + ".html"
                 link.replace_self(nodes.reference("", "", *link.children, refuri=page, internal=True))
 

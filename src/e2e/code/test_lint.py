@@ -72,7 +72,7 @@ def workflows(project):
     """Ours and those of the docs, beside the action. Loose steps get a job."""
     project.run('git init -q; cp -r "$CHECKOUT"/{action.yml,.github} .')
     folder = project.at(".github/workflows")
-    for page in CHECKOUT.glob("docs/*.md"):
+    for page in CHECKOUT.glob("docs/**/*.md"):
         for number, text in enumerate(re.findall(r"(?ms)^```yaml\n((?:on:|jobs:|      - ).*?)^```", page.read_text())):
             head = "on: push\n" + JOB if text.startswith(" ") else ""
             folder.write({f"{page.name}-{number}.yml": head + re.sub("@COMMIT  # the repo.*", "@" + "0" * 40, text)})

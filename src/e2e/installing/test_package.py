@@ -167,7 +167,7 @@ def test_the_tag_is_what_auditwheel_finds(project, shared, wheel):
 
 def test_the_documented_command_for_cibuildwheel_makes_repaired_wheels_equal(project, shared, wheel, by_checkout):
     project = with_front_ends(shared, project).at(HOME=project)
-    recipe = re.search(r'(?m)^export CIBW_REPAIR_WHEEL_COMMAND_LINUX="(.*)"$', (CHECKOUT / "docs/reproducible.md").read_text())[1]
+    recipe = re.search(r'(?m)^export CIBW_REPAIR_WHEEL_COMMAND_LINUX="(.*)"$', (CHECKOUT / "docs/concepts/reproducible.md").read_text())[1]
     recipe = recipe.replace("WHEEL_URL#sha256=HASH", address(wheel)).replace("{wheel}", str(by_checkout.one("MarkupSafe-*.whl")))
     project.run("umask 022; " + recipe.format(dest_dir="first"))
     time.sleep(2)  # the times in a zip file have steps of two seconds

@@ -1,4 +1,4 @@
-"""The three kinds of security fix, as docs/patch.md describes them."""
+"""The three kinds of security fix, as docs/guides/patch.md describes them."""
 
 import json
 import random
@@ -18,7 +18,7 @@ LOCK, VERIFIED = "requirements.build.toml", "verified-requirements.txt"
 
 def follow(section, folder, name):
     """Runs the commands of one section of the page. The first creates the project `name`, which this returns."""
-    page = (CHECKOUT / "docs/patch.md").read_text(encoding="utf-8")
+    page = (CHECKOUT / "docs/guides/patch.md").read_text(encoding="utf-8")
     place = folder
     for step in steps(page.split(f"\n## {section}\n")[1].split("\n## ")[0]):
         output = place.run(step.command, code=step.code)

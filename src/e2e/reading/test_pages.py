@@ -18,8 +18,8 @@ from harness import CHECKOUT
 from harness.project import as_user
 
 pytestmark = [pytest.mark.faketime, pytest.mark.micromamba, pytest.mark.slow]
-OWN_WHEELS = [f"docs/{name}.md" for name in ("first-sync", "ci", "deploy")]
-PUBLISHED = [f"docs/{name}.md" for name in ("check-published-wheels", "check-in-ci", "release")]
+OWN_WHEELS = [f"docs/guides/{name}.md" for name in ("first-sync", "ci", "deploy")]
+PUBLISHED = [f"docs/guides/{name}.md" for name in ("check-published-wheels", "check-in-ci", "release")]
 ELLIPSIS = "…"
 RESULT = re.compile(
     r"\b(match|matches|matched|repacked|equivalent|compiled|differs?|unknown|traced|unexplained|verified|equal|reproducible|different|unbuildable|failed)"
@@ -135,4 +135,4 @@ def test_the_installed_wheel_prints_the_same(shared, workspace, project, subtest
 @pytest.mark.heavy
 def test_the_offline_build_prints_what_its_page_shows(project, subtests):
     """What the page locks is older than its Python, and so as of that Python's release."""
-    walk(["docs/offline.md"], project, project.at("home"), subtests)
+    walk(["docs/guides/offline.md"], project, project.at("home"), subtests)

@@ -1,4 +1,4 @@
-"""Completion in real shells, and docs/commands.md."""
+"""Completion in real shells, and docs/reference/commands.md."""
 
 import pytest
 from harness import CHECKOUT
@@ -38,4 +38,4 @@ def test_the_shell_completes(project, shell, setup):
 
 def test_the_page_of_commands_is_what_tools_commands_writes(project):
     project.run('"$CHECKOUT/tools/commands" > commands.md')
-    assert project.read("commands.md") == (CHECKOUT / "docs/commands.md").read_text()
+    assert project.read("commands.md") == (CHECKOUT / "docs/reference/commands.md").read_text()

@@ -16,11 +16,11 @@ FITS = "[document.documentElement, $('.content')].every(part => part.scrollWidth
 def pages(workspace):
     """A warning fails the build."""
     workspace.run([CHECKOUT / "tools/site", workspace / "site"])
-    return sorted(workspace.path.glob("site/*.html"))
+    return sorted(page for page in workspace.path.glob("site/**/*.html") if page.parent.name != "reports")
 
 
 def test_it_is_built_without_a_warning(pages):
-    assert {page.stem for page in pages} >= {page.stem for page in CHECKOUT.glob("docs/*.md")}
+    assert {page.stem for page in pages} >= {page.stem for page in CHECKOUT.glob("docs/*/*.md")} | {"index", "rules"}
 
 
 def test_no_page_loads_anything_from_elsewhere(pages):
@@ -38,7 +38,7 @@ def test_every_page_fits_its_window(pages, browser, device):
 
 @pytest.mark.parametrize("name", sorted(data.stem for data in CHECKOUT.glob("docs/reports/*.json")))
 def test_a_report_is_linked_and_shows_its_packages(workspace, pages, browser, name):
-    assert any(f'href="reports/{name}.html"' in page.read_text() for page in pages)
+    assert any(f'href="../reports/{name}.html"' in page.read_text() for page in pages)
     with Tab(browser) as tab:
         tab.open(workspace / f"site/reports/{name}.html")
         assert tab.ask("$('.packages') !== null")

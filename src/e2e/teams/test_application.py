@@ -87,7 +87,7 @@ def test_pip_keeps_our_wheels_and_the_dockerfile_installs_them(app, asaman):
     install = "pip --python .venv install -r requirements.txt;"
     app.run(install)
     replace_published(app, "requirements.txt", install)
-    dockerfile = (CHECKOUT / "docs/deploy.md").read_text().partition("```dockerfile")[2].partition("```")[0]
+    dockerfile = (CHECKOUT / "docs/guides/deploy.md").read_text().partition("```dockerfile")[2].partition("```")[0]
     app.run("\n".join(re.findall(r"(?m)^RUN (.*)", dockerfile)).replace("/opt/venv", "image").replace("verified-uv", "verified-requirements"))
     asaman("verify image --wheels wheels", "2 of 2")
     app.run("echo '# marker' >> image/lib/*/site-packages/pip/__init__.py")

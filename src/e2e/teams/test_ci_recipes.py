@@ -1,4 +1,4 @@
-"""The workflow of docs/ci.md, with real indexes that need a login."""
+"""The workflow of docs/guides/ci.md, with real indexes that need a login."""
 
 import itertools
 import json
@@ -46,7 +46,7 @@ class Team:
 
     def __init__(self, shared, project, index, private, hermetic=False):
         self.shared, self.project, self.index, self.private, self.numbers = shared, project, index, private, itertools.count()
-        self.workflow = yaml(shared, re.search(r"```yaml\n(.*?)```", (CHECKOUT / "docs/ci.md").read_text(), re.DOTALL)[1])
+        self.workflow = yaml(shared, re.search(r"```yaml\n(.*?)```", (CHECKOUT / "docs/guides/ci.md").read_text(), re.DOTALL)[1])
         self.asaman = Action(shared, project).install(mode="install").bin
         for release in ("base-1", "web-1", "web-2"):
             publish(index, *release.split("-"))
@@ -142,11 +142,11 @@ class Team:
         return "", {}
 
     def deploy(self, revision):
-        """Installs from the index with the Dockerfile of docs/deploy.md, and with uv. Returns what each `web` says of itself."""
+        """Installs from the index with the Dockerfile of docs/guides/deploy.md, and with uv. Returns what each `web` says of itself."""
         image = self.project.at(f"../image{next(self.numbers)}", INDEX_URL=self.private.url, NETRC="netrc", UV_DEFAULT_INDEX=None)
         image.write({"netrc": f"machine 127.0.0.1 login {READER.user} password {READER.password}\n"})
         image.run(f"git --git-dir ../origin show {revision}:verified-uv.txt > verified-uv.txt")
-        dockerfile = re.findall(r"```dockerfile\n(.*?)```", (CHECKOUT / "docs/deploy.md").read_text(), re.DOTALL)[1]
+        dockerfile = re.findall(r"```dockerfile\n(.*?)```", (CHECKOUT / "docs/guides/deploy.md").read_text(), re.DOTALL)[1]
         image.run("\n".join(re.findall(r"(?m)^RUN (.*)", dockerfile)).replace("/opt/venv", "pip"))
         image.run(f"uv venv --python python3 uv; uv pip sync --python ./uv --index-url {self.private.with_login} --require-hashes verified-uv.txt")
         return image.run("pip/bin/python -m web; uv/bin/python -m web").split()

@@ -32,7 +32,7 @@ def test_each_setting_of_the_pinned_uv_is_classified(project):
     keys = re.findall(r"`([\w-]+)`", refusal.partition("expected one of")[2])
     assert "--no-dev" in options and "UV_PYTHON" in variables and "default-groups" in keys
 
-    section = (CHECKOUT / "docs/sync.md").read_text().partition("## Settings of your installer")[2].partition("\n## ")[0]
+    section = (CHECKOUT / "docs/concepts/sync.md").read_text().partition("## Settings of your installer")[2].partition("\n## ")[0]
     table = {key(name) for row in section.splitlines() if row.startswith("|") for name in re.findall(r"`([\w-]+)`", row)}
     assert {key(name) for name in options + variables + keys} - table - set(WITHOUT_EFFECT.split()) == set()
     assert table & set(WITHOUT_EFFECT.split()) == set()

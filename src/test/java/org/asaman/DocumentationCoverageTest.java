@@ -48,8 +48,8 @@ final class DocumentationCoverageTest {
   @Test
   void documentsEverySetting() throws IOException {
     String pages =
-        Files.readString(Path.of("docs/configuration.md"))
-            + Files.readString(Path.of("docs/decisions.md"));
+        Files.readString(Path.of("docs/reference/configuration.md"))
+            + Files.readString(Path.of("docs/concepts/decisions.md"));
     String parserSources =
         Files.readString(Path.of("src/main/java/org/asaman/formats/config/ConfigReader.java"))
             + Files.readString(

@@ -82,7 +82,7 @@ final class PackageSettingsTest {
   @Test
   void everySettingIsDocumented() throws IOException {
     List<String> firstColumn =
-        Stream.of(Files.readString(Path.of("docs/configuration.md")).split("\\R\\R"))
+        Stream.of(Files.readString(Path.of("docs/reference/configuration.md")).split("\\R\\R"))
             .filter(paragraph -> paragraph.contains("| `allow-network` |"))
             .flatMap(String::lines)
             .map(row -> row.split("\\|", -1)[1])

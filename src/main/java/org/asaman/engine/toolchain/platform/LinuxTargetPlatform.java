@@ -19,7 +19,7 @@ public enum LinuxTargetPlatform {
 
   /// The hint shown when a `--hermetic` build is requested on a machine other than x86-64 Linux.
   public static final Hint BUILD_IN_CI_HINT =
-      Hint.of("build the wheels in CI, as described in docs/ci.md#complete-a-pull-request");
+      Hint.of("build the wheels in CI, as described in docs/guides/ci.md#complete-a-pull-request");
 
   public static final String UNSUPPORTED_HOST_MESSAGE =
       "hermetic builds (with locked compilers) need x86-64 Linux, but this is "

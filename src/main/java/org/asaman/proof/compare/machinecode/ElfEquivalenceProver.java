@@ -14,7 +14,8 @@ import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 import org.jspecify.annotations.Nullable;
 
 /// Proves that a published x86-64 shared library is equivalent to a rebuilt one, even if its code
-/// and data lie at different addresses. See docs/machine-code.md for what the proof covers.
+/// and data lie at different addresses. See docs/concepts/machine-code.md for what the proof
+/// covers.
 ///
 /// The rebuilt library must be unstripped and linked with `--emit-relocs`, so that its functions
 /// and pointers can be identified.

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that the build lock's TOML keys are consistent in three places: the Java code, the test
-/// data in `lock-fields.txt`, and the manual page `docs/trust.md`.
+/// data in `lock-fields.txt`, and the manual page `docs/concepts/trust.md`.
 final class LockFieldsTest {
   @Test
   void lockFieldsTextFileListsEveryTomlKeyInSchema() throws IOException {
@@ -120,7 +120,7 @@ final class LockFieldsTest {
     String section =
         findAll(
                 "(?s)### What asaman's lock can choose(.*?)\n#",
-                Files.readString(Path.of("docs/trust.md")))
+                Files.readString(Path.of("docs/concepts/trust.md")))
             .findFirst()
             .orElseThrow();
     List<String> documentedFields = new ArrayList<>();

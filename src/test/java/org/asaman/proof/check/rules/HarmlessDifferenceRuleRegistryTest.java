@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class HarmlessDifferenceRuleRegistryTest {
   @Test
   void requiresRuleNamesToBeUniqueAndDocumented() throws IOException {
-    String manual = Files.readString(Path.of("docs/origins.md"));
+    String manual = Files.readString(Path.of("docs/concepts/origins.md"));
     assertThat(HarmlessDifferenceRuleRegistry.RULES)
         .extracting(NamedHarmlessDifferenceRule::name)
         .doesNotHaveDuplicates()

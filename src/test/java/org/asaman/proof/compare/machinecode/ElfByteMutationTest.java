@@ -60,7 +60,7 @@ final class ElfByteMutationTest {
     if (hasCustomFiles) {
       System.out.println(undetectedCountByField);
     }
-    String manual = Files.readString(Path.of("docs/machine-code.md"));
+    String manual = Files.readString(Path.of("docs/concepts/machine-code.md"));
     assertThat(
             undetectedCountByField.keySet().stream()
                 .filter(field -> !manual.contains("\n| " + field + " |")))
@@ -109,8 +109,8 @@ final class ElfByteMutationTest {
   }
 
   /// Describes the ELF field that contains the byte at `offset`. If the comparison ignores that
-  /// field on purpose, returns the field's name in `docs/machine-code.md`, such as `build ID`.
-  /// Otherwise returns the byte's location and its new `value`.
+  /// field on purpose, returns the field's name in `docs/concepts/machine-code.md`, such as `build
+  /// ID`. Otherwise returns the byte's location and its new `value`.
   private static String describeMutatedField(
       ElfMemoryImage image, ElfSectionsAndSymbols sections, int offset, int value) {
     if (offset == 7 && (value == 0 || value == 3)) {
