@@ -1,4 +1,8 @@
 /// Formats verification results as text, Markdown, JSON, SARIF and HTML.
 ///
 /// Start at [VerificationReport].
+///
+/// That class groups and counts the policy's decisions. The formats only print it, and the JSON
+/// also holds each result. The resource `rules.json` has the text of each finding type, for the
+/// reports and for `docs/rules.md`.
 package org.asaman.apps.report;

@@ -1,6 +1,24 @@
 /// Turns a build request into one immutable plan per Python and platform. Planning finds the
-/// interpreter and compilers, selects the requirements that apply, and looks them up in asaman's
-/// lock file. It builds nothing.
+/// interpreter and compilers, selects the requirements that apply, and looks them up in the build
+/// lock. It builds nothing.
 ///
-/// Start at [BuildPlanner]. [BuildLockStalenessReport] decides whether a lock file is outdated.
+/// Start at [BuildPlanner]. [BuildLockStalenessReport] decides whether a build lock is outdated.
+///
+/// Planning has two steps:
+///
+/// 1. [ToolchainPlanner] decides which Python and compilers the build locks or the options pin, and
+///    [TargetSystemFactory] opens a `TargetSystem` for them.
+/// 2. [BuildPlanner] selects the requirements for that Python. The [BuildPlan] has a
+///    [PackageBuildPlan] for each, whose [PinnedVersionsOrigin] says where its pins come from: a
+///    build lock, a build record, a project, or nowhere.
+///
+/// One Python can build a pure wheel for another, because they share the wheel or because of the
+/// `build-python` setting. The lock of the other Python then only refers to the builder's
+/// (`BuildLock.builderOf`). [BuildLockCollector] makes these references, and
+/// `BuildPlanner.splitByPython` gives each builder its own plan.
+///
+/// The build lock is untrusted, so the rule that chooses a pin must also check it. For example,
+/// `PackageManagerBuildConfig.needsSourceBuild` applies to new and to locked build tools, and
+/// [PinnedWheelValidator] repeats the choice of an `only-binary` wheel. [OutputAsInputGuard] keeps
+/// the output directory from supplying inputs.
 package org.asaman.engine.plan;

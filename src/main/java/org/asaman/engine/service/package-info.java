@@ -2,4 +2,14 @@
 /// the components that lock, build, bundle and rebuild wheels.
 ///
 /// Start at [WheelBuildService].
+///
+/// A command calls one of these methods of [WheelBuildService]:
+///
+/// - `run` is `asaman build`, and `lock` and `bundle` are the commands of those names.
+/// - `build` takes the packages of one Python on one platform ([SingleTargetBuildPlan]), and
+///   returns their pins and wheels. `asaman build`, `asaman lock`, `asaman sync` and `asaman verify
+///   wheels` all build through it.
+/// - `rebuild` serves `asaman stress`, and `openRebuildSession` serves `asaman verify`.
+///
+/// [BuildComponentFactory] constructs the objects that carry out a plan.
 package org.asaman.engine.service;

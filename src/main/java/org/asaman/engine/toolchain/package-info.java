@@ -2,4 +2,9 @@
 /// from a container image (`--root`), or from conda-forge (`--toolchain`, `--hermetic`).
 ///
 /// Start at [TargetSystem].
+///
+/// There are four kinds of target system: [LocalMachineTargetSystem], [ContainerImageTargetSystem],
+/// [PinnedCompilerTargetSystem] and [HermeticTargetSystem]. Code that runs builds never asks which
+/// kind it has. It asks for a Python, a root or an executor, and learns what differs from methods
+/// such as `bundlesLibraries` and `rules`.
 package org.asaman.engine.toolchain;

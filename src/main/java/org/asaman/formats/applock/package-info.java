@@ -3,4 +3,7 @@
 /// would, and detects outdated locks.
 ///
 /// Start at [DependencyFileReader]. [PackageManager] lists the formats.
+///
+/// [PackageInstallFilter] narrows only what a sync installs. So `--no-dev`, uv's environment
+/// variables and `--locked --extra` change neither the plan nor a generated file.
 package org.asaman.formats.applock;

@@ -3,4 +3,11 @@
 /// `asaman sync`, the verification policy and remote servers.
 ///
 /// Start at [ConfigReader] and [ProjectConfig]. [PackageSettings] declares every per-package key.
+///
+/// [AppliedPatch] names a patch and the advisories that it fixes, for the SBOM and the VEX
+/// document. [PythonVersionName] keeps `3.14` and `3.14t` apart, although no environment marker
+/// does.
+///
+/// A TOML formatter may sort the lists in the settings, and that must not change the digests in the
+/// verified file. So [SettingsListSorter] restores the order that the build lock has.
 package org.asaman.formats.config;

@@ -3,4 +3,6 @@
 /// which keys to trust.
 ///
 /// Start at [InTotoStatement].
+///
+/// [AttestationRejectionReason] lists every reason why asaman refuses an attestation.
 package org.asaman.formats.evidence;

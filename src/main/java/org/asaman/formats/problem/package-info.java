@@ -2,4 +2,15 @@
 /// text and redacts credentials in messages.
 ///
 /// Start at [Problem] and [AsamanException].
+///
+/// An error is data. The code that detects it words it as a [Problem], and throws that in an
+/// [AsamanException]. [ProblemFormatter] turns the problem into a [Message] with its [Hint] values,
+/// and `MessagePrinter` prints that. To find where a message comes from, search for some of its
+/// words.
+///
+/// A [MachineSetupException] ends the whole run, for example if no sandbox works. Any other
+/// exception is a bug and gives exit code 70, except for file errors and interruptions.
+///
+/// A run with `--bundle` has no network. It reports each check that it skips as an [OnlineCheck],
+/// and [SkippedOnlineChecks] holds them for the report.
 package org.asaman.formats.problem;

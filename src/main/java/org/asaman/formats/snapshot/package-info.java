@@ -2,4 +2,8 @@
 /// skipped if none has changed. Also caches parsed files for the duration of the command.
 ///
 /// Start at [FileAccessTracker] and [TrackedEnvironmentVariables].
+///
+/// `LastRunCache` stores what was read, and ends the next run early. A file that the command has
+/// looked for and not found counts too. So code that a sync runs must read and test for the user's
+/// files through [FileAccessTracker], or the next sync can miss a change.
 package org.asaman.formats.snapshot;

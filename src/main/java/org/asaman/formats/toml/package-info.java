@@ -2,4 +2,7 @@
 /// column, and edits preserve comments and formatting.
 ///
 /// Start at [TomlTableReader] for reading, or at [TomlEdit] for editing.
+///
+/// tomlj is slow on long runs of comments, which [TomlCommentCollapser] works around. The
+/// alternative, jtoml 1.8.2, accepts invalid TOML and does not report the positions of keys.
 package org.asaman.formats.toml;

@@ -1,4 +1,8 @@
 /// Turns the arguments of `asaman verify` into the list of wheels to verify.
 ///
 /// Start at [VerifyTargets].
+///
+/// Each line of a lock file becomes a `DependencyToVerify`. [InstallableWheelFinder] finds every
+/// wheel that the line permits and that an installer could take, with its sdist.
+/// [LockFileHashCheck] checks that the lock file and the index agree on names and hashes.
 package org.asaman.proof.input;

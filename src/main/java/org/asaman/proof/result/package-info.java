@@ -1,4 +1,21 @@
 /// The results and findings of a verification, as immutable values.
 ///
 /// Start at [WheelVerificationResult].
+///
+/// Each wheel has the results of two comparisons:
+///
+/// - Its [WheelToSdistComparisonResult] is a [QuickVerificationResult], a [RebuildCheckResult] or a
+///   [VerificationNotRunResult].
+/// - Its [SdistToCommitComparisonResult] is a [GitRepositoryCheckResult] or a
+///   [VerificationNotRunResult].
+///
+/// A result uses these terms:
+///
+/// - A finding is one difference in one file ([VerificationFinding]). A note is a finding that
+///   passes by default ([VerificationStrictness]).
+/// - A cause says why bytes differ, or why nothing could be compared ([VerificationResultCause]).
+/// - A match level, such as `repacked`, says how closely a wheel matches its rebuild
+///   ([WheelMatchLevel]).
+///
+/// A result only says what was found. The `policy` package decides whether it passes.
 package org.asaman.proof.result;

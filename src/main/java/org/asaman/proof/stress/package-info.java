@@ -2,4 +2,7 @@
 /// bytes.
 ///
 /// Start at [ReproducibilityCheckRunner].
+///
+/// [WheelReproducibilityVerifier] builds again with each `BuildVariant`, such as another clock, and
+/// `ArchiveComparer` shows what has changed.
 package org.asaman.proof.stress;

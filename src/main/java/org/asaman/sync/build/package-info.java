@@ -1,4 +1,21 @@
 /// Updates an outdated build lock in memory, and fetches or builds missing wheels into the cache.
 ///
 /// Start at [BuildStep], and at [SyncBuilder] for what only a sync does, such as `--fix`.
+///
+/// [FetchStep] downloads listed wheels from wheelhouses, [LockUpdater] renews the build lock, and
+/// [BuildStep] builds the rest. It plans again after each target, because only a wheel's file name
+/// shows which other targets can use it. A [BuildPurpose] receives the wheels.
+///
+/// These classes handle special cases:
+///
+/// - [CrateUpgradeStep] turns `--upgrade CRATE` into a patch of `Cargo.lock`. The sync then goes on
+///   as with any new patch.
+/// - [BundleCheck] requires that a bundle has the locked files.
+/// - [BuildTagStep] adds an automatic build tag to an existing wheel, as the tag is no input of its
+///   build.
+/// - [Prefetch] fills the cache while Python downloads. It may fetch a file that a later check
+///   refuses, and runs none of what it fetches.
+/// - [BuildAnnouncer] names the long builds before any compiler starts, and `DryRun` prints the
+///   same notes. [BuildEffortEstimator] finds them with `LongBuildDetector`. Only builds that may
+///   compile wait for it.
 package org.asaman.sync.build;

@@ -1,4 +1,8 @@
 /// Finds or creates the project's virtual environment, and makes it match the sync plan.
 ///
 /// Start at [InstallStep].
+///
+/// The environment changes only after all wheels are there, although [WheelHasher] starts to read
+/// each wheel when it arrives. [InstallManifest] lists each file before it is installed, so that
+/// the next run can finish a killed one.
 package org.asaman.sync.install;

@@ -3,4 +3,20 @@
 /// and suggests fixes.
 ///
 /// Start at [BuildFrontend].
+///
+/// [BuildActionFactory] decides what counts as an input of a build. The source, the build
+/// environment, `runner.py` and its request are files of the action. Where the interpreter and the
+/// compilers stay on the host, their fingerprints are part of the action's digest. A pure wheel is
+/// cached without the compilers' fingerprint, so a new compiler does not rebuild it.
+///
+/// Unless the result is cached, [BuildActionRunner] gives the action to `LocalActionExecutor` or to
+/// `RemoteExecutor`. There, `runner.py` calls the backend.
+///
+/// Because `runner.py` is an input of every build, any change to it rebuilds every package. So it
+/// holds only what every build needs. What a few builds need, such as imitating a release from
+/// Windows, is in `variant.py`, which a build gets only if its [BuildVariant] has options for it.
+/// On Windows, `windows.py` makes a backend write the bytes that it would write on Linux.
+///
+/// [UnoptimizedBuildDetector] uses the [CompilerCommands] in a log to notice that a variable such
+/// as `CFLAGS` has turned off optimization.
 package org.asaman.engine.build.frontend;

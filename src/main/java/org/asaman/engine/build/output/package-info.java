@@ -3,4 +3,18 @@
 /// inputs is fast.
 ///
 /// Start at [ValidatingWheelWriter].
+///
+/// The writer compares a wheel's file names with those of the published wheel
+/// ([MissingWheelFilesCheck], [PublishedWheelLister]). It has `WheelLoadChecker` import the wheel
+/// once its dependencies are there. If that test misses a module, it is repeated after all builds,
+/// with the wheels that have the module.
+///
+/// Two checks tell the user what bundling libraries has changed:
+///
+/// - [BundledSystemLibraryCheck] notes the libraries that behave differently in a wheel, such as
+///   OpenSSL. [KnownSystemLibrary] lists them. [SystemLibraryAdvice] uses the [WheelLinkGraph] to
+///   find which of them the wheel can take from the system instead.
+/// - [WheelSizeCheck] notes the wheels that are much larger than the published ones.
+///
+/// [LastRunCache] skips a run in which nothing has changed.
 package org.asaman.engine.build.output;

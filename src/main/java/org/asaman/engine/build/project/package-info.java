@@ -2,4 +2,7 @@
 /// sdist, like the wheel of any other package.
 ///
 /// Start at [ProjectSdistBuilder].
+///
+/// `LocalProjectCheckout` first copies the project into the cache, with the git repository around
+/// it.
 package org.asaman.engine.build.project;

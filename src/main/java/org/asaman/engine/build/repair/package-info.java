@@ -2,4 +2,7 @@
 /// libraries and sets the platform tag. This step is cached separately from the build.
 ///
 /// Start at [WheelRepairer].
+///
+/// A repair is an action of its own, and the libraries that it puts into the wheel are among its
+/// inputs. So a new version of a bundled library such as libffi repeats the repair.
 package org.asaman.engine.build.repair;

@@ -2,4 +2,13 @@
 /// needs. A failure stops only the packages that depend on the failed one.
 ///
 /// Start at [ParallelBuildRunner].
+///
+/// A [PackageBuildPipeline] takes each package from its source through its pins to its build,
+/// without waiting for other packages. With `--build-deps=source`, [ParallelBuildRunner] builds the
+/// tools first, in the order of a [BuildTaskGraph]. A [BuildCompletionCallback] receives each
+/// wheel.
+///
+/// The scheduler never divides the processors among builds, so that the bytes of a wheel cannot
+/// depend on what else is building. Instead, [TaskScheduler] limits how many builds that use all
+/// processors run at once.
 package org.asaman.engine.build.scheduler;

@@ -3,4 +3,8 @@
 /// can run locally or on a server.
 ///
 /// Start at [BuildAction] and [BuildActionExecutor].
+///
+/// An action names every input file by its digest, but only a build server needs each file as a
+/// separate blob. So archives stay whole for a local build ([LazyBuildInputDirectory]). For
+/// example, a source is one `UncompressedSdistTarball` that the sandbox unpacks.
 package org.asaman.engine.execution.action;

@@ -3,4 +3,8 @@
 /// digest.
 ///
 /// Start at [RootfsCache].
+///
+/// The digest of a root is part of every action that uses it, also for pure wheels. So a result
+/// that was made with a root is never used without it, and a hostile root cannot spoil other
+/// builds.
 package org.asaman.engine.execution.rootfs;

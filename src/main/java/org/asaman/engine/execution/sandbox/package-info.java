@@ -3,4 +3,24 @@
 /// It also identifies the installed compilers and libraries.
 ///
 /// Start at [LocalActionExecutor].
+///
+/// Every [Sandbox] runs as an ordinary user, even if root started asaman ([SandboxLauncher]).
+/// asaman reads a build's output as untrusted input, and uses it only after every process of the
+/// sandbox has ended.
+///
+/// In a sandbox with mounts ([BubblewrapSandbox], [UnshareSandbox]), a build cannot write to the
+/// host. Its files are in memory, with a size limit. Its output comes back as a tar archive through
+/// a pipe ([SandboxOutputReader]).
+///
+/// [LandlockSandbox] and `--sandbox none` have no mounts. There, a build runs in a
+/// [HostBuildDirectory] with copies of its inputs.
+///
+/// Landlock's supervisor is written in Python, because it must fork, and must outlive a killed
+/// asaman to end the build. Its scripts are in the resource directory `engine/exec`:
+///
+/// - `confine.py` starts the build.
+/// - `restrictions.py` and `supervisor.py` protect the machine.
+/// - `view.py` hides the paths that the other sandboxes do not mount.
+/// - `keeper.py` ends the build's processes after a kill.
+/// - `emulated_root.py` traces a hermetic build and rewrites its paths ([LandlockRootfsSandbox]).
 package org.asaman.engine.execution.sandbox;

@@ -3,4 +3,23 @@
 /// entries are evicted when it exceeds its size limit.
 ///
 /// Start at [DiskCacheStore].
+///
+/// The code also calls the cache "the store". A `CACHEDIR.TAG` marks it, and it has these
+/// directories:
+///
+/// - `cas/` holds content under its SHA-256, which is checked when the content is read.
+/// - `ac/` holds small results under the SHA-256 of their inputs, such as the results of actions,
+///   resolutions and canonical forms.
+/// - `trees/` holds unpacked build tools, environments and conda packages, and `roots/` holds root
+///   file systems. `ExtractedDirectoryCache` checks each before a run uses it.
+/// - `saved/` holds copies of the wheels that a sync has deleted or replaced.
+/// - `git/` holds partial clones of repositories.
+/// - `uv/` is uv's own cache, which [CacheCleaner] leaves alone.
+/// - `logs/` holds the log of each build.
+/// - `tmp/` has a directory for each run, which is locked until the run ends. The next run removes
+///   those of killed runs.
+///
+/// Files are written in `tmp/` and then moved to their place. [CacheCleaner] may run during other
+/// runs, and [CacheUsageTracker] tells it when each entry was last used. It is safe to delete the
+/// whole cache when no run is using it.
 package org.asaman.engine.host.cache;

@@ -2,4 +2,7 @@
 /// backoff. Their waits are interruptible, so that Ctrl-C cancels a run promptly.
 ///
 /// Start at [ParallelTasks].
+///
+/// [Backoff] doubles the pause between retries, reads `Retry-After`, and lists the HTTP statuses
+/// that get another try. `GitRemoteClient`, `GitRateLimiter` and `RetryPolicy` set their own times.
 package org.asaman.engine.host.concurrent;

@@ -2,4 +2,6 @@
 /// also finds executables, and holds the conventions of each operating system.
 ///
 /// Start at [ChildProcess].
+///
+/// Code in the engine that depends on the operating system asks [OperatingSystem].
 package org.asaman.engine.host.process;

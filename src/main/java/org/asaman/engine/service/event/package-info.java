@@ -2,4 +2,6 @@
 /// The caller's listener decides how to display them.
 ///
 /// Start at [ProgressEvent] and [ProgressListener].
+///
+/// [SkippedCheckCollector] gathers the checks that a run with `--bundle` skips.
 package org.asaman.engine.service.event;

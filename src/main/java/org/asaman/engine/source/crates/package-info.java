@@ -3,4 +3,12 @@
 /// `Cargo.toml`. asaman then verifies the crates' checksums.
 ///
 /// Start at [CrateVendorer].
+///
+/// Only Cargo knows its registries, which is why it does the download ([CrateFetcher]).
+/// [GitCrateVendorer] checks out the crates that come from git. [LockedCrates] is what the build
+/// lock records, and [OtherCrateFinder] adds the crates from git and those inside the sdist, for
+/// the SBOM.
+///
+/// For `--upgrade CRATE`, [CrateUpdater] has Cargo update a crate, and returns a [CrateUpdate] with
+/// a patch of `Cargo.lock`. A [HeldBackCrate] says why a crate stays below its newest release.
 package org.asaman.engine.source.crates;

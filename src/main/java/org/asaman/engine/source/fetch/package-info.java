@@ -3,4 +3,6 @@
 /// to build.
 ///
 /// Start at [SourceFetcher].
+///
+/// [SdistUnpacker] adds the extra files and calls `PatchApplier`.
 package org.asaman.engine.source.fetch;

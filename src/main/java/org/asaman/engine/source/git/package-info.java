@@ -4,4 +4,6 @@
 /// sent.
 ///
 /// Start at [GitCloneCache] for remote repositories, and at [LocalGitRevision] for the user's own.
+///
+/// In a run with `--bundle`, [GitObjectImporter] fills the clones from the bundle.
 package org.asaman.engine.source.git;

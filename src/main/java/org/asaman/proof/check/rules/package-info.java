@@ -2,4 +2,11 @@
 /// file.
 ///
 /// Start at [HarmlessDifferenceRuleRegistry].
+///
+/// [PublishedAndExpectedFileTrees] holds the two sides of a comparison under the same paths. Each
+/// difference that no [HarmlessDifferenceRule] explains becomes a finding. Only the settings of the
+/// trusted side can permit a difference.
+///
+/// In a quick check there is no build, so the rules decide what passes. After a build, a rule can
+/// only turn a finding into a note, which still fails a strict verification.
 package org.asaman.proof.check.rules;

@@ -1,4 +1,13 @@
 /// Compares the files in a virtual environment with the wheels that they were installed from.
 ///
 /// Start at [VenvFileVerifier].
+///
+/// Every file must come from one of three origins:
+///
+/// - a wheel ([InstalledWheelComparer], [EntryPointScript])
+/// - the user's own project ([LocalProjectInstallationVerifier])
+/// - Python itself ([VenvBaseInterpreter])
+///
+/// Any other file is a finding, or is named as skipped in `VerificationScope`.
+/// [LockedProjectDependencies] says which packages the project locks.
 package org.asaman.proof.check.venv;

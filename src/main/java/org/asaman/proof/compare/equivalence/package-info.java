@@ -2,4 +2,7 @@
 /// backends, so that it stays small enough to audit.
 ///
 /// Start at [WheelEquivalenceCheck].
+///
+/// A proof by rebuild rests on this check. It compares the metadata that installers act on by its
+/// text ([DistInfoFileComparer]). [WheelInstallPathCollision] finds two files with one destination.
 package org.asaman.proof.compare.equivalence;
