@@ -119,7 +119,7 @@ final class LockFieldsTest {
   void securityDocsListAllFreelyEditableLockFileFields() throws IOException {
     String section =
         findAll(
-                "(?s)### What asaman's lock can choose(.*?)\n#",
+                "(?s)### What the build lock can choose(.*?)\n#",
                 Files.readString(Path.of("docs/concepts/trust.md")))
             .findFirst()
             .orElseThrow();
