@@ -7,7 +7,7 @@ from harness import CHECKOUT, maven
 NEEDS = [getattr(pytest.mark, need)(optional=True) for need in "root faketime cargo patchelf bzip2 zstd postgresql".split()]
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(5400), *NEEDS]
 SLOWEST = """BuildBackendSimulatorPropertyTest TamperedBuildInputsPropertyTest VerifyAgreesWithPipAndUvTest
-    X86ProverAgainstEmulatorTest VerifyFreshVenvTest StressCommandTest""".split()
+    X86ProverAgainstEmulatorTest VerifyFreshVenvTest StressCommandTest VerifyWheelsPropertyTest""".split()
 
 
 def test_maven(shared, subtests):
