@@ -26,6 +26,9 @@ record OtherCrateFinder(DiskCacheStore store, CrateVendorer.Request request) {
 
   /// Returns the sorted crates, without those that the build also takes from a registry.
   List<OtherCrate> find(Collection<RegistryCrate> registryCrates, List<GitCrate> gitCrates) {
+    if (request.cargoFiles().isEmpty()) {
+      return List.of(); // The cache has the single files only of a source with Rust code.
+    }
     Set<String> registryFolders =
         registryCrates.stream().map(RegistryCrate::folderName).collect(Collectors.toSet());
     return Stream.concat(
