@@ -26,6 +26,7 @@ def rebuild_offline(project: Project, *expected: str) -> None:
     assert hashes(project / "wheels") == before
 
 
+@pytest.mark.heavy
 def test_a_clone_without_wheels_is_verified_and_installed(shared, project, index, asaman):
     app = team(shared, project, index, "uv", 'only-binary = ["plain"]\n')
     module = {"plain/__init__.py": "ORIGIN = 'published'\n"}
