@@ -107,7 +107,7 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
   private static Digest metadataKey(SdistFile sdist, PackageBuildConfig config) {
     return Digest.ofUtf8(
         config.changesSource()
-            ? "changed source 6\n"
+            ? "changed source 7\n"
                 + sdist.digest()
                 + "\n"
                 + String.join("\n", config.sourceLockLines())
