@@ -11,7 +11,7 @@ import org.asaman.formats.problem.Problem;
 /// Reads a package's Cargo files, such as `Cargo.toml`, with size limits per file and in total. The
 /// limits are low because parsing TOML takes far more memory and time than the file size suggests.
 final class CargoFileReader {
-  private static final int MAX_FILE_BYTES = 1 << 20;
+  static final int MAX_FILE_BYTES = 1 << 20;
   private static final int MAX_TOTAL_BYTES = 16 << 20;
 
   private final DiskCacheStore store;

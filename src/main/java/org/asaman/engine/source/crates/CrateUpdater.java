@@ -11,10 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.patch.PatchWriter;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
@@ -44,7 +42,7 @@ public record CrateUpdater(CrateVendorer vendorer, CrateVendorer.Request request
             .distinct()
             .toList();
 
-    SortedMap<String, String> oldLocks = readLocks();
+    SortedMap<String, String> oldLocks = vendorer.readLocks(request);
     if (oldLocks.entrySet().stream()
         .anyMatch(
             lock -> !CargoLockParser.parseGitCrates(lock.getKey(), lock.getValue()).isEmpty())) {
@@ -52,12 +50,6 @@ public record CrateUpdater(CrateVendorer vendorer, CrateVendorer.Request request
           heldBack.add(
               cannotUpdate(
                   crate, "other crates come from git, which asaman does not let Cargo contact")));
-    } else if (vendorer.offlineLocation().isPresent()) {
-      crates.forEach(crate ->
-          heldBack.add(
-              Message.of(
-                  "cannot upgrade the crate " + crate + " offline",
-                  Hint.of("run the command again with access to Cargo's registry"))));
     } else if (!crates.isEmpty()) {
       return runCargo(oldLocks, crates, heldBack);
     }
@@ -69,25 +61,6 @@ public record CrateUpdater(CrateVendorer vendorer, CrateVendorer.Request request
         .withCause(cause)
         .withHints(
             Hint.of("change it in a copy of the package's source, and add the diff to `patches`"));
-  }
-
-  /// Returns the source's `Cargo.lock` files, or else those that the build lock holds for it.
-  private SortedMap<String, String> readLocks() {
-    CrateVendorer.validateGeneratedLocks(request);
-    SortedMap<String, Digest> files = new TreeMap<>(request.generatedLocks());
-    request
-        .cargoFiles()
-        .locks()
-        .forEach(path ->
-            files.put(
-                path,
-                new MerkleTreeStore(vendorer.store())
-                    .findFile(request.sourceTree(), path)
-                    .orElseThrow()));
-    CargoFileReader reader = new CargoFileReader(vendorer.store(), request.displayName());
-    SortedMap<String, String> locks = new TreeMap<>();
-    files.forEach((path, content) -> locks.put(path, reader.read(path, content)));
-    return locks;
   }
 
   private CrateUpdate runCargo(

@@ -128,20 +128,30 @@ public record CrateVendorer(
 
   /// Packs the commits of the crates from git for a bundle. Returns each archive by its commit id.
   public Map<String, Digest> packGitCrates(Request request) {
-    SortedMap<String, Digest> locks = new TreeMap<>(request.generatedLocks());
-    request.cargoFiles().locks().forEach(path -> locks.put(path, sourceFileDigest(request, path)));
-    CargoFileReader fileReader = new CargoFileReader(store, request.displayName());
     GitCrateVendorer gitVendorer = new GitCrateVendorer(store, environment, offlineLocation);
     Map<String, Digest> archives = new TreeMap<>();
-    locks.forEach((path, content) -> {
-      for (GitCrate crate :
-          CargoLockParser.parseGitCrates(
-              request.displayName() + ": " + path, fileReader.read(path, content))) {
-        archives.computeIfAbsent(
-            crate.commit(), _ -> gitVendorer.pack(crate, GitCommitArchiver.GitDirectory.INCLUDE));
-      }
-    });
+    readLocks(request)
+        .forEach((path, text) -> {
+          for (GitCrate crate :
+              CargoLockParser.parseGitCrates(request.displayName() + ": " + path, text)) {
+            archives.computeIfAbsent(
+                crate.commit(),
+                _ -> gitVendorer.pack(crate, GitCommitArchiver.GitDirectory.INCLUDE));
+          }
+        });
     return archives;
+  }
+
+  /// Returns the text of the source's `Cargo.lock` files, or else of those that the build lock
+  /// holds for it.
+  SortedMap<String, String> readLocks(Request request) {
+    validateGeneratedLocks(request);
+    SortedMap<String, Digest> files = new TreeMap<>(request.generatedLocks());
+    request.cargoFiles().locks().forEach(path -> files.put(path, sourceFileDigest(request, path)));
+    CargoFileReader fileReader = new CargoFileReader(store, request.displayName());
+    SortedMap<String, String> locks = new TreeMap<>();
+    files.forEach((path, content) -> locks.put(path, fileReader.read(path, content)));
+    return locks;
   }
 
   /// Validates the paths of the generated `Cargo.lock` files that are embedded in asaman's lock
@@ -149,7 +159,7 @@ public record CrateVendorer(
   ///
   /// Each generated file must go next to a `Cargo.toml`. If the package ships its own `Cargo.lock`,
   /// all generated files are rejected.
-  static void validateGeneratedLocks(Request request) {
+  private static void validateGeneratedLocks(Request request) {
     Set<String> allowedPaths =
         request.cargoFiles().manifests().stream()
             .map(CrateVendorer::lockPathFor)

@@ -22,8 +22,6 @@ record OtherCrateFinder(DiskCacheStore store, CrateVendorer.Request request) {
   private static final List<String> MARKER_FILES =
       List.of("/.cargo-checksum.json", "/.cargo_vcs_info.json");
 
-  private static final int MAX_MANIFEST_BYTES = 1 << 20;
-
   /// Returns the sorted crates, without those that the build also takes from a registry.
   List<OtherCrate> find(Collection<RegistryCrate> registryCrates, List<GitCrate> gitCrates) {
     if (request.cargoFiles().isEmpty()) {
@@ -94,7 +92,7 @@ record OtherCrateFinder(DiskCacheStore store, CrateVendorer.Request request) {
     try {
       return new MerkleTreeStore(store)
           .findFile(request.sourceTree(), path)
-          .filter(file -> file.size() <= MAX_MANIFEST_BYTES)
+          .filter(file -> file.size() <= CargoFileReader.MAX_FILE_BYTES)
           .map(file -> reader.apply(TomlTableReader.parse(path, store.readText(file))));
     } catch (AsamanException _) {
       return Optional.empty();
