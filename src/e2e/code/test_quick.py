@@ -13,13 +13,13 @@ def packages(listing):
 
 
 def test_quick_java_tests(shared, pytestconfig, subtests):
-    """./check fast adds the format, and Error Prone and all tests for the packages that differ from the last commit."""
+    """./check fast adds the format, and Error Prone and the other tests for the packages that differ from the last commit."""
     checkout = shared.place.at(CHECKOUT)
-    tests = re.findall(r"(?m)^[^#\n].*", checkout.read("tools/fast-tests.txt"))
+    tests = maven.quick_tests()
     target, gates = "target/quick", ["-P!gates", "-Dconcat=indyWithConstants"]
     if "fast" in pytestconfig.option.part:
         changed = packages(checkout.run("git diff --name-only HEAD; git ls-files --others --exclude-standard"))
         unchanged = packages(checkout.run("git ls-files src/main/java")) - changed
-        tests = [line for line in tests if line.lstrip("!").rpartition("/")[0] not in changed] + [f"{package}/*Test" for package in changed]
+        tests += [f"{package}/*Test" for package in changed]
         target, gates = "target/fast", ["spotless:check", f"-Dunchanged=.*/({'|'.join(unchanged)})/[^/]*"]
-    maven.run_tests(checkout, subtests, target, *gates, "test", f"-Dtest={','.join(tests)}")
+    maven.run_tests(checkout, subtests, target, *gates, "test", maven.WITHOUT_HEAVY, f"-Dtest={','.join(tests)}")

@@ -6,15 +6,15 @@ from harness import CHECKOUT, maven
 # A Java test skips itself if it lacks one of these.
 NEEDS = [getattr(pytest.mark, need)(optional=True) for need in "root faketime cargo patchelf bzip2 zstd postgresql".split()]
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(5400), *NEEDS]
-SLOWEST = """BuildBackendSimulatorPropertyTest TamperedBuildInputsPropertyTest VerifyAgreesWithPipAndUvTest
-    X86ProverAgainstEmulatorTest VerifyFreshVenvTest StressCommandTest VerifyWheelsPropertyTest""".split()
 
 
-def test_maven(shared, subtests):
-    tests = ["**/*Test", *(f"!**/{name}" for name in SLOWEST)]
-    maven.run_tests(shared.place.at(CHECKOUT), subtests, "target", "verify", f"-Dtest={','.join(tests)}")
+def test_maven(shared, pytestconfig, subtests):
+    """Only ./check unit runs the quick tests here. In the larger sets, test_quick.py runs them."""
+    excluded = [] if "unit" in pytestconfig.option.part else maven.quick_tests()
+    tests = ["**/*Test", *(f"!{name}" for name in excluded)]
+    maven.run_tests(shared.place.at(CHECKOUT), subtests, "target", "verify", maven.WITHOUT_HEAVY, f"-Dtest={','.join(tests)}")
 
 
 @pytest.mark.heavy
 def test_the_slowest_java_tests(shared, subtests):
-    maven.run_tests(shared.place.at(CHECKOUT), subtests, "target", "test", f"-Dtest={','.join(SLOWEST)}")
+    maven.run_tests(shared.place.at(CHECKOUT), subtests, "target", "test", maven.ONLY_HEAVY)

@@ -2,13 +2,26 @@
 
 import contextlib
 import io
+import re
 import shlex
 import shutil
 from xml.etree import ElementTree
 
 import pytest
 
+from harness import CHECKOUT
+
 MAX_ERROR_LINES = 60
+WITHOUT_HEAVY, ONLY_HEAVY = "-DexcludedGroups=heavy", "-Dgroups=heavy"  # the tests with @Heavy
+
+
+def quick_tests():
+    """The paths of the test classes that tools/fast-tests.txt selects, such as org/asaman/HintsTest."""
+    sources = CHECKOUT / "src/test/java"
+    patterns = re.findall(r"(?m)^[^#\n].*", (CHECKOUT / "tools/fast-tests.txt").read_text())
+    files = {file for pattern in patterns if not pattern.startswith("!") for file in sources.glob(f"{pattern}.java")}
+    classes = {str(file.relative_to(sources).with_suffix("")) for file in files}
+    return sorted(name for name in classes if f"!{name}" not in patterns)
 
 
 def run_maven(checkout, target, goals):

@@ -61,6 +61,7 @@ def test_a_python_that_is_not_in_the_lock_is_refused(lock, asaman):
     asaman("build app/requirements.txt --python 3.12", "the build lock is for Python 3.11, not 3.12", code=2)
 
 
+@pytest.mark.heavy
 def test_a_build_writes_its_lock_for_a_date(project, asaman):
     project.write({"requirements.txt": example("six")})
     asaman(f"build requirements.txt {HERMETIC} --exclude-newer 2025-01-01")

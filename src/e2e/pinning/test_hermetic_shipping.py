@@ -107,6 +107,7 @@ def test_meson_gets_the_archives_that_can_be_had(built):
     assert "failed to download and lock the Meson subproject spare.zip" in built.read("log")
 
 
+@pytest.mark.heavy
 def test_the_advice_gives_wheels_that_work_and_a_lock_that_takes_no_other_archive(built, project, asaman):
     project.env = built.env
     project.run(f"cp -r {built}/. .")
@@ -124,6 +125,7 @@ def test_the_advice_gives_wheels_that_work_and_a_lock_that_takes_no_other_archiv
     asaman("build", "no .wrap file that names", code=1)
 
 
+@pytest.mark.heavy
 def test_a_first_sync_fixes_c_code_and_a_terminal_breaks_no_word(shared, project):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     # No scan finds this header. It also brings conda's iconv.h, whose functions need their library.

@@ -28,6 +28,7 @@ def test_a_released_lock_gives_the_released_wheel_until_a_new_openssl_outdates_i
     project.run("asaman-generate", "conda package openssl", code=1)
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize("key", ["packages", "toolchain"])
 def test_a_pinned_package_that_nothing_needs_is_refused(lock, asaman, shared, key):
     perl = re.search(".*/perl-.*\n", (demo_release(shared) / "demo/pyproject.build.toml").read_text())[0]

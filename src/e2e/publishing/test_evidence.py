@@ -19,7 +19,7 @@ from harness.index import Index
 from harness.packages import example, members
 from harness.project import as_user
 
-pytestmark = [pytest.mark.slow]
+pytestmark = [pytest.mark.slow, pytest.mark.heavy]
 JUDGE = Path(__file__).with_name("judge")
 USERS = {"lab": 60001, "firm": 60002, "thief": 60003}
 PYTHON = "--python /usr/bin/python3"  # one in a home may be closed to the others

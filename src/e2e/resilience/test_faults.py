@@ -81,6 +81,7 @@ def closed_port():
         yield held.getsockname()[1]
 
 
+@pytest.mark.heavy
 def test_a_passing_fault_of_the_index_is_tried_again_and_a_lasting_one_is_told(project, index, closed_port):
     """In one run, each project meets the fault in its name: on its page or its file, once or always."""
     passing = {
@@ -223,6 +224,7 @@ def damage(store, count, chance):
             file.write_bytes(content)
 
 
+@pytest.mark.heavy
 def test_a_damaged_cache_gives_no_wrong_wheel_and_can_be_repaired(project, clean):
     """Chance decides whether a run needs a damaged file, and so its exit code."""
     print(f"E2E_SEED={seed()}")

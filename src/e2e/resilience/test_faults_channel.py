@@ -44,6 +44,7 @@ def mirror():
         yield server
 
 
+@pytest.mark.heavy
 def test_each_file_of_a_faulty_mirror_comes_once(project, mirror):
     """The mirror wants a login, has no shards, forbids what it lacks, and fails the first request for most files."""
     offered, sent = files(), []

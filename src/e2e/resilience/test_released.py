@@ -18,11 +18,15 @@ from harness.project import wait_for
 from resilience.releases import SAMPLES, WHEEL, comparisons, prepare, reports, sample_index, server, verify_changed
 
 pytestmark = [pytest.mark.faketime, pytest.mark.slow]
-FIRST = "91e5e65"
+FIRST, LATEST = "91e5e65", "52afb5f2"
 
 
 def releases_with(name):
-    return pytest.mark.parametrize("release", sorted(file.parent.name for file in SAMPLES.glob(f"*/{name}")))
+    """CI tests the files of the first and the latest release, and leaves the others to ./check all."""
+    releases = sorted(file.parent.name for file in SAMPLES.glob(f"*/{name}"))
+    return pytest.mark.parametrize("release", [
+        pytest.param(release, marks=[] if release in (FIRST, LATEST) else pytest.mark.heavy) for release in releases
+    ])
 
 
 each_release, first_release = releases_with("reports.json"), pytest.mark.parametrize("release", [FIRST])
@@ -135,9 +139,7 @@ def test_the_database_and_the_routes_are_served(project):
         assert ask("/api/wheels/SHA/again", "POST")["answer"].startswith("204")
 
 
-@pytest.mark.parametrize("release", [
-    pytest.param(release, marks=[] if release in (FIRST, "52afb5f2") else [pytest.mark.heavy]) for release in each_release.args[1]
-])
+@each_release
 def test_reports_keep_their_fields(project, release):
     first = release == FIRST
     old, new = json.loads(project.read("reports.json")), comparisons(project, first) | reports(project, first)

@@ -124,6 +124,7 @@ def test_its_lock_gives_the_same_wheels_without_a_wheelhouse(project, asaman, sa
     project.run(UNCHANGED)
 
 
+@pytest.mark.heavy
 def test_its_hashes_are_proved_without_the_wheels_folder(project, asaman, sample):
     assert (WARNING in asaman("verify wheels", *PROOF)) == (sample == FIRST)
     project.run(UNCHANGED)

@@ -24,6 +24,7 @@ def sample(project, request):
         yield request.param
 
 
+@pytest.mark.heavy
 def test_no_command_changes_a_file(project, asaman):
     asaman("sync --locked", "4 wheels for Python 3.11, 3.12: 4 kept\n  not built from source: closed\n")
     project.run(".venv/bin/python -c 'import web, closed, driver'")

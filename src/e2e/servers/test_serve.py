@@ -120,12 +120,14 @@ def test_uv_installs_with_hashes(project, workspace, url):
     project.run(uv_install(url, f"--require-hashes -r {workspace}/requirements.txt"))
 
 
+@pytest.mark.heavy
 def test_poetry_locks_and_installs(project, url):
     project.run("uv venv -q --python python3 tools; uv pip install -q --python tools poetry==2.5.3")
     user = project.at(POETRY_VIRTUALENVS_IN_PROJECT="true").write({"pyproject.toml": POETRY.format(url=url)})
     user.run("tools/bin/poetry lock -n; tools/bin/poetry install -n; .venv/bin/python -c 'import six, idna'")
 
 
+@pytest.mark.heavy
 def test_the_api_is_as_its_description_says(project, workspace, asaman, data, index):
     """The names that Schemathesis makes up reach only the index of this test."""
     index.publish(tiny("six") | wheel("six", "1.16.0", {"six.py": ""}))
@@ -153,6 +155,7 @@ def test_it_answers_beside_thousands_of_slow_connections(url):
             urlopen(f"{url}/health", timeout=30).close()  # sooner than the server drops them
 
 
+@pytest.mark.heavy
 def test_it_answers_its_first_connection_and_a_second_server_is_refused(project):
     port = free_port()
     with project.start(f"exec asaman serve --port {port} --data data") as server, socket.socket() as client:
@@ -183,6 +186,7 @@ def test_strict_lets_pip_and_uv_say_why_they_get_no_wheel(project, pip, data):
         project.run(uv_install(url, DIFFERS), "asaman: differs: ", code=2)
 
 
+@pytest.mark.heavy
 def test_strict_gives_a_wheel_whose_findings_are_accepted(project, pip, data):
     decided = project.at("decided").write({"pins.txt": DIFFERS, "asaman.toml": ""})
     decided.run("asaman verify --quick --accept --reason read pins.txt; mv asaman-accepted.toml ..")
@@ -191,6 +195,7 @@ def test_strict_gives_a_wheel_whose_findings_are_accepted(project, pip, data):
         pip(url, f"download {DIFFERS}")
 
 
+@pytest.mark.heavy
 def test_avoid_gives_a_wheel_without_proof_only_if_it_is_pinned_and_says_why(project, pip, data):
     with serve(project, "--policy avoid") as url:
         pip(url, "download 'requests-toolbelt>=1'", "No matching", code=1)

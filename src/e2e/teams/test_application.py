@@ -94,6 +94,7 @@ def test_pip_keeps_our_wheels_and_the_dockerfile_installs_them(app, asaman):
     asaman("verify image --wheels wheels", "pip", code=1)
 
 
+@pytest.mark.heavy
 def test_the_settings_of_uv_give_the_build_of_uv(app, asaman):
     declare(app, ["web", "helper==1"], SETTINGS)
     app.run("uv sync")
@@ -107,6 +108,7 @@ def test_the_settings_of_uv_give_the_build_of_uv(app, asaman):
     asaman("verify wheels", wrapped("build settings differ from yours"), code=1)
 
 
+@pytest.mark.heavy
 def test_groups_are_built_on_request(app, asaman):
     declare(app, ["helper==1"], '[project.optional-dependencies]\nmore = ["web"]\n[dependency-groups]\ndev = ["lint"]\n')
     app.run("uv lock; asaman lock --all-groups --all-extras", "3 packages")

@@ -16,6 +16,7 @@ def app(shared, project, index):
     return application(shared, project, index)
 
 
+@pytest.mark.heavy
 def test_sync_follows_the_lock(app, asaman):
     more = '[project.optional-dependencies]\nmore = ["helper==1"]\n[dependency-groups]\ndev = ["tool"]\n'
     declare(app, ["web"], more)

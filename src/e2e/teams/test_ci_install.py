@@ -100,6 +100,7 @@ def test_the_key_of_the_cache_follows_the_source(fresh, project):
     assert before and cache_key(fresh) != before
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize("hit", ["true", "false"])
 def test_a_restored_asaman_starts_without_maven_and_is_saved_unless_the_key_hit(fresh, project, hit):
     def restore(path):

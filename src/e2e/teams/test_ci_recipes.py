@@ -159,6 +159,7 @@ def start_and_update(team):
     team.project.run("git log -1 --format=%s", "[dependabot skip]")
 
 
+@pytest.mark.heavy
 def test_the_update_of_a_bot_is_built_twice_and_uploaded(shared, project, index):
     with private_pypiserver(shared, project, index) as private:
         start_and_update(Team(shared, project, index, private))

@@ -4,7 +4,7 @@ import pytest
 from harness.packages import example, hashes, sdist
 
 pytestmark = [pytest.mark.conda, pytest.mark.micromamba, pytest.mark.x86_64]
-HEAVY_PYTHONS = [pytest.param(version, marks=pytest.mark.heavy) for version in ("3.10", "3.14t")]
+HEAVY_PYTHONS = [pytest.param(version, marks=pytest.mark.heavy) for version in ("3.10", "3.14t", "3.15")]
 ESCAPE = 'from markupsafe._speedups import _escape_inner as escape; assert escape("<") == "&lt;"'
 STABLE_SETUP = """from setuptools import Extension, setup
 module = Extension("stable", ["stable.c"], py_limited_api=True)
@@ -31,7 +31,7 @@ def stable_abi(project, needs_newer):
     project.write(sdist("stable", "1.0", files) | {"requirements.txt": "./stable-1.0.tar.gz\n"})
 
 
-@pytest.mark.parametrize("version", ["3.14", "3.15", *HEAVY_PYTHONS])
+@pytest.mark.parametrize("version", ["3.14", *HEAVY_PYTHONS])
 def test_a_sync_installs_machine_code_that_works_and_verifies(shared, project, asaman, version):
     with_pythons(shared, project, version)
     project.write({"requirements.txt": example("markupsafe"), ".python-version": version})

@@ -34,6 +34,7 @@ def test_the_variables_and_the_redirect_file_of_uv_count(app, asaman):
     app.run("UV_PYTHON=3.9 asaman sync --locked", "UV_PYTHON requests Python 3.9", "`uv run` would replace", code=2)
 
 
+@pytest.mark.heavy
 def test_a_lock_without_metadata_is_compared_too(app, asaman):
     declare(app, "uv", ["web==2"], ["lint==1"])
     assert "metadata" not in app.run("rm uv.lock; uv --preview lock -q; cat uv.lock")
@@ -45,6 +46,7 @@ def test_a_lock_without_metadata_is_compared_too(app, asaman):
         app.run("cp ../pyproject.toml .")
 
 
+@pytest.mark.heavy
 def test_conflicting_members_share_the_files(app, asaman):
     members = '[tool.uv.workspace]\nmembers = ["old", "new"]\n[tool.uv]\nconflicts = [[{ package = "old" }, { package = "new" }]]\n'
     app.write({"pyproject.toml": members})
@@ -59,6 +61,7 @@ def test_conflicting_members_share_the_files(app, asaman):
     asaman("verify wheels", "3 of 3")
 
 
+@pytest.mark.heavy
 def test_behind_a_link_only_what_asaman_installed_goes(app, asaman):
     declare(app, "uv", [], ["lint==2"], 'optional-dependencies = { more = ["web==1"] }')
     app.run("uv venv ../shared; ln -s ../shared .venv; uv pip install --python .venv large==1 lint==1")
@@ -147,6 +150,7 @@ def test_uv_keeps_its_central_environment(app, asaman):
     assert installed(app, "uv run python") == ours("app-1", "web-2")
 
 
+@pytest.mark.heavy
 def test_poetry_decides_where_and_is_asked_for_only_if_it_is_needed(shared, project, index, asaman):
     app = team(shared, project, index, "poetry")
     app.at("../common").write(source("common") | {"common.py": ""})
@@ -160,6 +164,7 @@ def test_poetry_decides_where_and_is_asked_for_only_if_it_is_needed(shared, proj
     assert installed(app, "poetry run python") == ours("app-1", "common-1", "web-2")
 
 
+@pytest.mark.heavy
 def test_a_poetry_in_the_environment_keeps_the_wheels_that_it_needs(shared, project, index):
     app = team(shared, project, index, "poetry")
     declare(app, "poetry", ["web==2"])

@@ -53,7 +53,7 @@ def lock(project, index, tool, urls):
     project.run(command)
 
 
-@pytest.mark.parametrize("tool", [pytest.param(tool, marks=[] if tool in ("uv", "pip") else pytest.mark.heavy) for tool in LOCKS])
+@pytest.mark.parametrize("tool", [pytest.param(tool, marks=[] if tool == "uv" else pytest.mark.heavy) for tool in LOCKS])
 def test_each_lock_names_its_archives(shared, project, index, tool):
     if tool in ("poetry", "pdm", "pipenv"):
         project.env = locktools.variables(shared, project, index) | {"VIRTUALENV_NO_SEED": "1"}

@@ -97,6 +97,7 @@ def test_one_version_with_two_sources_is_refused(app, asaman):
     asaman("sync --extra cpu --extra gpu", "from two indexes", "the indexes have different files", code=2)
 
 
+@pytest.mark.heavy
 def test_verify_fails_or_each_machine_gets_the_honest_files(app, asaman, pytestconfig):
     print(f"E2E_SEED={seed()}")
     chance = random.Random(seed())

@@ -119,6 +119,7 @@ def walk(members, chance, pytestconfig):
         members.sync_and_judge()
 
 
+@pytest.mark.heavy
 def test_uv_installs_the_same_with_its_variables_and_conflicting_extras(shared, project, index, pytestconfig):
     print(f"E2E_SEED={seed()}")
     chance = random.Random(seed())
@@ -127,7 +128,7 @@ def test_uv_installs_the_same_with_its_variables_and_conflicting_extras(shared, 
     walk(TeamWithSettings(app, "uv", chance), chance, pytestconfig)
 
 
-@pytest.mark.parametrize("tool", ["uv", "poetry", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("pdm", "pipenv"))])
+@pytest.mark.parametrize("tool", ["uv", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("poetry", "pdm", "pipenv"))])
 def test_the_tool_finds_our_wheels_after_each_step(shared, project, index, pytestconfig, tool):
     print(f"E2E_SEED={seed()}")
     chance = random.Random(f"{seed()} {tool}")

@@ -68,6 +68,7 @@ def test_uv_python_may_name_a_program_without_a_version(app):
     app.run("UV_PYTHON='>=3.10' asaman sync --locked", "ignoring UV_PYTHON")
 
 
+@pytest.mark.heavy
 def test_locked_finds_the_changed_settings_that_uv_finds(app, asaman):
     declare(app, "uv", ["web==1"], ["lint==1"], '[tool.uv]\nconstraint-dependencies = ["base<9"]\nworkspace.members = ["parts/*"]')
     asaman("sync --no-install")
@@ -109,6 +110,7 @@ def test_locked_compares_a_requirements_file_with_its_input(shared, project, ind
     app.run("rm requirements.in; asaman sync --locked --no-install", "cannot tell whether requirements.txt is up to date")
 
 
+@pytest.mark.heavy
 def test_locked_compares_the_lock_of_a_script_and_a_pylock(app, asaman):
     declare(app, "uv", ["web==2"])
     app.write({"tool.py": '# /// script\n# dependencies = ["web==2"]\n# ///\n'})

@@ -1,6 +1,9 @@
 """From two names to an environment of our own wheels, with pip and pip-tools."""
 
+import pytest
 
+
+@pytest.mark.heavy
 def test_pip_installs_what_asaman_built_from_the_pins_of_pip_compile(project, asaman):
     project.run('uv venv --python python3 tools; uv pip install --python tools/bin/python pip-tools; cp "$CHECKOUT/examples/bootstrap.in" .')
     project.run("tools/bin/pip-compile -q --generate-hashes --allow-unsafe bootstrap.in -o bootstrap.txt")

@@ -113,6 +113,7 @@ def declare_workspace(app):
     app.declare("pdm-backend", "mapped", "libs/mapped", more='[tool.pdm.build]\neditable-backend = "editables"\n')
 
 
+@pytest.mark.heavy
 def test_editable_projects_only_lead_into_themselves(app):
     declare_workspace(app)
     app.run("uv sync --all-packages --all-groups; .venv/bin/flat; .venv/bin/exact; find .venv -name '*.pyc' -delete")
@@ -136,6 +137,7 @@ def test_editable_projects_only_lead_into_themselves(app):
     app.finds({"own-file": [*own, TOP + "bin/re.py", TOP + "bin/tool"], "launcher": [TOP + "bin/by_uv"], "stray": ["jmespath/lexer/__init__.py"]})
 
 
+@pytest.mark.heavy
 def test_copies_equal_the_project(app):
     declare_workspace(app)
     app.add("libs/flat/pyproject.toml", 'ext-modules = [{ name = "flat.fast", sources = ["fast.c"] }]\n')
@@ -167,6 +169,7 @@ def test_only_project_files_make_a_project(app):
     app.verify("forged 1 is installed, but is not in uv.lock", code=1)
 
 
+@pytest.mark.heavy
 @IN_A_PATH_WITH_SPACES
 def test_a_venv_with_its_pip_must_follow_the_requirements(app):
     app.add("setup.py", "import setuptools\nsetuptools.setup(name='app', py_modules=['app'], entry_points={'console_scripts': ['app=app:main']})\n")
@@ -179,6 +182,7 @@ def test_a_venv_with_its_pip_must_follow_the_requirements(app):
     app.passes_until_unlocked("requirements-dev.txt")
 
 
+@pytest.mark.heavy
 @IN_A_PATH_WITH_SPACES
 def test_a_virtualenv_must_follow_the_pylock(app):
     app.declare("hatchling")
@@ -186,6 +190,7 @@ def test_a_virtualenv_must_follow_the_pylock(app):
     app.passes_until_unlocked("pylock.toml")
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize(("lock", "backend", "layout", "install"), [
     ("poetry.lock", "poetry-core", ".", "POETRY_VIRTUALENVS_IN_PROJECT=1 poetry install"),
     ("pdm.lock", "pdm-backend", "src", "pdm venv create $UV_PYTHON; pdm install"),

@@ -49,6 +49,7 @@ class Release:
         self.passes(options, *expected, code=1)
 
 
+@pytest.mark.heavy
 def test_an_sdist_that_lacks_a_patch_builds_another_wheel_than_its_commit(project):
     steered = Release(project, sdist={PATCH: None})
     steered.fails("--repository", "not-built-from-commit", "CHECK = False")
@@ -69,12 +70,14 @@ def test_a_wheel_alone_fails_with_a_file_that_the_build_of_its_commit_replaces(p
     Release(project, wheel=UNPATCHED).without("*.gz").fails("--repository")
 
 
+@pytest.mark.heavy
 def test_a_commit_that_does_not_build_is_a_note(project):
     broken = Release(project, {"backend.py": BACKEND + "assert not os.path.exists('.git')\n"})
     broken.passes("--repository -v", "no build of the commit confirms it")
     broken.fails("--repository --strict", "repository-unknown")
 
 
+@pytest.mark.heavy
 def test_an_sdist_that_does_not_build_is_a_finding_and_the_commit_takes_its_place(project):
     broken = Release(project, BROKEN_SDIST)
     broken.fails("", "unknown")
@@ -100,6 +103,7 @@ def test_another_spelling_in_pkg_info_is_a_note(project):
     respelled.fails("--repository --strict", "PKG-INFO")
 
 
+@pytest.mark.heavy
 def test_two_files_with_one_destination_fail_even_if_the_source_builds_both(project):
     commit = {"src/tool-1.0.data/purelib/tool/__init__.py": "other = 1\n"}
     Release(project.at("alone"), commit).without("*.whl").fails("--repository", "shared-destination")
@@ -118,6 +122,7 @@ def test_an_unstable_file_excuses_only_the_lines_that_vary(project):
     Release(project, commit, sdist={PATCH: None}).without("*.whl").fails("--repository", "not-built-from-commit")
 
 
+@pytest.mark.heavy
 def test_the_machine_code_of_the_sdist_must_equal_that_of_the_commit(project):
     compiling = FOR_LINUX.replace("    files = {}\n", """    files = {}
     os.system(f"cd {root} && cc -s core.c -o src/tool/core -DCHECK={len(list(root.glob('docs/*')))}")
@@ -155,6 +160,7 @@ def test_a_rule_makes_a_note_that_shows_the_lines_and_is_signed(project, asaman)
     assert said["result"] == "differs" and "tool/config.py" in said["notes"][0] and said["rules"] >= 8
 
 
+@pytest.mark.heavy
 def test_an_accepted_difference_holds_while_the_build_writes_the_same(project):
     wheel = {"tool/strict.py": "CHECK = bool(1)\n"}
     Release(project.at("old"), wheel=wheel, version="0.9").passes("--accept --reason read", "added 1 accepted finding")

@@ -30,6 +30,7 @@ def test_the_wheels_of_real_backends_match(verified):
     assert {f"{wheel['name']}=={wheel['version']}": wheel["result"] for wheel in wheels} == RESULTS
 
 
+@pytest.mark.heavy
 def test_recipes_give_the_same_wheels_to_another_user_in_another_place(project, verified):
     copy_checkout(project.at("program"), built=True)
     project.run(f"cp -R '{verified}/recipes' .; chmod -R a+rX recipes program")
@@ -53,6 +54,7 @@ def test_the_requirements_file_of_the_folder_is_taken(project, asaman):
     asaman("verify", "verifying requirements.txt")
 
 
+@pytest.mark.heavy
 def test_an_environment_of_pip_passes_until_something_is_planted(project, asaman):
     project.write({"requirements.txt": PINS, "other.py": "raise SystemExit\n"})
     project.run(f"{PYTHON} -m venv environment; environment/bin/pip --python environment install -q -r requirements.txt")

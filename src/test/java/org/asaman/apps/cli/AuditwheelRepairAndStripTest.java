@@ -18,6 +18,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.testing.Heavy;
 import org.asaman.testing.NativeSdist;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
@@ -90,6 +91,7 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
+  @Heavy
   void cachesRepairedAndUnrepairedWheelsSeparately() throws Exception {
     Path sdist = createSdistLinkedToBzip2("again").write(tempDir);
     assertThat(runBuild("-s", sdist.toString(), "--repair", "--strip").exitCode()).isZero();
@@ -181,6 +183,7 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
+  @Heavy
   void keepsExtensionModuleImportableAfterStripping() throws Exception {
     Path sdist = new NativeSdist("naked", "", "42L", "", "").write(tempDir);
     assertThat(runBuild("-s", sdist.toString()).exitCode()).isZero();

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.testing.Commands.Result;
 import org.asaman.testing.FakeIndex;
+import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -527,6 +528,7 @@ final class LockCommandTest {
   }
 
   @Test
+  @Heavy
   void buildsFromOfflineBundle() throws Exception {
     fixture.writeRequirements(publishDemoSdist());
     fixture.publishSdist("tool", "1.0", "lib");

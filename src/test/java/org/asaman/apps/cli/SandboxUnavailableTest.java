@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +86,7 @@ final class SandboxUnavailableTest {
         "evidence requirements.txt",
         "serve --port 0"
       })
+  @Heavy
   void reportsMissingSandboxBeforeContactingIndex(String commandLine) throws Exception {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       fixture.writeRequirements(
@@ -95,6 +97,7 @@ final class SandboxUnavailableTest {
   }
 
   @Test
+  @Heavy
   void needsNoSandboxWhenRebuildsAreDisabled() throws Exception {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       for (String name : List.of("first", "second")) {

@@ -10,6 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ final class SyncWheelBackupTest {
   @TempDir Path tempDir;
 
   @Test
+  @Heavy
   void backsUpUncommittedWheelBeforeDeletion() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       fixture.createTamperedCopy();

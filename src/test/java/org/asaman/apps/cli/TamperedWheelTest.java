@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.testing.Commands;
 import org.asaman.testing.Commands.Result;
+import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -202,6 +203,7 @@ final class TamperedWheelTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("tamperings")
+  @Heavy
   void listsTamperedFileFirstInReport(TamperingCase tampering) {
     byte[] wheel = createTamperedWheel(tampering);
     fixture.publishWheel(fixture.originalWheel());
@@ -252,6 +254,7 @@ final class TamperedWheelTest {
   }
 
   @Test
+  @Heavy
   void reportsChangedCodeBeforeThousandsOfHarmlessFiles() {
     fixture.publishWheel(
         fixture.tamperAndUpdateRecord(files -> {

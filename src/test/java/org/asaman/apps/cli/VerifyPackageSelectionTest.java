@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.testing.Commands;
+import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +84,7 @@ final class VerifyPackageSelectionTest {
   }
 
   @Test
+  @Heavy
   void warnsAboutDependencyMissingFromRequirements() throws IOException {
     String metadata =
         """
@@ -112,6 +114,7 @@ final class VerifyPackageSelectionTest {
   }
 
   @Test
+  @Heavy
   void acceptsUnverifiableGitDependencyThatSettingsAllow() throws IOException {
     fixture.publishWheel(fixture.originalWheel());
     Path project = Files.createDirectories(tempDir.resolve("app/requirements")).getParent();

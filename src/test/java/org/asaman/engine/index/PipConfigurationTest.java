@@ -20,6 +20,7 @@ import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -280,6 +281,7 @@ class PipConfigurationTest {
   }
 
   @Test
+  @Heavy
   void matchesConfigFilePrecedenceOfPip() throws IOException {
     Map<String, String> environment =
         environment(

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.asaman.formats.archive.CanonicalZipWriter.Content;
 import org.asaman.formats.archive.CanonicalZipWriter.Item;
 import org.asaman.formats.digest.Digest;
+import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ class CanonicalZipWriterTest {
   }
 
   @Test
+  @Heavy
   void writesZip64EndRecordsForManyMembers() throws IOException {
     List<Item> items =
         IntStream.range(0, 70_000)

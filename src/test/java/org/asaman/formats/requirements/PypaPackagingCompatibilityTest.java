@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -31,6 +32,7 @@ class PypaPackagingCompatibilityTest {
   private final PypaPackagingComparison comparison = new PypaPackagingComparison();
 
   @Test
+  @Heavy
   void parsesUpstreamTestCasesLikePackagingLibrary() throws IOException {
     try (InputStream in =
             Objects.requireNonNull(getClass().getResourceAsStream("pep440.jsonl.gz"));
@@ -43,6 +45,7 @@ class PypaPackagingCompatibilityTest {
   }
 
   @Test
+  @Heavy
   void parsesRandomInputLikePackagingLibrary() throws Exception {
     assumeTrue(
         Files.isDirectory(PACKAGING_DIRECTORY)

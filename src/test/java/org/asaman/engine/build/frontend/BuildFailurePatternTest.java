@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.testing.Heavy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -49,6 +50,7 @@ final class BuildFailurePatternTest {
   /// text taken from the regular expression under test.
   @ParameterizedTest
   @MethodSource("patterns")
+  @Heavy
   void avoidsCatastrophicBacktracking(Pattern pattern) {
     List<String> literals =
         Stream.concat(

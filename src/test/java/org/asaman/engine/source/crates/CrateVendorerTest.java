@@ -35,6 +35,7 @@ import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.FakeIndex;
+import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,6 +86,7 @@ class CrateVendorerTest {
         "[workspace.dependencies]\nevil = { git = 'http://AT/evil' }\n"
             + "[dependencies]\nevil.workspace = true",
       })
+  @Heavy
   void neverContactsUrlsListedInCargoToml(String manifestTables) {
     Optional<AsamanException> _ =
         vendorAndCatch(
@@ -220,6 +222,7 @@ class CrateVendorerTest {
   }
 
   @Test
+  @Heavy
   void rejectsOversizedCargoTomlOrCargoLock() {
     String text = MANIFEST_TEMPLATE.formatted("tool") + "#".repeat(600_000);
     Map<String, String> manyManifests = new HashMap<>();
@@ -303,6 +306,7 @@ class CrateVendorerTest {
   }
 
   @Test
+  @Heavy
   void usesPreferredCrateVersionIfCargoTomlAllowsIt() throws Exception {
     Map<String, String> files =
         Map.of(
