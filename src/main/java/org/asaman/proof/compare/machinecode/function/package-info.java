@@ -23,7 +23,21 @@
 /// - Only calls throw exceptions.
 /// - `FunctionPointerArithmeticDetector` finds all arithmetic on function addresses.
 /// - Internal calls deviate from the calling convention only through ordinary compiler
-///   optimizations.
+///   optimizations. Global register variables and attributes such as `preserve_none` break this
+///   assumption. So does a function that returns a wide vector, if Clang compiled it.
+/// - Only CPython supplies imports whose names start with `Py`.
+/// - No function uses its return address to tell its callers apart.
+/// - Hand-written assembly returns values in the usual registers, and restores only the registers
+///   that the calling convention requires. It does not pass its caller's `al` on to another
+///   function, which would read it as the number of vector arguments.
 ///
-/// Unsupported instructions, such as x87, MMX and AVX, fail the proof.
+/// The published function may compute values that nothing uses. The proof fails if it uses other
+/// stack slots, reads memory in another order, moves its exception handlers, or reads an undefined
+/// flag. Terms never cancel, so `x + y - y` is not `x`.
+///
+/// Unsupported instructions, such as `cpuid`, x87, MMX and AVX, fail the proof.
+///
+/// This proof is not attempted if the rebuilt binary calculates with the address or size of a
+/// function, contains Rust code, lacks local symbols, or has an instruction whose registers cannot
+/// be tracked, such as `insertq` or `fxsave`. All functions must then have the same instructions.
 package org.asaman.proof.compare.machinecode.function;
