@@ -240,10 +240,9 @@ public final class TargetSystemFactory {
                             PipAndUvSettingsReader.readForProject(
                                 folder, resources.environment(), markers)))
                 .map(installer ->
-                    new InstallerBuildSettings(installer.globalSettings())
-                        .excludeNewer()
-                        .cutoff(ExcludeNewerCutoff.today(Instant.now()).instant()))
-                .filter(Instant.MAX::isAfter)
+                    new InstallerBuildSettings(installer.globalSettings()).excludeNewer())
+                .flatMap(cooldown ->
+                    ExcludeNewerCutoff.latestAllowedUpload(cooldown, Instant.now()).stream())
                 .min(Comparator.naturalOrder()));
   }
 

@@ -124,12 +124,7 @@ public final class RustCrateProvider {
     return excludeNewer
         .filter(cutoff -> cutoff.reason() == ExcludeNewerCutoff.Reason.ASKED)
         .map(ExcludeNewerCutoff::instant)
-        .or(() ->
-            Optional.of(
-                    installer
-                        .excludeNewer()
-                        .cutoff(ExcludeNewerCutoff.today(Instant.now()).instant()))
-                .filter(Instant.MAX::isAfter));
+        .or(() -> ExcludeNewerCutoff.latestAllowedUpload(installer.excludeNewer(), Instant.now()));
   }
 
   /// Updates the named crates in the `Cargo.lock` files of a package. It changes neither the source

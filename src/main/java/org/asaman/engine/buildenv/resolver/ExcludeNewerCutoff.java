@@ -120,6 +120,11 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
     return new ExcludeNewerCutoff(now.truncatedTo(ChronoUnit.DAYS), Reason.TODAY);
   }
 
+  /// Returns the newest upload time that a cooldown allows today, or empty if it sets no limit.
+  public static Optional<Instant> latestAllowedUpload(DependencyCooldown cooldown, Instant now) {
+    return Optional.of(cooldown.cutoff(today(now).instant)).filter(Instant.MAX::isAfter);
+  }
+
   /// Returns this cutoff, moved earlier if the cooldown (minimum release age) requires it. A
   /// user-specified cutoff is never moved.
   public ExcludeNewerCutoff applyCooldown(DependencyCooldown cooldown, Instant now) {

@@ -196,7 +196,8 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
   }
 
   /// Guesses the manylinux image that built the wheel, such as `manylinux2014`, from the GCC
-  /// version in the wheel's binaries.
+  /// version in the wheel's binaries. The guess is only for a hint. The user must choose the image,
+  /// because a malicious one could falsify the rebuild.
   Optional<String> guessManylinuxImage() {
     return findFirstValue(ElfCompilerInfo::gccVersion)
         .filter(_ -> anyBinaryHas(ElfCompilerInfo.BuildMarker.RED_HAT))

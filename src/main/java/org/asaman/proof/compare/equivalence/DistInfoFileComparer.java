@@ -80,6 +80,8 @@ record DistInfoFileComparer(
   }
 
   /// Returns the METADATA headers in order, without purely descriptive fields such as `Summary`.
+  /// The other fields keep their exact text, because installers act on it. For example, pip ignores
+  /// an extra with a space after its name.
   static List<String> extractSignificantHeaders(byte[] content) {
     // A field with control characters or unusual whitespace never counts as descriptive, because a
     // parser might treat such a character as the start of another field.
