@@ -12,6 +12,12 @@ public record AppliedPatch(String name, String sha256, List<String> fixes) {
   /// Matches the result of [PackageBuildConfig.Patch#lockLine].
   private static final Pattern LOCK_LINE = Pattern.compile("(?s)patch (.+) sha256:([0-9a-f]{64})");
 
+  /// Returns the patch files of the current settings that a build used, by its `lockLines`.
+  public static List<PackageBuildConfig.Patch> filesListedIn(
+      List<String> lockLines, PackageBuildConfig config) {
+    return config.patches().stream().filter(patch -> lockLines.contains(patch.lockLine())).toList();
+  }
+
   /// Returns the patches of a build, in the order in which they were applied.
   ///
   /// @param lockLines the package's settings in the build lock or the build record, which say what

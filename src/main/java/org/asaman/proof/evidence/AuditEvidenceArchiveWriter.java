@@ -2,6 +2,7 @@ package org.asaman.proof.evidence;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.archive.CanonicalZipWriter;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -24,7 +26,7 @@ import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Writes a zip archive from which an auditor can verify an application's wheels. The archive
-/// contains the wheels, their sdists and attestations, and an SBOM.
+/// contains the wheels, their sdists, patches and attestations, and an SBOM.
 public final class AuditEvidenceArchiveWriter {
   private static final String SIGNATURE_INSTRUCTIONS =
       """
@@ -82,6 +84,16 @@ public final class AuditEvidenceArchiveWriter {
                     wheelWithInputs.wheel().name(), sdist.filename(), sdist.sha256(), sdist.url())
                 .ifPresent(file ->
                     members.put("sources/" + sdist.filename(), () -> Files.newInputStream(file))));
+  }
+
+  /// Adds the patches of one release, numbered in the order in which the build applied them.
+  public void addPatches(String release, List<PackageBuildConfig.Patch> patches) {
+    for (int i = 0; i < patches.size(); i++) {
+      Path file = patches.get(i).file();
+      members.put(
+          "patches/%s/%02d-%s".formatted(release, i + 1, file.getFileName()),
+          () -> new ByteArrayInputStream(PackageBuildConfig.Patch.read(file)));
+    }
   }
 
   /// Writes the archive reproducibly: the same content always produces the same bytes.

@@ -27,6 +27,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.AppliedPatch;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -37,6 +38,7 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.proof.evidence.AuditEvidenceArchiveWriter;
 import org.asaman.proof.evidence.SbomPythonPackage;
 import org.asaman.proof.evidence.SbomWheelEntry;
+import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.recipe.BuildInputOrigin;
@@ -56,13 +58,16 @@ import picocli.CommandLine.Option;
     description =
         "Verifies the wheels like `asaman verify`, and writes one zip file. It contains a"
             + " CycloneDX SBOM with build dependencies and licenses, the results, how each"
-            + " wheel was built, and the source distributions. It can be checked without"
-            + " asaman.",
+            + " wheel was built, the source distributions and your patches. It can be checked"
+            + " without asaman.",
     exitCodeList = {
       "0:every wheel passed (see `--require`)",
       "1:at least one wheel failed verification"
     },
-    footer = "asaman evidence uv.lock --sign key.pem -o evidence.zip")
+    footer = {
+      "asaman evidence wheels --sign key.pem     for the wheels that you built",
+      "asaman evidence uv.lock --sign key.pem    for the published wheels"
+    })
 public final class EvidenceCommand extends VerifyCommand {
   @Option(
       names = {"-o", "--output"},
@@ -89,6 +94,17 @@ public final class EvidenceCommand extends VerifyCommand {
   }
 
   @Override
+  boolean mayMeanOwnWheels(VerifyTargets selectedTargets) {
+    return !selectedTargets.dependencyFiles().isEmpty();
+  }
+
+  @Override
+  Hint ownWheelsHint(Path wheels) {
+    return Hint.command(
+        "for evidence of your own wheels, run", "asaman", "evidence", wheels, "-o", archiveFile);
+  }
+
+  @Override
   void exportResults(
       WheelBuildService service,
       ProgressDisplay progress,
@@ -100,8 +116,17 @@ public final class EvidenceCommand extends VerifyCommand {
     PackageIndexClient index =
         service.sdistIndex(
             commonOptions.createRequest(List.of(), RemoteServerOptions.NONE), progress);
+    List<BuildRecord.Inputs> buildInputs =
+        attestationWriter.results().stream()
+            .flatMap(wheel -> rebuildRecordOf(wheel).stream())
+            .map(BuildRecord::inputs)
+            .toList();
     DistributionDownloader downloader =
-        new DistributionDownloader(index, service.store(), new TreeSet<>());
+        new DistributionDownloader(
+            index,
+            service.store(),
+            buildInputs.stream().map(BuildRecord.Inputs::sdist).toList(),
+            new TreeSet<>());
     AuditEvidenceArchiveWriter archive =
         new AuditEvidenceArchiveWriter(
             service.store(), downloader, AttestationSigningOptions.createAuthor(key));
@@ -112,6 +137,13 @@ public final class EvidenceCommand extends VerifyCommand {
             archive.addWheel(
                 createSbomEntry(wheel, attestationWriter, downloader, config),
                 wheel.artifact().filename()));
+    for (BuildRecord.Inputs inputs : buildInputs) {
+      archive.addPatches(
+          inputs.name() + "-" + inputs.version(),
+          AppliedPatch.filesListedIn(
+              inputs.buildSystem().settings(),
+              settingsOf(inputs.name(), inputs.version(), config)));
+    }
     archive.addTextFile(
         "verification.json",
         VerificationJsonFormatter.format(
@@ -147,9 +179,14 @@ public final class EvidenceCommand extends VerifyCommand {
 
   /// Downloads distributions from the package index by their SHA-256 hash.
   ///
+  /// @param builtSources the sources that this run built. The cache has them, while no index has
+  ///   the archive of a git commit
   /// @param failedDownloads collects the names of the files that could not be downloaded
   private record DistributionDownloader(
-      PackageIndexClient index, DiskCacheStore store, SortedSet<String> failedDownloads)
+      PackageIndexClient index,
+      DiskCacheStore store,
+      List<BuildRecord.Sdist> builtSources,
+      SortedSet<String> failedDownloads)
       implements AuditEvidenceArchiveWriter.SdistFetcher {
     SbomPythonPackage downloadBuildDependency(
         String name, String version, String fileName, String sha256) {
@@ -162,17 +199,29 @@ public final class EvidenceCommand extends VerifyCommand {
       if (sha256.isEmpty()) {
         return Optional.empty();
       }
+      Optional<Digest> cachedSource =
+          builtSources.stream()
+              .filter(source -> source.sha256().equals(sha256))
+              .map(source -> new Digest(sha256, source.size()))
+              .filter(store::has)
+              .findFirst();
       DistributionFile file =
           new DistributionFile(
               fileName, PackageIndexClient.sanitizeUntrustedUrl(url), List.of(Hash.sha256(sha256)));
       try {
         return Optional.of(
-            store.verifiedPath(index.downloadPinned(ProjectName.of(project), file, store)));
+            store.verifiedPath(
+                cachedSource.orElseGet(
+                    () -> index.downloadPinned(ProjectName.of(project), file, store))));
       } catch (AsamanException _) {
         failedDownloads.add(fileName);
         return Optional.empty();
       }
     }
+  }
+
+  private static Optional<BuildRecord> rebuildRecordOf(WheelVerificationResult wheel) {
+    return wheel.localRebuild().provenance().flatMap(BuildInputOrigin::rebuildRecord);
   }
 
   private static PackageBuildConfig settingsOf(String name, String version, ProjectConfig config) {
@@ -196,8 +245,7 @@ public final class EvidenceCommand extends VerifyCommand {
     String name = wheel.artifact().name();
     String sha256 = wheel.artifact().sha256();
     String filename = wheel.artifact().filename();
-    Optional<BuildRecord> record =
-        wheel.localRebuild().provenance().flatMap(BuildInputOrigin::rebuildRecord);
+    Optional<BuildRecord> record = rebuildRecordOf(wheel);
     SbomPythonPackage sbomPackage =
         new SbomPythonPackage(
             name,

@@ -550,14 +550,13 @@ public class VerifyCommand extends AbstractCliCommand {
                   selectedTargets.environments().getFirst(), plan.localWheels().get())),
           selectedTargets);
     }
-    if (targets.isEmpty()) {
+    if (mayMeanOwnWheels(selectedTargets)) {
       ProjectFinder.withTables(Path.of("")).stream()
           .findFirst()
           .ifPresent(layout ->
               progress.note(
                   "checking the published wheels, not those that `asaman sync` built",
-                  Hint.command(
-                      "to check your own wheels, run", "asaman", "verify", layout.output())));
+                  ownWheelsHint(layout.output())));
     }
     ProjectVerifier.Result projectResult =
         new ProjectVerifier(service, plan.options(), plan.baseline(), listener)
@@ -585,6 +584,16 @@ public class VerifyCommand extends AbstractCliCommand {
         plan.config(),
         plan.key());
     return new WheelVerificationService.ResultWithTargets(finalResult, resolvedTargets);
+  }
+
+  /// Whether a user in a synced project may mistake this run for a check of the project's own
+  /// wheels.
+  boolean mayMeanOwnWheels(VerifyTargets selectedTargets) {
+    return targets.isEmpty();
+  }
+
+  Hint ownWheelsHint(Path wheels) {
+    return Hint.command("to check your own wheels, run", "asaman", "verify", wheels);
   }
 
   /// Adapts the hints to a synced project for the outputs that the console does not format, such as
