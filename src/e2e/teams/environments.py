@@ -1,6 +1,7 @@
 """What the tests of sync's environments share: releases that say where they come from, and a project for each tool."""
 
 import json
+import re
 
 from applications import BACKEND, POETRY
 from harness import locktools
@@ -61,3 +62,8 @@ def installed(app, python=".venv/bin/python"):
 
 def ours(*releases):
     return dict.fromkeys(releases, "ours")
+
+
+def suggested(output):
+    """The commands that the hints in this output suggest."""
+    return "; ".join(re.findall(r"^hint: (?:first|to) .*:\n  (.*)", output, re.M))

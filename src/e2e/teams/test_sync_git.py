@@ -1,13 +1,12 @@
 """A synced project in git: what it commits, what a pull leaves behind, the hook, and the commands that hints suggest."""
 
 import json
-import re
 import shutil
 import sys
 
 import pytest
 from harness import CHECKOUT
-from teams.environments import INPUTS, declare, installed, ours, team
+from teams.environments import INPUTS, declare, installed, ours, suggested, team
 from teams.services import tool
 
 EMPTY_CACHE = "--cache-dir ../empty"
@@ -30,10 +29,6 @@ def clone(app):
 
 def records(project):
     return sorted(file.name.split("-py3")[0] for file in project.path.glob("wheels/*.build.json"))
-
-
-def suggested(output):
-    return "; ".join(re.findall(r"^hint: (?:first|to) .*:\n  (.*)", output, re.M))
 
 
 def test_a_new_project_commits_no_record_and_its_clone_needs_none(app):

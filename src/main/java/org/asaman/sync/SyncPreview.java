@@ -85,7 +85,7 @@ public record SyncPreview(
             .distinct()
             .sorted()
             .toList();
-    PlanRestrictions.requireMayBuild(request, build, List.of());
+    PlanRestrictions.requireMayBuild(plan, build, List.of());
     return new SyncPreview(
         patches,
         SettingsUpdate.pending(project, request)

@@ -230,7 +230,8 @@ final class VenvToWheelhouseComparer {
           WheelMatchLevel.DIFFERS,
           Message.of(
               messagePrefix + ", and " + wheelhouse.location() + " has no wheel of it",
-              Hint.of("build its wheel, for example with `asaman sync`, or uninstall it")));
+              Hint.of("build its wheel with `asaman sync`, or uninstall it"),
+              Hint.of("if it is in a group or extra, also pass that, as in `--group dev`")));
     } else if (publishedWheel.isPresent()) {
       recordFailure(
           release,

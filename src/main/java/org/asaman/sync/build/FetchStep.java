@@ -117,7 +117,7 @@ public final class FetchStep {
               + " has no hash for the current build lock and settings");
     }
     PlanRestrictions.requireMayBuild(
-        request,
+        fetched,
         toBuild,
         details,
         reasons.stream().flatMap(reason -> reason.hints().stream()).toArray(Hint[]::new));

@@ -80,11 +80,23 @@ public final class PlanRestrictions {
   ///
   /// @param reasons why the wheelhouses did not supply them
   public static void requireMayBuild(
-      SyncRequest request, List<String> packages, List<String> reasons, Hint... hints) {
+      SyncPlan plan, List<String> packages, List<String> reasons, Hint... hints) {
+    SyncRequest request = plan.request();
     if (!request.sources().mayBuild() && !packages.isEmpty()) {
+      List<String> changedWheels = describeChangedWheels(plan, packages);
       Message message =
           Message.of("wheels are missing, and `--no-build` forbids building them", hints)
               .withDetail("missing: " + ProblemFormatter.abbreviateList(packages, MOST_NAMED))
+              .withAbbreviatedDetails(changedWheels)
+              .withHints(
+                  changedWheels.isEmpty()
+                      ? List.of()
+                      : List.of(
+                          Hint.command(
+                              "to see how a wheel differs from its source, run",
+                              "asaman",
+                              "verify",
+                              request.output())))
               .withHints(
                   request.sources().hasWheelhouse()
                       ? List.of(
@@ -97,5 +109,20 @@ public final class PlanRestrictions {
       throw new AsamanException(
           new Problem.Outdated(request.output().toString(), message, reasons));
     }
+  }
+
+  /// Names the wheels of these packages that exist, but whose hash the verified file lacks.
+  private static List<String> describeChangedWheels(SyncPlan plan, List<String> packages) {
+    SyncProject project = plan.project();
+    return plan.wheels(PlannedWheel.Action.BUILD).stream()
+        .filter(planned -> packages.contains(planned.subject()))
+        .flatMap(planned -> planned.release().stream())
+        .filter(project.listed()::has)
+        .flatMap(release -> project.wheelsOf(release).stream())
+        .filter(wheel -> !project.listed().has(wheel))
+        .map(wheel ->
+            wheel.file() + " exists, but " + plan.request().verifiedFile() + " lacks its hash")
+        .distinct()
+        .toList();
   }
 }

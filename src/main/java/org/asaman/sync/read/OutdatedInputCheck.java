@@ -125,7 +125,9 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
     }
     GroupAndExtraSelection stored = request.layout().storedChoice().selection();
     GroupAndExtraSelection named = request.build().packages().selection();
-    if (request.locked() && project.input().hasConflicts() && !stored.includes(named)) {
+    if (request.locked()
+        && (request.layout().hasTable() || project.input().hasConflicts())
+        && !stored.includes(named)) {
       throw AsamanException.outdated(
           update.file(),
           "a requested group or extra is not in the saved settings",

@@ -14,6 +14,7 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
@@ -235,6 +236,20 @@ public record SyncOutputFolder(
   /// Whether `asaman sync` wrote this folder, as opposed to `asaman build`.
   public boolean isSynced() {
     return strays != StrayPolicy.IGNORE;
+  }
+
+  /// Whether a build would add wheels to this folder that `verify wheels` rejects, because they are
+  /// not from one of the synced lock or requirements files.
+  public boolean rejectsWheelsOf(BuildRequest build) {
+    return strays == StrayPolicy.FAIL
+        && isSamePath(folder, build.settings().output())
+        && (!build.projects().isEmpty()
+            || !build.sdists().isEmpty()
+            || build.requirements().stream().anyMatch(file -> !isSyncedInput(file)));
+  }
+
+  private boolean isSyncedInput(Path file) {
+    return projects.stream().anyMatch(project -> isSamePath(project.input(), file));
   }
 
   /// Returns the path from which to search for the project's settings. The file need not exist.

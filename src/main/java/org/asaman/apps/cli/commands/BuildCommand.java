@@ -20,7 +20,9 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.proof.evidence.AttestationAuthor;
 import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.stress.BuildConditionVariation;
@@ -122,6 +124,7 @@ public final class BuildCommand extends AbstractCliCommand {
     repairOptions.requireRepairForPlat(request, BuildLockOptions.DEFAULT);
     adaptHintsToProject(request);
     warnOfPackedWheels(request);
+    warnOfStrayWheels(request);
     Optional<SigningKey> key = signingOptions.readKey(console);
     throwUsageIf(
         checkReproducibility && key.isPresent(),
@@ -165,6 +168,20 @@ public final class BuildCommand extends AbstractCliCommand {
           .flatMap(folder -> OwnPackageCheck.of(folder, console.environment()).stream())
           .flatMap(check -> check.warnings().stream())
           .forEach(console::warning);
+    }
+  }
+
+  /// Warns if the build would put other wheels into the directory that `asaman sync` manages.
+  private void warnOfStrayWheels(BuildRequest request) {
+    Path output = resolveOutputDirectory().normalize();
+    boolean addsStrayWheels =
+        ExceptionTranslator.tryGet(() -> SyncOutputFolder.find(output)).orElse(List.of()).stream()
+            .anyMatch(folder -> folder.rejectsWheelsOf(request));
+    if (addsStrayWheels) {
+      console.warning(
+          Message.of("building into " + output + ", which is only for the wheels of `asaman sync`")
+              .withDetail("`asaman verify " + output + "` fails if it finds another wheel there")
+              .withHints(Hint.of("remove the new wheels, and build again with `-o dist`")));
     }
   }
 
