@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
@@ -25,6 +26,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The indexes, certificates and proxy that pip is configured to use.
@@ -35,11 +37,41 @@ public final class PipConfiguration {
   private final Map<String, String> environment;
   private final Optional<Path> pipCaBundle;
 
-  private PipConfiguration(Optional<PythonInterpreter> python, Map<String, String> environment) {
-    this.settings = new PipConfigReader(python.map(PythonInterpreter::prefix), environment);
+  /// The places of one Python's pip.
+  ///
+  /// @param prefix the installation or virtual environment, which may have a `pip.conf`
+  /// @param pipDirectory pip's package directory, which need not exist
+  private record PipLocation(Path prefix, Path pipDirectory) {
+    static PipLocation of(PythonInterpreter python) {
+      Path debianPip = python.prefix().resolve("lib/python3/dist-packages/pip");
+      return new PipLocation(
+          python.prefix(),
+          FileAccessTracker.exists(debianPip)
+              ? debianPip
+              : python.prefix().resolve(python.sitePackages()).resolve("pip"));
+    }
+
+    static PipLocation ofVenv(Path venv) {
+      Path library =
+          ExceptionTranslator.tryGet(() ->
+                  ExceptionTranslator.read(
+                      venv, () -> DirectoryLister.glob(venv.resolve("lib"), "{python,pypy}3*")))
+              .flatMap(directories -> directories.stream().sorted().findFirst())
+              .orElse(venv.resolve("Lib"));
+      return new PipLocation(venv, library.resolve("site-packages/pip"));
+    }
+
+    boolean hasPipOrConfig() {
+      return FileAccessTracker.exists(pipDirectory)
+          || FileAccessTracker.exists(prefix.resolve(PipConfigReader.configFileName()));
+    }
+  }
+
+  private PipConfiguration(Optional<PipLocation> pip, Map<String, String> environment) {
+    this.settings = new PipConfigReader(pip.map(PipLocation::prefix), environment);
     this.environment = environment;
     this.pipCaBundle =
-        python.map(interpreter -> pipDirectory(interpreter).resolve("_vendor/certifi/cacert.pem"));
+        pip.map(location -> location.pipDirectory().resolve("_vendor/certifi/cacert.pem"));
   }
 
   /// Reads the pip configuration of a Python interpreter. If that interpreter has neither pip nor a
@@ -50,11 +82,9 @@ public final class PipConfiguration {
       FileDependentResultCache fileCache) {
     return new PipConfiguration(
         python
-            .filter(interpreter ->
-                FileAccessTracker.exists(pipDirectory(interpreter))
-                    || FileAccessTracker.exists(
-                        interpreter.prefix().resolve(PipConfigReader.configFileName())))
-            .or(() -> findPython("python3", environment, fileCache)),
+            .map(PipLocation::of)
+            .filter(PipLocation::hasPipOrConfig)
+            .or(() -> findPipOnPath(environment, fileCache)),
         environment);
   }
 
@@ -74,11 +104,16 @@ public final class PipConfiguration {
         () -> PythonInterpreter.probe(python, environment, ProgramRunner.HOST, fileCache));
   }
 
-  private static Path pipDirectory(PythonInterpreter python) {
-    Path debianPip = python.prefix().resolve("lib/python3/dist-packages/pip");
-    return FileAccessTracker.exists(debianPip)
-        ? debianPip
-        : python.prefix().resolve(python.sitePackages()).resolve("pip");
+  /// Finds the pip of the `python3` on PATH. It does not run the Python of a virtual environment,
+  /// because `asaman verify` may be checking that environment for tampering.
+  private static Optional<PipLocation> findPipOnPath(
+      Map<String, String> environment, FileDependentResultCache fileCache) {
+    return ExecutableSearchPath.of(environment)
+        .find("python3")
+        .map(executable -> executable.resolveSibling("..").normalize())
+        .filter(prefix -> FileAccessTracker.exists(prefix.resolve("pyvenv.cfg")))
+        .map(PipLocation::ofVenv)
+        .or(() -> findPython("python3", environment, fileCache).map(PipLocation::of));
   }
 
   /// Returns the CA certificates for verifying TLS servers.

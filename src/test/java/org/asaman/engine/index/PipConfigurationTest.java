@@ -275,6 +275,29 @@ class PipConfigurationTest {
   }
 
   @Test
+  void readsActivatedVenvWithoutRunningItsPython() throws IOException {
+    Path venv = folder.resolve("venv");
+    Path marker = folder.resolve("marker");
+    Path python = Files.createDirectories(venv.resolve("bin")).resolve("python3");
+    Files.writeString(python, "#!/bin/sh\n: > '" + marker + "'\n");
+    Files.setPosixFilePermissions(python, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.writeString(venv.resolve("pyvenv.cfg"), "home = /usr/bin\n");
+    Files.writeString(venv.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
+    Path certifi = venv.resolve("lib/python3.14/site-packages/pip/_vendor/certifi");
+    Path certificates = Files.createFile(Files.createDirectories(certifi).resolve("cacert.pem"));
+    Map<String, String> environment =
+        environment(Map.of("PATH", venv + "/bin", "PIP_CONFIG_FILE", ""));
+
+    IndexConfiguration configuration =
+        load(Path.of("missing-python"), environment, IndexOptionsFixture.DEFAULT);
+
+    assertThat(configuration.indexes()).startsWith(IndexUrl.of("http://venv.example/"));
+    assertThat(PipConfiguration.of("missing-python", environment).caCertificates().pipBundle())
+        .contains(certificates);
+    assertThat(marker).doesNotExist();
+  }
+
+  @Test
   void usesPipDefaultIndexIfPythonIsMissing() throws IOException {
     assertThat(load(Map.of("PATH", "/nowhere")).indexes())
         .containsExactly(queryPipIndexUrl(environment(Map.of())));
