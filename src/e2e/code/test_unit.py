@@ -16,5 +16,6 @@ def test_maven(shared, pytestconfig, subtests):
 
 
 @pytest.mark.heavy
+@pytest.mark.timeout(10800)
 def test_the_slowest_java_tests(shared, subtests):
     maven.run_tests(shared.place.at(CHECKOUT), subtests, "target", "test", maven.ONLY_HEAVY)

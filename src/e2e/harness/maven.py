@@ -16,7 +16,7 @@ WITHOUT_HEAVY, ONLY_HEAVY = "-DexcludedGroups=heavy", "-Dgroups=heavy"  # the te
 
 
 def quick_tests():
-    """The paths of the test classes that tools/fast-tests.txt selects, such as org/asaman/HintsTest."""
+    """The paths of the test classes that tools/fast-tests.txt selects, such as org/asaman/ArchitectureTest."""
     sources = CHECKOUT / "src/test/java"
     patterns = re.findall(r"(?m)^[^#\n].*", (CHECKOUT / "tools/fast-tests.txt").read_text())
     files = {file for pattern in patterns if not pattern.startswith("!") for file in sources.glob(f"{pattern}.java")}

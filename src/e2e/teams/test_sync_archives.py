@@ -4,7 +4,7 @@ import json
 
 import pytest
 from harness import locktools
-from harness.packages import OWN_BACKEND, metadata, wheel, wheels
+from harness.packages import OWN_BACKEND, members, metadata, wheel, wheels
 from harness.project import wrapped
 
 SYNC = "asaman sync --no-install"
@@ -97,3 +97,15 @@ def test_the_build_lock_cannot_choose_the_version_by_renaming_the_archive(projec
     lock(project, index, "pip", {"nested": host(project, index, "nested", *ARCHIVES["nested"])})
     project.run(f"""{SYNC}; sed -i 's/"1[.]2[.]0"/"1.2"/; s/name = "mono.tar.gz"/name = "nested-1.2.tar.gz"/' requirements.build.toml""")
     project.run("asaman verify wheels", wrapped("has version 1.2.0 of nested, not 1.2 as locked"), code=1)
+
+
+def test_the_evidence_keeps_two_archives_with_the_same_name(project, index):
+    urls = {}
+    for name in ("first", "second"):
+        host(project, index, name, "main.zip")
+        index.files[f"{name}/main.zip"] = index.files.pop("main.zip")
+        urls[name] = f"{index.root}/{name}/main.zip"
+    lock(project, index, "pip", urls)
+    project.run(f"{SYNC}; asaman evidence wheels")
+    sources = {content for path, content in members(project / "evidence.zip").items() if path.startswith("sources/")}
+    assert sources == {index.files[f"{name}/main.zip"] for name in urls}

@@ -113,7 +113,6 @@ def test_a_source_without_a_lock_obeys_the_cooldown_and_gets_its_lock_as_a_patch
 
 
 @pytest.mark.heavy
-@pytest.mark.heavy
 def test_vendored_crates_and_those_from_git_can_be_found(project, index, registry, repository):
     fork = repository("fork").write({"Cargo.toml": '[package]\nname = "fork"\nversion = "2.0.0"\n', "src/lib.rs": ""})
     fork.commit()

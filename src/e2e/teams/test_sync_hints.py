@@ -17,7 +17,7 @@ def app(shared, project, index):
 
 
 def test_a_group_without_wheels_is_added_by_the_hint(app):
-    app.run("asaman verify .venv --wheels wheels", "base 1", "`--group dev`", code=1)
+    app.run("asaman verify .venv --wheels wheels", "base 1", "the `groups` or `extras` setting", code=1)
     app.run(suggested(app.run("asaman sync --locked --group dev", "a requested group or extra is not in the saved settings", code=1)))
     app.run("asaman sync --locked --group dev; asaman verify .venv --wheels wheels")
     assert installed(app) == ours("app-1", "base-1", "web-2")
@@ -46,8 +46,7 @@ def test_the_evidence_of_own_wheels_has_the_patches_and_the_sources_from_git(pro
     settings = 'packages.demo.patches = ["fix.patch"]\n[sync."requirements.txt"]\nhermetic = false\n'
     project.write({"asaman.toml": settings, "requirements.txt": requirements, "fix.patch": PATCH}).run("asaman sync --no-install")
 
-    published = project.run("asaman evidence requirements.txt", "checking the published wheels", code=(0, 1))
-    assert "hint: for evidence of your own wheels, run:\n  asaman evidence wheels -o evidence.zip\n" in published
+    project.run("asaman evidence requirements.txt", "checking the published wheels", "with `wheels` as its only target", code=(0, 1))
     output = project.run("asaman evidence wheels -o evidence.zip")
     assert "warning" not in output and "published" not in output
 

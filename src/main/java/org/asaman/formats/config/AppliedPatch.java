@@ -1,8 +1,11 @@
 package org.asaman.formats.config;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// A patch that a wheel was built with.
 ///
@@ -11,12 +14,6 @@ import java.util.regex.Pattern;
 public record AppliedPatch(String name, String sha256, List<String> fixes) {
   /// Matches the result of [PackageBuildConfig.Patch#lockLine].
   private static final Pattern LOCK_LINE = Pattern.compile("(?s)patch (.+) sha256:([0-9a-f]{64})");
-
-  /// Returns the patch files of the current settings that a build used, by its `lockLines`.
-  public static List<PackageBuildConfig.Patch> filesListedIn(
-      List<String> lockLines, PackageBuildConfig config) {
-    return config.patches().stream().filter(patch -> lockLines.contains(patch.lockLine())).toList();
-  }
 
   /// Returns the patches of a build, in the order in which they were applied.
   ///
@@ -39,5 +36,19 @@ public record AppliedPatch(String name, String sha256, List<String> fixes) {
                     .sorted()
                     .toList()))
         .toList();
+  }
+
+  /// Reads this patch from the file that `config` names. Returns empty if `config` lacks the patch,
+  /// or if the file has changed since the build.
+  public Optional<byte[]> readContent(PackageBuildConfig config) {
+    return config.patches().stream()
+        .filter(
+            patch -> patch.digest().hash().equals(sha256) || patch.content().hash().equals(sha256))
+        .findFirst()
+        .flatMap(patch ->
+            ExceptionTranslator.tryGet(() ->
+                    ExceptionTranslator.read(
+                        patch.file(), () -> PackageBuildConfig.Patch.read(patch.file())))
+                .filter(content -> Digest.of(content).equals(patch.content())));
   }
 }

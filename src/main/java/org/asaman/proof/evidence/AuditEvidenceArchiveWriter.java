@@ -2,28 +2,35 @@ package org.asaman.proof.evidence;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.archive.CanonicalZipWriter;
-import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.AppliedPatch;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.resource.ClasspathResources;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Writes a zip archive from which an auditor can verify an application's wheels. The archive
 /// contains the wheels, their sdists, patches and attestations, and an SBOM.
@@ -41,6 +48,7 @@ public final class AuditEvidenceArchiveWriter {
 
   private final SortedMap<String, CanonicalZipWriter.Content> members = new TreeMap<>();
   private final List<SbomWheelEntry> wheels = new ArrayList<>();
+  private final Map<String, String> sourceHashesByName = new HashMap<>();
   private final SdistFetcher sdistFetcher;
   private final DiskCacheStore store;
   private final Path attestationDirectory;
@@ -82,18 +90,45 @@ public final class AuditEvidenceArchiveWriter {
             sdistFetcher
                 .fetch(
                     wheelWithInputs.wheel().name(), sdist.filename(), sdist.sha256(), sdist.url())
-                .ifPresent(file ->
-                    members.put("sources/" + sdist.filename(), () -> Files.newInputStream(file))));
+                .ifPresent(
+                    file -> members.put(sourcePath(sdist), () -> Files.newInputStream(file))));
   }
 
-  /// Adds the patches of one release, numbered in the order in which the build applied them.
-  public void addPatches(String release, List<PackageBuildConfig.Patch> patches) {
-    for (int i = 0; i < patches.size(); i++) {
-      Path file = patches.get(i).file();
-      members.put(
-          "patches/%s/%02d-%s".formatted(release, i + 1, file.getFileName()),
-          () -> new ByteArrayInputStream(PackageBuildConfig.Patch.read(file)));
+  /// Returns the sdist's path in the archive. Two sources can have the same name, such as
+  /// `main.zip`. The second one then goes into a directory that is named after its hash.
+  private String sourcePath(RebuildRecipe.PublishedFile sdist) {
+    String firstHash = sourceHashesByName.computeIfAbsent(sdist.filename(), _ -> sdist.sha256());
+    return "sources/"
+        + (firstHash.equals(sdist.sha256()) ? "" : sdist.sha256() + "/")
+        + sdist.filename();
+  }
+
+  /// Adds the patches of the wheels added so far, and of their build dependencies. Each package's
+  /// patches are numbered in the order in which the build applied them.
+  ///
+  /// @return the names of the patches that `config` does not have with the content that was applied
+  public List<String> addPatches(ProjectConfig config) {
+    SortedSet<String> missingPatches = new TreeSet<>();
+    List<SbomPythonPackage> packages =
+        wheels.stream()
+            .flatMap(entry ->
+                Stream.concat(Stream.of(entry.wheel()), entry.buildDependencies().stream()))
+            .toList();
+    for (SbomPythonPackage patched : packages) {
+      int number = 0;
+      for (AppliedPatch patch : patched.patches()) {
+        ProjectName name = ProjectName.of(patched.name());
+        Version version = Version.parse(patched.version());
+        String fileName = patch.name().replaceAll(".*/", "").replaceAll("[^\\w.-]", "_");
+        String path = "patches/%s-%s/%02d-%s".formatted(name, version, ++number, fileName);
+        patch
+            .readContent(config.forPackage(name, version))
+            .ifPresentOrElse(
+                content -> members.put(path, CanonicalZipWriter.Content.of(content)),
+                () -> missingPatches.add(patch.name()));
+      }
     }
+    return List.copyOf(missingPatches);
   }
 
   /// Writes the archive reproducibly: the same content always produces the same bytes.

@@ -231,7 +231,8 @@ final class VenvToWheelhouseComparer {
           Message.of(
               messagePrefix + ", and " + wheelhouse.location() + " has no wheel of it",
               Hint.of("build its wheel with `asaman sync`, or uninstall it"),
-              Hint.of("if it is in a group or extra, also pass that, as in `--group dev`")));
+              Hint.of(
+                  "if it is in a group or extra, first add that to the `groups` or `extras` setting")));
     } else if (publishedWheel.isPresent()) {
       recordFailure(
           release,

@@ -116,10 +116,8 @@ public final class PlanRestrictions {
     SyncProject project = plan.project();
     return plan.wheels(PlannedWheel.Action.BUILD).stream()
         .filter(planned -> packages.contains(planned.subject()))
-        .flatMap(planned -> planned.release().stream())
-        .filter(project.listed()::has)
-        .flatMap(release -> project.wheelsOf(release).stream())
-        .filter(wheel -> !project.listed().has(wheel))
+        .flatMap(planned -> planned.wheel().stream())
+        .filter(wheel -> project.listed().has(wheel.release()) && !project.listed().has(wheel))
         .map(wheel ->
             wheel.file() + " exists, but " + plan.request().verifiedFile() + " lacks its hash")
         .distinct()

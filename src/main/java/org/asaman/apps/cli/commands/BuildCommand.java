@@ -177,11 +177,13 @@ public final class BuildCommand extends AbstractCliCommand {
     boolean addsStrayWheels =
         ExceptionTranslator.tryGet(() -> SyncOutputFolder.find(output)).orElse(List.of()).stream()
             .anyMatch(folder -> folder.rejectsWheelsOf(request));
-    if (addsStrayWheels) {
+    if (addsStrayWheels && !commonOptions.quiet) {
       console.warning(
           Message.of("building into " + output + ", which is only for the wheels of `asaman sync`")
               .withDetail("`asaman verify " + output + "` fails if it finds another wheel there")
-              .withHints(Hint.of("remove the new wheels, and build again with `-o dist`")));
+              .withHints(
+                  Hint.of(
+                      "pass another directory to `-o`, and remove any wheel that this run adds")));
     }
   }
 

@@ -38,7 +38,6 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.proof.evidence.AuditEvidenceArchiveWriter;
 import org.asaman.proof.evidence.SbomPythonPackage;
 import org.asaman.proof.evidence.SbomWheelEntry;
-import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.recipe.BuildInputOrigin;
@@ -94,14 +93,13 @@ public final class EvidenceCommand extends VerifyCommand {
   }
 
   @Override
-  boolean mayMeanOwnWheels(VerifyTargets selectedTargets) {
-    return !selectedTargets.dependencyFiles().isEmpty();
+  boolean isForAudit() {
+    return true;
   }
 
   @Override
   Hint ownWheelsHint(Path wheels) {
-    return Hint.command(
-        "for evidence of your own wheels, run", "asaman", "evidence", wheels, "-o", archiveFile);
+    return Hint.of("for your own wheels, run the command with `" + wheels + "` as its only target");
   }
 
   @Override
@@ -116,17 +114,13 @@ public final class EvidenceCommand extends VerifyCommand {
     PackageIndexClient index =
         service.sdistIndex(
             commonOptions.createRequest(List.of(), RemoteServerOptions.NONE), progress);
-    List<BuildRecord.Inputs> buildInputs =
+    List<BuildRecord.Sdist> builtSources =
         attestationWriter.results().stream()
             .flatMap(wheel -> rebuildRecordOf(wheel).stream())
-            .map(BuildRecord::inputs)
+            .map(record -> record.inputs().sdist())
             .toList();
     DistributionDownloader downloader =
-        new DistributionDownloader(
-            index,
-            service.store(),
-            buildInputs.stream().map(BuildRecord.Inputs::sdist).toList(),
-            new TreeSet<>());
+        new DistributionDownloader(index, service.store(), builtSources, new TreeSet<>());
     AuditEvidenceArchiveWriter archive =
         new AuditEvidenceArchiveWriter(
             service.store(), downloader, AttestationSigningOptions.createAuthor(key));
@@ -137,13 +131,7 @@ public final class EvidenceCommand extends VerifyCommand {
             archive.addWheel(
                 createSbomEntry(wheel, attestationWriter, downloader, config),
                 wheel.artifact().filename()));
-    for (BuildRecord.Inputs inputs : buildInputs) {
-      archive.addPatches(
-          inputs.name() + "-" + inputs.version(),
-          AppliedPatch.filesListedIn(
-              inputs.buildSystem().settings(),
-              settingsOf(inputs.name(), inputs.version(), config)));
-    }
+    List<String> missingPatches = archive.addPatches(config);
     archive.addTextFile(
         "verification.json",
         VerificationJsonFormatter.format(
@@ -174,13 +162,20 @@ public final class EvidenceCommand extends VerifyCommand {
               .withHints(
                   Hint.of("check that your index is reachable and has them, and try again")));
     }
+    if (!missingPatches.isEmpty()) {
+      console.warning(
+          Message.of("these patches are missing from " + archiveFile)
+              .withCause("they have changed, or are in the settings of another project")
+              .withDetails(missingPatches)
+              .withHints(Hint.of("run the command once for each project")));
+    }
     console.status("wrote " + archiveFile);
   }
 
   /// Downloads distributions from the package index by their SHA-256 hash.
   ///
-  /// @param builtSources the sources that this run built. The cache has them, while no index has
-  ///   the archive of a git commit
+  /// @param builtSources the source archives of the rebuilt wheels. They come from the cache,
+  ///   because no index has the archive of a git commit
   /// @param failedDownloads collects the names of the files that could not be downloaded
   private record DistributionDownloader(
       PackageIndexClient index,

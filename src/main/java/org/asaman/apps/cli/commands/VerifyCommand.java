@@ -550,8 +550,13 @@ public class VerifyCommand extends AbstractCliCommand {
                   selectedTargets.environments().getFirst(), plan.localWheels().get())),
           selectedTargets);
     }
-    if (mayMeanOwnWheels(selectedTargets)) {
+    if (targets.isEmpty() || (isForAudit() && listSyncOutputDirectories().findAny().isEmpty())) {
       ProjectFinder.withTables(Path.of("")).stream()
+          .filter(layout ->
+              targets.isEmpty()
+                  || selectedTargets.dependencyFiles().stream()
+                      .map(PathCanonicalizer::of)
+                      .anyMatch(PathCanonicalizer.of(layout.input())::equals))
           .findFirst()
           .ifPresent(layout ->
               progress.note(
@@ -586,10 +591,10 @@ public class VerifyCommand extends AbstractCliCommand {
     return new WheelVerificationService.ResultWithTargets(finalResult, resolvedTargets);
   }
 
-  /// Whether a user in a synced project may mistake this run for a check of the project's own
-  /// wheels.
-  boolean mayMeanOwnWheels(VerifyTargets selectedTargets) {
-    return targets.isEmpty();
+  /// Whether the results go to an auditor. A user who names a synced lock file then gets a note
+  /// that the run does not cover the project's own wheels.
+  boolean isForAudit() {
+    return false;
   }
 
   Hint ownWheelsHint(Path wheels) {
