@@ -123,6 +123,7 @@ def test_one_error_says_that_the_program_is_damaged(project):
     project.run("./asaman --version > /dev/null", "Could not find or load main class", ONE_ERROR, code=2)
 
 
+@pytest.mark.heavy
 def test_a_changed_source_is_built_again_and_a_failure_shows_the_log(project):
     # A program of one class compiles much sooner.
     copy_checkout(project, built=True).run("rm -r src/main/{java,jte,proto}/*")

@@ -12,7 +12,7 @@ from harness.packages import example, hashes, members
 from harness.project import ONE_ERROR, Project, as_user, free_port
 from installations import address, check_build_on_a_terminal, check_verify_on_a_terminal, with_front_ends, without_java
 
-pytestmark = [pytest.mark.root, pytest.mark.patchelf, pytest.mark.curl, pytest.mark.slow]
+pytestmark = [pytest.mark.root, pytest.mark.patchelf, pytest.mark.curl, pytest.mark.slow, pytest.mark.heavy]
 
 USER = f"{without_java()} {as_user()}"
 REQUIREMENTS = {"requirements.txt": example("six", "idna", "markupsafe")}

@@ -144,6 +144,7 @@ def disk(project):
     project.run("umount -l disk")
 
 
+@pytest.mark.heavy
 @pytest.mark.root
 @pytest.mark.parametrize(("limit", "percent"), [("size", 10), ("size", 60), ("nr_inodes", 50)])
 def test_a_full_disk_is_told_and_the_next_run_with_room_succeeds(disk, clean, limit, percent):

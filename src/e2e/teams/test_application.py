@@ -49,6 +49,7 @@ def replace_published(app, lock, usual):
     assert app.read(lock) == before
 
 
+@pytest.mark.heavy
 def test_uv_keeps_our_wheels(app, asaman):
     declare(app, ["web", "closed"])
     app.run("uv sync")

@@ -19,7 +19,7 @@ def built(shared, workspace):
     """The action, after it installed the wheel of asaman and built a project. The project then gets its verified file."""
     project = workspace.at("first/project").write({"requirements.txt": IDNA})
     action = Action(shared, project)
-    action.env["PIP_FIND_LINKS"] = shared.wheel_with_java().parent
+    action.env["PIP_FIND_LINKS"] = shared.portable_wheel().parent
     action.install().build()
     project.run("asaman-generate requirements.txt")
     return action
@@ -93,6 +93,7 @@ def test_a_long_table_is_cut_to_fit_the_page(action):
     assert len(summary.encode()) < 1 << 20 and "has the rest" in summary
 
 
+@pytest.mark.heavy
 def test_the_gitlab_job_builds_and_checks_and_what_it_keeps_is_there(shared, checkout):
     job = example_file(shared, "gitlab-ci.yml", shared.wheel_with_java())["wheels"]
     variables = {name: value.replace("$CI_PROJECT_DIR", str(checkout)) for name, value in job["variables"].items()}
@@ -102,6 +103,7 @@ def test_the_gitlab_job_builds_and_checks_and_what_it_keeps_is_there(shared, che
     assert (job["artifacts"]["when"], job["artifacts"]["expire_in"]) == ("on_success", "1 day")
 
 
+@pytest.mark.heavy
 def test_the_hook_passes_a_commit_only_while_both_files_agree(shared, checkout):
     checkout.write({".pre-commit-config.yaml": json.dumps(example_file(shared, "pre-commit-config.yaml", shared.wheel_with_java()))})
     checkout.run(f"git init -q; '{tool(shared, 'pre-commit')}' install; git add -A; git commit -qm x", "Passed", "hashes are not checked")

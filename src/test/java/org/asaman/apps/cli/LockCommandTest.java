@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests creating lock files with `asaman lock` and building from them. The tests use the real uv,
 /// the real sandbox and a fake package index.
+@Heavy
 final class LockCommandTest {
   private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
 
@@ -528,7 +529,6 @@ final class LockCommandTest {
   }
 
   @Test
-  @Heavy
   void buildsFromOfflineBundle() throws Exception {
     fixture.writeRequirements(publishDemoSdist());
     fixture.publishSdist("tool", "1.0", "lib");
