@@ -16,15 +16,21 @@ SYNC = "sync --no-install"
 LOCK, VERIFIED = "requirements.build.toml", "verified-requirements.txt"
 
 
-def follow(section, folder, name):
-    """Runs the commands of one section of the page. The first creates the project `name`, which this returns."""
+def follow(section, folder, name, setup="true"):
+    """Runs the commands of one section of the page. The first creates the project `name`, which this returns. `setup` runs in the new project."""
     page = (CHECKOUT / "docs/guides/patch.md").read_text(encoding="utf-8")
-    place = folder
-    for step in steps(page.split(f"\n## {section}\n")[1].split("\n## ")[0]):
-        output = place.run(step.command, code=step.code)
-        assert not faults(step, output, step.code), output
-        place = folder.at(name)
-    return place
+    creation, *later_steps = steps(page.split(f"\n## {section}\n")[1].split("\n## ")[0])
+    run_step(creation, folder)
+    project = folder.at(name)
+    project.run(setup)
+    for step in later_steps:
+        run_step(step, project)
+    return project
+
+
+def run_step(step, place):
+    output = place.run(step.command, code=step.code)
+    assert not faults(step, output, step.code), output
 
 
 def test_an_upstream_commit_fixes_python_code(project, repository):
@@ -46,8 +52,8 @@ def test_a_crate_gets_its_newest_release(project):
 
 @pytest.fixture(scope="module")
 def shop(workspace):
-    """The project after the update of its library."""
-    place = follow("Update a bundled library", workspace, "shop")
+    """The project after the update of its library. It commits its build records, so that the tests can forge them."""
+    place = follow("Update a bundled library", workspace, "shop", setup="rm wheels/.gitignore; git add -A; git commit -qm records")
     place.run("git tag old; git add -A; git commit -qm upgrade; git tag new")
     return place
 
