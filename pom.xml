@@ -425,7 +425,7 @@
             </configuration>
           </plugin>
           <plugin>
-            <!-- The pages are written anew each time. With the times of their templates they are not compiled again, nor all else. -->
+            <!-- Every build generates the pages again. They get the times of their templates, so that Maven does not recompile everything. -->
             <artifactId>maven-antrun-plugin</artifactId>
             <version>3.2.0</version>
             <executions>

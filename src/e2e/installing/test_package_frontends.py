@@ -76,7 +76,7 @@ def test_build_uv_and_asaman_give_the_same_bytes(built, project, shared, backend
     assert hashes(by_uv, "*.tar.gz") == hashes(by_build, "*.tar.gz")
 
 
-# pip takes long, as it unpacks asaman anew for each project.
+# pip takes long, as it unpacks asaman again for each project.
 @pytest.mark.parametrize("backend, front_end", [("hatchling", "pip"), ("extension", "pip"), ("extension", "build -w")])
 def test_a_wheel_straight_from_the_folder_has_these_bytes_too(built, backend, front_end):
     assert hashes(built(backend, front_end)) == hashes(built(backend, "uv"))
