@@ -123,8 +123,10 @@ public final class BuildCommand extends AbstractCliCommand {
     BuildRequest request = createRequest();
     repairOptions.requireRepairForPlat(request, BuildLockOptions.DEFAULT);
     adaptHintsToProject(request);
-    warnOfPackedWheels(request);
-    warnOfStrayWheels(request);
+    if (!commonOptions.quiet) {
+      warnOfPackedWheels(request);
+      warnOfStrayWheels(request);
+    }
     Optional<SigningKey> key = signingOptions.readKey(console);
     throwUsageIf(
         checkReproducibility && key.isPresent(),
@@ -162,13 +164,11 @@ public final class BuildCommand extends AbstractCliCommand {
 
   /// Warns if a project's backend would pack the wheels that `asaman sync` keeps in that project.
   private void warnOfPackedWheels(BuildRequest request) {
-    if (!commonOptions.quiet) {
-      request.projects().stream()
-          .flatMap(project -> SyncOutputFolder.outputs(project).stream())
-          .flatMap(folder -> OwnPackageCheck.of(folder, console.environment()).stream())
-          .flatMap(check -> check.warnings().stream())
-          .forEach(console::warning);
-    }
+    request.projects().stream()
+        .flatMap(project -> SyncOutputFolder.outputs(project).stream())
+        .flatMap(folder -> OwnPackageCheck.of(folder, console.environment()).stream())
+        .flatMap(check -> check.warnings().stream())
+        .forEach(console::warning);
   }
 
   /// Warns if the build would put other wheels into the directory that `asaman sync` manages.
@@ -177,7 +177,7 @@ public final class BuildCommand extends AbstractCliCommand {
     boolean addsStrayWheels =
         ExceptionTranslator.tryGet(() -> SyncOutputFolder.find(output)).orElse(List.of()).stream()
             .anyMatch(folder -> folder.rejectsWheelsOf(request));
-    if (addsStrayWheels && !commonOptions.quiet) {
+    if (addsStrayWheels) {
       console.warning(
           Message.of("building into " + output + ", which is only for the wheels of `asaman sync`")
               .withDetail("`asaman verify " + output + "` fails if it finds another wheel there")
