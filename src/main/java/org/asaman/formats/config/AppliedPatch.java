@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
 /// A patch that a wheel was built with.
@@ -45,10 +44,7 @@ public record AppliedPatch(String name, String sha256, List<String> fixes) {
         .filter(
             patch -> patch.digest().hash().equals(sha256) || patch.content().hash().equals(sha256))
         .findFirst()
-        .flatMap(patch ->
-            ExceptionTranslator.tryGet(() ->
-                    ExceptionTranslator.read(
-                        patch.file(), () -> PackageBuildConfig.Patch.read(patch.file())))
-                .filter(content -> Digest.of(content).equals(patch.content())));
+        .flatMap(
+            patch -> ExceptionTranslator.tryGet(patch::readIfUnchanged).orElse(Optional.empty()));
   }
 }

@@ -62,6 +62,12 @@ public record PackageBuildConfig(
       return isConverted ? text.replace("\r\n", "\n").getBytes(ISO_8859_1) : bytes;
     }
 
+    /// Reads the file again. Returns empty if it has changed since asaman read the settings.
+    public Optional<byte[]> readIfUnchanged() {
+      byte[] bytes = ExceptionTranslator.read(file, () -> read(file));
+      return Digest.of(bytes).equals(content) ? Optional.of(bytes) : Optional.empty();
+    }
+
     /// Replaces CRLF with LF if a patch edits files and every line has it, as after a checkout with
     /// `core.autocrlf`.
     ///

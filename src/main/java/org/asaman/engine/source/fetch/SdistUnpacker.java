@@ -26,7 +26,6 @@ import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
 import org.asaman.formats.config.PackageBuildConfig.Patch;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -171,8 +170,8 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
   private PatchApplier.Result applyPatch(
       SourceTree tree, Patch patch, SdistFile sdist, String settingsFile) {
     String description = "the patch '" + patch.name() + "'";
-    byte[] bytes = ExceptionTranslator.read(patch.file(), () -> Patch.read(patch.file()));
-    if (!Digest.of(bytes).equals(patch.content())) {
+    Optional<byte[]> content = patch.readIfUnchanged();
+    if (content.isEmpty()) {
       throw cannotApply(
           settingsFile,
           description,
@@ -181,7 +180,7 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
               "the patch file changed while asaman was running", Hint.of("run the command again")));
     }
     try {
-      return PatchApplier.apply(patch.name(), bytes, tree, store);
+      return PatchApplier.apply(patch.name(), content.get(), tree, store);
     } catch (PatchException e) {
       throw cannotApply(settingsFile, description, sdist, e.explanation());
     }
