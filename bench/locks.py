@@ -50,7 +50,7 @@ def install_tools(scratch: Path) -> tuple[Any, Any]:
     place.run([CHECKOUT / "asaman", "--version"])
     uv = (CHECKOUT / ".tools/current").read_text().splitlines()[1]
     shared = Shared(place.at(PATH=f"{CHECKOUT}/.tools/{uv}:{os.environ['PATH']}"))
-    return shared, Project(scratch, locktools.variables(shared, shared.place))
+    return shared, Project(scratch, locktools.tool_environment(shared, shared.directory))
 
 
 def compare(scratch: Path, projects: list[Path]) -> None:
@@ -63,16 +63,16 @@ def compare(scratch: Path, projects: list[Path]) -> None:
             tools.at(folder).run("uv venv --no-project --no-config")
             output = tools.at(folder).run(f"{command} {full if everything else default}")
             if lock.name == "Pipfile.lock":
-                output = locktools.with_markers(tools, APPLY_MARKERS, output)
+                output = locktools.run_with_markers(tools, APPLY_MARKERS, output)
         except AssertionError as error:
             return " ".join(str(error).split())[-160:]
-        return set(locktools.pins(re.findall(pattern, output, re.M)))
+        return set(locktools.normalize_pins(re.findall(pattern, output, re.M)))
 
     cases = [(one / name, everything) for one in projects for name in DRY_RUNS if (one / name).exists() for everything in (False, True)]
     show("| project | lock | groups and extras | tool | asaman | difference |\n" + "| --- " * 6 + "|")
     with ThreadPoolExecutor(3) as pool:
         expected = pool.map(lambda case: dry_run(*case), cases)
-        answers = locktools.select(shared, tools, [(lock, "--all" if everything else "") for lock, everything in cases])
+        answers = locktools.select_from_locks(shared, tools, [(lock, "--all" if everything else "") for lock, everything in cases])
         for (lock, everything), theirs, answer in zip(cases, expected, answers, strict=True):
             ours = set(answer["packages"])
             if isinstance(theirs, str):
@@ -111,7 +111,7 @@ def scale(scratch: Path) -> None:
         for name, text in {**large_locks(size), "pyproject.toml": "[project]\ndependencies=['p0']"}.items():
             (scratch / str(size) / name).write_text(text)
     cases = [(name, size) for name in large_locks(1) for size in (SIZES[0], *SIZES)]  # the first run warms up
-    answers = dict(zip(cases, locktools.select(shared, tools, [(scratch / str(size) / name, "") for name, size in cases]), strict=True))
+    answers = dict(zip(cases, locktools.select_from_locks(shared, tools, [(scratch / str(size) / name, "") for name, size in cases]), strict=True))
     assert all(len(answer["packages"]) == size for (_, size), answer in answers.items())
     show("| packages | " + " | ".join(f"{size:,}" for size in SIZES) + " |\n" + "| --- " * 4 + "|")
     for name in large_locks(1):

@@ -15,7 +15,7 @@ from harness.project import AUTHOR, Project
 from harness.shared import Shared
 
 pytest_plugins = ["harness.parts", "harness.progress", "harness.browser"]
-pytest.register_assert_rewrite("installations", "emulation", "frozen_samples")
+pytest.register_assert_rewrite("installation.installations", "installation.emulation", "hermetic.frozen_samples")
 RUN = "E2E_FOLDER"  # set it to keep all folders, and to use the shared things of an earlier run
 
 
@@ -55,9 +55,9 @@ def pytest_runtest_setup(item):
 
 def share_jdk(shared):
     """tools/mvn downloads a JDK into your cache if you have none. Other users cannot read it there."""
-    version = shared.once("maven", '"$CHECKOUT/tools/mvn" -B --version > version') / "version"
+    version = shared.create_once("maven", '"$CHECKOUT/tools/mvn" -B --version > version') / "version"
     if downloaded := re.search(r"runtime: (.*/asaman-tools/.*)/lib/jvm", version.read_text()):
-        shared.place.env["JAVA_HOME"] = str(shared.once("jdk", f'cp -R "{downloaded[1]}/." .; chmod -R a+rX .') / "lib/jvm")
+        shared.directory.env["JAVA_HOME"] = str(shared.create_once("jdk", f'cp -R "{downloaded[1]}/." .; chmod -R a+rX .') / "lib/jvm")
 
 
 @pytest.fixture(scope="session")
@@ -70,9 +70,9 @@ def shared():
         env["PATH"] = f"{sys.prefix}/bin:{env['PATH']}"
     made = Shared(Project(Path(os.environ[RUN], "shared"), env))
     share_jdk(made)
-    made.place.run([CHECKOUT / "asaman", "--version"])
-    links = made.once("bin", 'ln -s "$CHECKOUT"/{asaman,asaman-generate,".tools/$(sed -n 2p "$CHECKOUT/.tools/current")"/uv{,x}} .')
-    made.place.env["PATH"] = f"{links}:{env['PATH']}"
+    made.directory.run([CHECKOUT / "asaman", "--version"])
+    links = made.create_once("bin", 'ln -s "$CHECKOUT"/{asaman,asaman-generate,".tools/$(sed -n 2p "$CHECKOUT/.tools/current")"/uv{,x}} .')
+    made.directory.env["PATH"] = f"{links}:{env['PATH']}"
     return made
 
 
@@ -80,7 +80,7 @@ def shared():
 def workspace(shared, request):
     """A folder for the tests of one file, with their cache."""
     folder = new_folder(request.path.stem.removeprefix("test_"), os.environ[RUN])
-    yield shared.place.at(folder, XDG_CACHE_HOME=str(shared.conda_cache if request.node.get_closest_marker("conda") else folder / "cache"))
+    yield shared.directory.at(folder, XDG_CACHE_HOME=str(shared.conda_cache if request.node.get_closest_marker("conda") else folder / "cache"))
     remove(folder)
 
 

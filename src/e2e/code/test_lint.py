@@ -22,7 +22,7 @@ JOB = "jobs:\n  job:\n    runs-on: ubuntu-24.04\n    permissions: {}\n    steps:
 
 @pytest.fixture(scope="module")
 def checkout(shared, workspace):
-    linters = shared.pinned("tools/lint.txt")
+    linters = shared.install_pinned("tools/lint.txt")
     return workspace.at(CHECKOUT, PYTHONPATH=linters, PATH=f"{linters}/bin:{workspace.env['PATH']}")
 
 
@@ -81,7 +81,7 @@ def workflows(project):
 
 
 def test_zizmor(shared, project, workflows):
-    project.run([shared.pinned("tools/lint.txt") / "bin/zizmor", "--offline", "--strict-collection", "."])
+    project.run([shared.install_pinned("tools/lint.txt") / "bin/zizmor", "--offline", "--strict-collection", "."])
 
 
 def test_actionlint(shared, project, workflows):
@@ -90,4 +90,4 @@ def test_actionlint(shared, project, workflows):
     declared = "".join(f"      {name}: {{type: string}}\n" for name in re.findall(r"(?m)^  ([a-z-]+):$", inputs))
     workflows.write({"action-steps.yml": f"on:\n  workflow_call:\n    inputs:\n{declared}{JOB}{steps}"})
     workflows.run("sed -i 's#uses: OWNER/asaman@.*#uses: ./#' *")  # so that their inputs are compared with the action's
-    project.run([shared.program("actionlint", "1.7.12", "github.com/rhysd/actionlint/cmd/actionlint")])
+    project.run([shared.install_program("actionlint", "1.7.12", "github.com/rhysd/actionlint/cmd/actionlint")])

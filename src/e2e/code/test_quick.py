@@ -14,7 +14,7 @@ def packages(listing):
 
 def test_quick_java_tests(shared, pytestconfig, subtests):
     """./check fast adds the format, and Error Prone and the other tests for the packages that differ from the last commit."""
-    checkout = shared.place.at(CHECKOUT)
+    checkout = shared.directory.at(CHECKOUT)
     tests = maven.quick_tests()
     target, gates = "target/quick", ["-P!gates", "-Dconcat=indyWithConstants"]
     if "fast" in pytestconfig.option.part:

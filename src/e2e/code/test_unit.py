@@ -12,10 +12,10 @@ def test_maven(shared, pytestconfig, subtests):
     """Only ./check unit runs the quick tests here. In the larger sets, test_quick.py runs them."""
     excluded = [] if "unit" in pytestconfig.option.part else maven.quick_tests()
     tests = ["**/*Test", *(f"!{name}" for name in excluded)]
-    maven.run_tests(shared.place.at(CHECKOUT), subtests, "target", "verify", maven.WITHOUT_HEAVY, f"-Dtest={','.join(tests)}")
+    maven.run_tests(shared.directory.at(CHECKOUT), subtests, "target", "verify", maven.WITHOUT_HEAVY, f"-Dtest={','.join(tests)}")
 
 
 @pytest.mark.heavy
 @pytest.mark.timeout(10800)
 def test_the_slowest_java_tests(shared, subtests):
-    maven.run_tests(shared.place.at(CHECKOUT), subtests, "target", "test", maven.ONLY_HEAVY)
+    maven.run_tests(shared.directory.at(CHECKOUT), subtests, "target", "test", maven.ONLY_HEAVY)

@@ -13,7 +13,7 @@ HOST = [f"--runner-arg=--ro-bind-mount={mount}" for mount in ("/usr:/usr", "/usr
 @contextlib.contextmanager
 def build_server(shared, project, *options, port=None):
     """Yields the address. The server stores everything in the folder of `project`, and is killed at the end."""
-    programs = shared.once("buildbox", FUNCTIONS + 'buildbox_install "$PWD/bin"', (CHECKOUT / "tools/buildbox.sh").read_text()) / "bin"
+    programs = shared.create_once("buildbox", FUNCTIONS + 'buildbox_install "$PWD/bin"', (CHECKOUT / "tools/buildbox.sh").read_text()) / "bin"
     port = port or free_port()
     words = ["buildbox-casd", f"--bind=127.0.0.1:{port}", f"--buildbox-run={programs}/buildbox-run", "--jobs=2", "--log-level=warning"]
     try:

@@ -4,7 +4,7 @@ import hashlib
 import json
 
 from harness.index import Index
-from harness.packages import tarball
+from harness.packages import pack_tarball
 
 
 class Registry(Index):
@@ -17,7 +17,7 @@ class Registry(Index):
         """The name must have four letters or more. `needs` maps crates to requirements, and `fields` go into the index."""
         needs = needs or {}
         manifest = f'[package]\nname = "{name}"\nversion = "{version}"\n[dependencies]\n' + "".join(f'{need} = "{needs[need]}"\n' for need in needs)
-        crate = tarball(f"{name}-{version}", {"Cargo.toml": manifest, "src/lib.rs": code})
+        crate = pack_tarball(f"{name}-{version}", {"Cargo.toml": manifest, "src/lib.rs": code})
         deps = [{"name": need, "req": needs[need], "features": [], "optional": False, "default_features": True} for need in needs]
         entry = {"name": name, "vers": version, "deps": deps, "cksum": hashlib.sha256(crate).hexdigest(), "features": {}, "yanked": False}
         line = json.dumps(entry | {"pubtime": f"{published}T00:00:00Z"} | fields) + "\n"

@@ -2,9 +2,9 @@
 
 import hashlib
 
-from harness.packages import sdist, tiny
+from harness.packages import make_sdist, tiny
 
-BOTH = "--platform linux-x86_64 --platform linux-aarch64"
+BOTH_PLATFORMS = "--platform linux-x86_64 --platform linux-aarch64"
 # Like many builds, this one asks for the processor, runs a test program, and imports its own module in a script.
 SETUP = r"""import os, platform, subprocess, sys, sysconfig
 from setuptools import Extension, setup
@@ -36,24 +36,24 @@ PyMODINIT_FUNC PyInit_fast(void) {
   return made;
 }
 """
-ON_ARM = "aarch64 aarch64 linux-aarch64 0 0, libyaml 0."
+OUTPUT_ON_ARM = "aarch64 aarch64 linux-aarch64 0 0, libyaml 0."
 
 
-def files(name, setup=SETUP):
+def project_files(name, setup=SETUP):
     project = f'[project]\nname = "{name}"\nversion = "1.0"\n[external]\nhost-requires = ["dep:generic/libyaml"]\n'
     return {"pyproject.toml": '[build-system]\nrequires = ["setuptools==80.9.0"]\n' + project, "setup.py": setup, "fast.c": MODULE}
 
 
-def lines(archives, marker=""):
+def format_requirements(archives, marker=""):
     return "".join(f"./{name} {marker} --hash=sha256:{hashlib.sha256(content).hexdigest()}\n" for name, content in archives.items())
 
 
-def team(shared):
+def cross_built_project(shared):
     """`fast` has a library, `plain` is pure, and only Arm gets `armonly`. The file `said` has what its first sync printed."""
 
     def make(folder):
-        everywhere, on_arm = sdist("fast", "1.0", files("fast")) | tiny("plain"), tiny("armonly")
-        folder.write(everywhere | on_arm | {"requirements.txt": lines(everywhere) + lines(on_arm, "; platform_machine == 'aarch64'")})
-        folder.at(XDG_CACHE_HOME=shared.conda_cache).run(f"asaman sync {BOTH} --python 3.11 --no-install > said 2>&1 || {{ cat said; false; }}")
+        everywhere, on_arm = make_sdist("fast", "1.0", project_files("fast")) | tiny("plain"), tiny("armonly")
+        folder.write(everywhere | on_arm | {"requirements.txt": format_requirements(everywhere) + format_requirements(on_arm, "; platform_machine == 'aarch64'")})
+        folder.at(XDG_CACHE_HOME=shared.conda_cache).run(f"asaman sync {BOTH_PLATFORMS} --python 3.11 --no-install > said 2>&1 || {{ cat said; false; }}")
 
-    return shared.once("cross-team", make)
+    return shared.create_once("cross-team", make)

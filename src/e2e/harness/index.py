@@ -14,7 +14,7 @@ JSON_PAGE = "application/vnd.pypi.simple.v1+json"
 
 
 class Request(http.server.BaseHTTPRequestHandler):
-    """`name` is the last part of the path. `times` says how often this path was asked for before."""
+    """`name` is the last part of the path. `earlier_requests` says how often this path was asked for before."""
 
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
@@ -23,23 +23,23 @@ class Request(http.server.BaseHTTPRequestHandler):
         index, path = self.server, urllib.parse.unquote(self.path).strip("/")
         self.name = path.rpartition("/")[2]
         with index.lock:
-            self.times = index.asked[self.path]
-            index.asked[self.path] += 1
+            self.earlier_requests = index.request_counts[self.path]
+            index.request_counts[self.path] += 1
         if index.answer(self):
             return
         if path == f"simple/{self.name}" and self.name in index.projects:
             if index.html or JSON_PAGE not in self.headers.get("Accept", ""):
-                return self.offer(index.links(self.name), "text/html")
-            return self.offer(index.page(self.name), JSON_PAGE)
+                return self.send_with_etag(index.links(self.name), "text/html")
+            return self.send_with_etag(index.page(self.name), JSON_PAGE)
         if path in index.files:
-            return self.offer(index.files[path])
+            return self.send_with_etag(index.files[path])
         if index.folder and ".." not in Path(path).parts and (index.folder / path).is_file():
-            return self.offer((index.folder / path).read_bytes())
+            return self.send_with_etag((index.folder / path).read_bytes())
         self.send(status=404)
 
     do_HEAD = do_CONNECT = do_GET
 
-    def offer(self, body, kind="application/octet-stream"):
+    def send_with_etag(self, body, kind="application/octet-stream"):
         tag = f'"{hashlib.sha256(body).hexdigest()}"'
         return self.send(b"", kind, 304, ETag=tag) if self.headers["If-None-Match"] == tag else self.send(body, kind, ETag=tag)
 
@@ -66,7 +66,7 @@ class Index(http.server.ThreadingHTTPServer):
     def __init__(self, answer=lambda request: False, folder=None, html=False, port=0, tls=None):
         super().__init__(("127.0.0.1", port), Request)
         self.answer, self.folder, self.html = answer, folder, html
-        self.projects, self.files, self.asked, self.statuses, self.lock = {}, {}, collections.Counter(), [], threading.Lock()
+        self.projects, self.files, self.request_counts, self.statuses, self.lock = {}, {}, collections.Counter(), [], threading.Lock()
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.root = f"http{'s' if tls else ''}://127.0.0.1:{self.server_port}"

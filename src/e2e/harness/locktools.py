@@ -13,20 +13,20 @@ PYTHON = Path(sys.executable).resolve()
 PINS = ["poetry==2.5.3", "pdm==2.29.4", "hishel==1.4.0", "pipenv==2026.14.2", "pip==26.3.1"]
 
 
-def programs(shared, name, packages):
+def install_programs(shared, name, packages):
     """The folder `bin` of an environment with these packages."""
 
     def make(folder):
         folder.run(["uv", "venv", "--no-project", "--python", PYTHON, "."])
         folder.run(["uv", "pip", "install", "--python", "bin/python", *packages])
 
-    return shared.once(name, make) / "bin"
+    return shared.create_once(name, make) / "bin"
 
 
-def variables(shared, project, index=None):
+def tool_environment(shared, project, index=None):
     """The variables to run the tools with, without any setting of the user. Their own Python and pip are in $TOOLS."""
-    tools = programs(shared, "lock-tools", PINS)
-    links = shared.once("lock-tools-bin", f'ln -s "{tools}"/{{poetry,pdm,pipenv,virtualenv}} .')
+    tools = install_programs(shared, "lock-tools", PINS)
+    links = shared.create_once("lock-tools-bin", f'ln -s "{tools}"/{{poetry,pdm,pipenv,virtualenv}} .')
     kept = {name: value for name, value in project.env.items() if name.startswith(("GIT_", "JAVA_HOME", "XDG_CACHE_HOME"))}
     if index:
         kept |= dict.fromkeys(["UV_DEFAULT_INDEX", "PIP_INDEX_URL", "PDM_PYPI_URL", "PIPENV_PYPI_MIRROR"], index.url)
@@ -38,28 +38,28 @@ def variables(shared, project, index=None):
     }
 
 
-def download(shared, folder, *requirements):
+def download_wheels(shared, folder, *requirements):
     """Fetches published wheels."""
-    tools = programs(shared, "lock-tools", PINS)
+    tools = install_programs(shared, "lock-tools", PINS)
     folder.run([tools / "pip", "--python", tools / "python", "download", "--no-deps", "--only-binary", ":all:", *requirements])
 
 
-def pins(pairs):
+def normalize_pins(pairs):
     return {re.sub(r"[-_.]+", "-", name).lower() + "==" + version for name, version in pairs}
 
 
-def with_markers(project, code, text=""):
+def run_with_markers(project, code, text=""):
     """Runs code that can use packaging.markers."""
     return project.run([project.env["TOOLS"] / "python", "-c", "import json, sys\nfrom packaging.markers import *\n" + code], input=text)
 
 
-def select(shared, project, queries):
+def select_from_locks(shared, project, queries):
     """An answer for each pair of a lock and options, such as "--group dev --extra fast" or "--all"."""
     app, _, jdk = (CHECKOUT / ".tools/current").read_text().splitlines()[:3]
     jars = f"{CHECKOUT}/.tools/{app}/asaman.jar:{CHECKOUT}/.tools/{app}/lib/*"
     source = CHECKOUT / "src/test/java/org/asaman/formats/applock/LockSelection.java"
-    classes = shared.once("lock-selection", [f"{jdk}/bin/javac", "-J-XX:TieredStopAtLevel=1", "-cp", jars, "-d", ".", source])
-    markers, lines = json.loads(with_markers(project, "print(json.dumps(default_environment()))")), []
+    classes = shared.create_once("lock-selection", [f"{jdk}/bin/javac", "-J-XX:TieredStopAtLevel=1", "-cp", jars, "-d", ".", source])
+    markers, lines = json.loads(run_with_markers(project, "print(json.dumps(default_environment()))")), []
     for lock, options in queries:
         groups, extras = re.findall(r"--group (\w+)", options), re.findall(r"--extra (\w+)", options)
         lines.append(json.dumps({"lock": str(lock), "markers": markers, "groups": groups, "extras": extras, "all": options == "--all"}))

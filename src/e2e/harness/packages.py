@@ -11,18 +11,18 @@ from pathlib import Path
 
 from harness import CHECKOUT
 
-OWN_BACKEND = '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n'
+IN_TREE_BACKEND = '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n'
 
 
 def as_bytes(content):
     return content.encode() if isinstance(content, str) else content
 
 
-def metadata(name, version, more=""):
+def format_metadata(name, version, more=""):
     return f"Metadata-Version: 2.1\nName: {name}\nVersion: {version}\n{more}"
 
 
-def tarball(top, files):
+def pack_tarball(top, files):
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w") as archive:
         for path, content in files.items():
@@ -32,8 +32,8 @@ def tarball(top, files):
     return gzip.compress(packed.getvalue(), mtime=0)
 
 
-def sdist(name, version, files):
-    return {f"{name}-{version}.tar.gz": tarball(f"{name}-{version}", {"PKG-INFO": metadata(name, version)} | files)}
+def make_sdist(name, version, files):
+    return {f"{name}-{version}.tar.gz": pack_tarball(f"{name}-{version}", {"PKG-INFO": format_metadata(name, version)} | files)}
 
 
 def pack_wheel(files):
@@ -49,8 +49,8 @@ def pack_wheel(files):
     return packed.getvalue()
 
 
-def wheel(name, version, files, more_metadata="", tag="py3-none-any"):
-    info = {"METADATA": metadata(name, version, more_metadata), "WHEEL": f"Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: {tag}\n"}
+def make_wheel(name, version, files, more_metadata="", tag="py3-none-any"):
+    info = {"METADATA": format_metadata(name, version, more_metadata), "WHEEL": f"Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: {tag}\n"}
     return {f"{name}-{version}-{tag}.whl": pack_wheel(files | {f"{name}-{version}.dist-info/{file}": info[file] for file in info})}
 
 
@@ -58,13 +58,13 @@ def tiny(*names):
     """An sdist for each name, of version 1.0, whose build needs no tools."""
     made = {}
     for name in names:
-        ((file, content),) = wheel(name, "1.0", {f"{name}.py": "value = 1\n"}).items()
+        ((file, content),) = make_wheel(name, "1.0", {f"{name}.py": "value = 1\n"}).items()
         backend = f"def build_wheel(folder, *_, **__):\n    open(folder + '/{file}', 'wb').write({content})\n    return '{file}'\n"
-        made |= sdist(name, "1.0", {"pyproject.toml": f'[project]\nname = "{name}"\nversion = "1.0"\n{OWN_BACKEND}', "backend.py": backend})
+        made |= make_sdist(name, "1.0", {"pyproject.toml": f'[project]\nname = "{name}"\nversion = "1.0"\n{IN_TREE_BACKEND}', "backend.py": backend})
     return made
 
 
-def members(archive):
+def read_archive(archive):
     """The files of a zip or tar archive."""
     if not str(archive).endswith((".tar", ".tar.gz")):
         with zipfile.ZipFile(archive) as opened:
@@ -77,19 +77,19 @@ def sha256(file):
     return hashlib.sha256(Path(file).read_bytes()).hexdigest()
 
 
-def wheels(project):
+def built_wheel_hashes(project):
     """The hashes of the wheels that a project has so far, perhaps none."""
     return {file.name: sha256(file) for file in project.path.glob("wheels/*.whl")}
 
 
-def hashes(folder, pattern="*.whl"):
+def file_hashes(folder, pattern="*.whl"):
     """Fails on an empty folder, so that two of them are never equal."""
     found = {file.name: sha256(file) for file in Path(folder).glob(pattern)}
     assert found, f"{folder} has no {pattern}"
     return found
 
 
-def example(*names, file="requirements.txt"):
+def example_pins(*names, file="requirements.txt"):
     """The pins of these projects in a file of examples/."""
     text = (CHECKOUT / "examples" / file).read_text()
     return "".join(re.search(rf"(?m)^{name}==(.*\\\n)*.*\n", text)[0] for name in names)

@@ -49,13 +49,13 @@ class Project:
             (self / name).write_bytes(content.encode() if isinstance(content, str) else content)
         return self
 
-    def one(self, pattern):
+    def find_one(self, pattern):
         found = list(self.path.glob(pattern))
         assert len(found) == 1, f"{pattern} in {self} matches {found}"
         return found[0]
 
     def read(self, pattern):
-        return self.one(pattern).read_text()
+        return self.find_one(pattern).read_text()
 
     @contextlib.contextmanager
     def start(self, command, port=None, **options):
@@ -66,7 +66,7 @@ class Project:
         with subprocess.Popen(words, cwd=self.path, env=env, start_new_session=True, **{"stdin": subprocess.DEVNULL} | options) as process:
             try:
                 if port:
-                    wait_for(lambda: process.poll() is not None or listens(port))
+                    wait_for(lambda: process.poll() is not None or is_listening(port))
                     assert process.poll() is None, f"it ended with {process.returncode}, before it opened port {port}"
                 yield process
             finally:
@@ -98,7 +98,7 @@ class Project:
         return self.run("git rev-parse HEAD").strip()
 
 
-def wrapped(text):
+def wrapped_text(text):
     """Returns a pattern for text in a verification report, which may break a line at any space."""
     return re.compile(r"\s+".join(map(re.escape, text.split())))
 
@@ -130,6 +130,6 @@ def free_port():
     raise AssertionError(f"no port in {PORTS} is free")
 
 
-def listens(port):
+def is_listening(port):
     with socket.socket() as client:
         return client.connect_ex(("127.0.0.1", port)) == 0

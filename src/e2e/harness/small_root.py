@@ -8,7 +8,7 @@ UNUSED = [
 
 def small_root(shared):
     def make(folder):
-        folder.at("files").run(["tar", "-xf", shared.root("c"), *(f"--exclude={pattern}" for pattern in UNUSED)])
+        folder.at("files").run(["tar", "-xf", shared.debian_root("c"), *(f"--exclude={pattern}" for pattern in UNUSED)])
         folder.run("tar -cf root.tar -C files .; rm -r files")
 
-    return shared.once("small-root", make) / "root.tar"
+    return shared.create_once("small-root", make) / "root.tar"

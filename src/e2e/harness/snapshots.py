@@ -10,7 +10,7 @@ import pytest
 
 from harness import CHECKOUT
 
-FOLDER = CHECKOUT / "src/e2e/reading/snapshots"
+FOLDER = CHECKOUT / "src/e2e/output/snapshots"
 UPDATE = "RECORD=1 ./check snapshots"
 # Patterns for what differs between runs or machines, each with its replacement.
 MASKS = {

@@ -27,7 +27,7 @@ COMMIT_TIME = "2026-12-01T12:00:00Z"
 TOOLS = "src/e2e/publishing/publishing.txt"
 
 
-def sample(folder, kind, name="demo"):
+def write_sample_project(folder, kind, name="demo"):
     requires, backend, rest = BACKENDS[kind]
     settings = (
         f'[build-system]\nrequires = {requires}\nbuild-backend = "{backend}"\n[project]\nname = "{name}"\ndescription = "A demo"\n'
@@ -36,19 +36,19 @@ def sample(folder, kind, name="demo"):
     return folder.write({f"{name}/__init__.py": "answer = 42\n", "README.md": "# Demo\n", "pyproject.toml": settings})
 
 
-def commit(folder, tag, time=COMMIT_TIME):
+def commit_at_fixed_time(folder, tag, time=COMMIT_TIME):
     folder.at(GIT_AUTHOR_DATE=COMMIT_TIME, GIT_COMMITTER_DATE=time).commit(tag)
 
 
-def contents(folder):
+def visible_file_hashes(folder):
     """The hash of each file that is not hidden."""
-    return packages.hashes(folder, "[!.]*")
+    return packages.file_hashes(folder, "[!.]*")
 
 
 @contextlib.contextmanager
-def pypiserver(shared, project, options="-a . -P . --disable-fallback"):
+def run_pypiserver(shared, project, options="-a . -P . --disable-fallback"):
     """Yields the address of an empty index that takes uploads."""
     port = free_port()
-    server = project.at("../uploads", PYTHONPATH=shared.pinned(TOOLS))
+    server = project.at("../uploads", PYTHONPATH=shared.install_pinned(TOOLS))
     with server.start(f"python3 -m pypiserver run -i 127.0.0.1 -p {port} {options} .", port):
         yield f"http://127.0.0.1:{port}"

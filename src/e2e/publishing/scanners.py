@@ -31,7 +31,7 @@ class Advisory:
 
 class Grype:
     def __init__(self, shared: Shared, project: Project, advisories: list[Advisory]) -> None:
-        self.program = shared.program("grype", "0.110.0", go_package=None)
+        self.program = shared.install_program("grype", "0.110.0", go_package=None)
         folder = project.at("../grype")
         self.project = project.at(GRYPE_DB_CACHE_DIR=folder.path, **GRYPE_OFFLINE)
         # Grype adds the missing tables when it imports a database.
@@ -80,7 +80,7 @@ class Trivy:
     """Trivy matches no CPE, so it gets only the advisories of packages and crates."""
 
     def __init__(self, shared: Shared, project: Project, advisories: list[Advisory]) -> None:
-        self.program = shared.program("trivy", "0.70.0", go_package=None)
+        self.program = shared.install_program("trivy", "0.70.0", go_package=None)
         self.project = project
         buckets: dict = {"vulnerability": {advisory.cve: b'{"Severity": "HIGH"}' for advisory in advisories}}
         for advisory in advisories:

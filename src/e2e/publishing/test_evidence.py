@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from harness.checkouts import copy_checkout
 from harness.index import Index
-from harness.packages import example, members
+from harness.packages import example_pins, read_archive
 from harness.project import as_user
 
 pytestmark = [pytest.mark.slow, pytest.mark.heavy]
@@ -33,7 +33,7 @@ def judges(shared):
     """A Python that has the libraries of in-toto and CycloneDX."""
     pins = JUDGE / "requirements.txt"
     install = f"uv venv -q --python python3 env; uv pip install -q --python env -r '{pins}'"
-    return shared.once("judges", install, sys.prefix + sys.version + pins.read_text()) / "env/bin/python"
+    return shared.create_once("judges", install, sys.prefix + sys.version + pins.read_text()) / "env/bin/python"
 
 
 def as_builder(workspace, name, line):
@@ -50,7 +50,7 @@ def builders(workspace):
         workspace.run('ln -s "$CHECKOUT" program')
     workspace.at("thief").write({"pyproject.toml": '[tool.asaman.packages.six]\npatches = ["more.patch"]\n', "more.patch": PATCH})
     for name, user in USERS.items():
-        home = workspace.at(name).write({"requirements.txt": example("six", "idna")})
+        home = workspace.at(name).write({"requirements.txt": example_pins("six", "idna")})
         if os.geteuid() == 0:
             home.run(f"chown -R {user} .")
         as_builder(workspace, name, "key new key.pem")
@@ -106,7 +106,7 @@ def test_two_are_not_three_and_what_differs_is_shown(trust, asaman):
 
 def test_hashes_are_written_only_if_enough_builders_agree(trust, project):
     other_python = f"six==1.15.0 ; python_version < '3' --hash=sha256:{'0' * 64}\n"  # as uv exports for several versions
-    trust(3).write({"requirements.txt": example("six", "idna") + other_python})
+    trust(3).write({"requirements.txt": example_pins("six", "idna") + other_python})
     project.run("asaman-generate requirements.txt --quorum 2")
     (project / "verified-requirements.txt").unlink()
     project.run("asaman-generate requirements.txt --quorum 3", re.compile("too few .* six.*\n  cause: confirmed by 2 of 3 builders"), code=1)
@@ -120,10 +120,10 @@ def test_wheels_that_were_built_with_a_package_are_found(builders):
 @pytest.fixture(scope="module")
 def auditor(shared, builders):
     """A folder with the published six and all that the lab says of it. changed.json is a forged summary."""
-    cosign = shared.program("cosign", "3.0.4", "github.com/sigstore/cosign/v3/cmd/cosign")
+    cosign = shared.install_program("cosign", "3.0.4", "github.com/sigstore/cosign/v3/cmd/cosign")
     folder = builders.at("auditor", PATH=f"{cosign.parent}:{builders.env['PATH']}", PYTHON=judges(shared), JUDGE=JUDGE / "judge.py")
     as_builder(builders, "lab", f"evidence six==1.16.0 {PYTHON} --sign key.pem -o all.zip")
-    folder.at("archive").write(members(builders / "lab/all.zip"))
+    folder.at("archive").write(read_archive(builders / "lab/all.zip"))
     folder.run(f"cp ../{STATEMENTS}/* ../lab/evidence/keys/*.pem .; cp ../firm/evidence/keys/*.pem firm.key")
     folder.run('python3 -m pip --python "$PYTHON" download -q --no-deps --only-binary :all: six==1.16.0')
     bundle = json.loads(folder.read("summary-*"))
@@ -151,7 +151,7 @@ def test_cosign_accepts_each_statement_by_the_command_of_its_page(auditor):
 )
 def test_cosign_accepts_a_summary_only_unchanged_with_its_key_and_its_wheel(auditor, key, summary, wheel, code):
     kind = "https://slsa.dev/verification_summary/v1"
-    key, summary, wheel = map(auditor.one, (key, summary, wheel))
+    key, summary, wheel = map(auditor.find_one, (key, summary, wheel))
     auditor.run(f"cosign verify-blob-attestation --insecure-ignore-tlog --key {key} --type {kind} --bundle {summary} {wheel}", code=code)
 
 

@@ -6,8 +6,8 @@ import shutil
 import zipfile
 
 import pytest
-from harness.packages import members
-from publishing.maintainer import BACKENDS, COMMIT_TIME, TOOLS, commit, contents, pypiserver, sample
+from harness.packages import read_archive
+from publishing.maintainer import BACKENDS, COMMIT_TIME, TOOLS, commit_at_fixed_time, run_pypiserver, visible_file_hashes, write_sample_project
 
 pytestmark = [pytest.mark.slow, pytest.mark.heavy]
 # The setuptools-scm of this date writes another version file than later ones, and no wheel names its version.
@@ -21,11 +21,11 @@ def release(workspace):
 
     @functools.cache
     def make(kind):
-        folder = sample(workspace.at(f"asaman_sample_{kind}"), kind, f"asaman_sample_{kind}")
+        folder = write_sample_project(workspace.at(f"asaman_sample_{kind}"), kind, f"asaman_sample_{kind}")
         if kind == "scm":
-            commit(folder, "v1.2")
+            commit_at_fixed_time(folder, "v1.2")
             folder.run(f"asaman lock . --exclude-newer {OLD_TOOLS}")
-        commit(folder, "v1.3", OLD_TOOLS if kind == "hatch" else COMMIT_TIME)
+        commit_at_fixed_time(folder, "v1.3", OLD_TOOLS if kind == "hatch" else COMMIT_TIME)
         workspace.write({f"{kind}.log": folder.run("asaman build . --release")})
         return folder
 
@@ -35,8 +35,8 @@ def release(workspace):
 @pytest.fixture(scope="module")
 def releases(workspace, release):
     """One for each backend, and one that uv built and asaman made canonical."""
-    rewritten = sample(workspace.at("asaman_sample_rewritten"), "setuptools", "asaman_sample_rewritten")
-    commit(rewritten, "v1.3")
+    rewritten = write_sample_project(workspace.at("asaman_sample_rewritten"), "setuptools", "asaman_sample_rewritten")
+    commit_at_fixed_time(rewritten, "v1.3")
     rewritten.run("uv build --python python3; asaman canonicalize dist/*.whl")
     return [*map(release, BACKENDS), rewritten]
 
@@ -57,7 +57,7 @@ def verify(project, workspace):
 @pytest.fixture
 def changed_dist(project, release):
     shutil.copytree(release("setuptools") / "dist", project / "dist")
-    with zipfile.ZipFile(project.one("dist/*.whl"), "a") as wheel:
+    with zipfile.ZipFile(project.find_one("dist/*.whl"), "a") as wheel:
         wheel.writestr("extra.py", "print()\n")
 
 
@@ -69,7 +69,7 @@ def clone_of(folder, project):
 
 
 def names_in_dist(folder):
-    return {name: set(members(folder / "dist" / name)) for name in contents(folder / "dist")}
+    return {name: set(read_archive(folder / "dist" / name)) for name in visible_file_hashes(folder / "dist")}
 
 
 @pytest.mark.parametrize("kind", BACKENDS)
@@ -83,8 +83,8 @@ def test_a_clean_commit_decides_the_build_tools_and_gets_no_warning(workspace, r
 def test_another_clone_gives_the_same_bytes(workspace, project, release, kind):
     clone = clone_of(release(kind), project)
     clone.run(f"TZ=Asia/Tokyo asaman build --release --cache-dir '{workspace}/other cache'", umask=0o077)
-    assert len(contents(clone / "dist")) == 2
-    assert contents(clone / "dist") == contents(release(kind) / "dist")
+    assert len(visible_file_hashes(clone / "dist")) == 2
+    assert visible_file_hashes(clone / "dist") == visible_file_hashes(release(kind) / "dist")
 
 
 @pytest.mark.parametrize("kind", BACKENDS)
@@ -113,13 +113,13 @@ def test_verify_finds_a_file_that_the_sdist_lacks(changed_dist, verify, line):
 
 def test_after_the_upload_each_release_matches_at_the_first_try_and_the_index_decides(shared, project, releases, changed_dist, verify):
     files = " ".join(f"{folder}/dist/*" for folder in releases)
-    tools = project.at(PYTHONPATH=shared.pinned(TOOLS), TWINE_USERNAME="test", TWINE_PASSWORD="test")
+    tools = project.at(PYTHONPATH=shared.install_pinned(TOOLS), TWINE_USERNAME="test", TWINE_PASSWORD="test")
     assert tools.run(f"python3 -m twine check --strict {files}").count("PASSED") == 2 * len(releases)
-    with pypiserver(shared, project) as url:
+    with run_pypiserver(shared, project) as url:
         tools.run(f"python3 -m twine upload --repository-url {url}/ {files}")
         pins, there = " ".join(f"{folder.path.name}==1.3" for folder in releases), f"--extra-index-url {url}/simple"
         wheels = verify(f"{pins} {there} --repository --recipes recipes --cache-dir user")
         found = [(wheel["result"], wheel["tries"], wheel["times-copied"], wheel["repository"]["result"]) for wheel in wheels]
         assert found == [("match", 1, False, "verified")] * len(releases)
-        assert verify(f"{project.one('recipes/*flit*')} {there}")[0]["result"] == "match"
+        assert verify(f"{project.find_one('recipes/*flit*')} {there}")[0]["result"] == "match"
         verify(f"dist {there}", "not the published file", code=1)

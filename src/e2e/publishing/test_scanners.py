@@ -6,10 +6,10 @@ import json
 
 import pytest
 from harness.index import Index
-from harness.packages import OWN_BACKEND, members, sdist, tarball, wheel
+from harness.packages import IN_TREE_BACKEND, make_sdist, make_wheel, pack_tarball, read_archive
 from harness.project import Project
 from harness.shared import Shared
-from pinning.hermetic_projects import BACKEND
+from hermetic.hermetic_projects import BACKEND
 from publishing.scanners import Advisory, Grype, Trivy
 from publishing.test_evidence import judges
 
@@ -47,8 +47,8 @@ assert not error, error
 
 def source(name: str, script: str, files: dict[str, str], requires: str = "[]") -> dict[str, bytes]:
     """An sdist whose wheel has what the folder `out` holds after the script."""
-    backend = {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": OWN_BACKEND.replace("[]", requires)}
-    return sdist(name, "1.0", files | backend)
+    backend = {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": IN_TREE_BACKEND.replace("[]", requires)}
+    return make_sdist(name, "1.0", files | backend)
 
 
 def patch(path: str, old: str, new: str) -> str:
@@ -71,7 +71,7 @@ def test_a_patch_clears_the_alert_of_its_wheel_and_of_no_other(shared: Shared, p
     settings = '[packages.web]\npatches = [{ path = "a fix.patch", fixes = ["CVE-2099-0001"] }]\n'
     project.write({"a fix.patch": patch("out/web.py", "safe = False\n", "safe = True\n"), "asaman.toml": project.read("asaman.toml") + settings})
     project.run(f"{SYNC}; {SBOM}")
-    assert members(project.one("wheels/web-*.whl"))["web.py"] == b"safe = True\n"
+    assert read_archive(project.find_one("wheels/web-*.whl"))["web.py"] == b"safe = True\n"
     project.run([judges(shared), "-c", VALIDATE])
     for scanner in scanners:
         assert scanner.alerts(SCAN) == {("CVE-2099-0001", "base")}
@@ -97,7 +97,7 @@ def test_a_patch_of_cargos_lock_clears_the_alert_of_a_crate(shared: Shared, proj
     with Index() as registry:
         registry.files |= {"config.json": json.dumps({"dl": registry.root}).encode(), "he/lp/helper": b""}
         for version in ("1.0.0", "1.0.1"):
-            crate = tarball(f"helper-{version}", {"Cargo.toml": f'[package]\nname = "helper"\nversion = "{version}"\n', "src/lib.rs": ""})
+            crate = pack_tarball(f"helper-{version}", {"Cargo.toml": f'[package]\nname = "helper"\nversion = "{version}"\n', "src/lib.rs": ""})
             entry = {"name": "helper", "vers": version, "deps": [], "cksum": hashlib.sha256(crate).hexdigest(), "features": {}, "yanked": False}
             registry.files[f"helper/{version}/download"] = crate
             registry.files["he/lp/helper"] += json.dumps(entry).encode() + b"\n"
@@ -107,7 +107,7 @@ def test_a_patch_of_cargos_lock_clears_the_alert_of_a_crate(shared: Shared, proj
         upstream = project.at("../upstream").write(files)
         new, old = (upstream.run(f"cargo {command} -q 2> log; cat Cargo.lock") for command in ("generate-lockfile", "update helper --precise 1.0.0"))
         # asaman provides crates to builds that require a tool for Rust.
-        index.publish(wheel("maturin", "1.0", {"maturin.py": ""}), uploaded="2023-01-01T00:00:00Z")
+        index.publish(make_wheel("maturin", "1.0", {"maturin.py": ""}), uploaded="2023-01-01T00:00:00Z")
         pins = index.publish(source("tool", "cargo build --locked", files | {"Cargo.lock": old}, requires='["maturin"]'))
         project.write({"requirements.txt": pins, "asaman.toml": ON_THIS_SYSTEM, "crate.patch": patch("Cargo.lock", old, new)})
         scanners = [scanner(shared, project, [Advisory("CVE-2099-0003", "cargo", "helper", "< 1.0.1")]) for scanner in (Grype, Trivy)]
@@ -142,7 +142,7 @@ def test_a_published_wheel_has_alerts_for_its_system_libraries_but_not_for_unshi
         {"name": "openssl-libs", "version": "1.1.1k-14.el8_6", "purl": "pkg:rpm/almalinux/openssl-libs@1.1.1k-14.el8_6"},
         {"name": "cc", "version": "1.0.0", "purl": "pkg:cargo/cc@1.0.0", "scope": "excluded"},
     ]
-    pins = index.publish(wheel("closed", "1.0", {"closed-1.0.dist-info/sboms/own.cdx.json": json.dumps({"components": components})}))
+    pins = index.publish(make_wheel("closed", "1.0", {"closed-1.0.dist-info/sboms/own.cdx.json": json.dumps({"components": components})}))
     project.write({"requirements.txt": pins, "asaman.toml": ON_THIS_SYSTEM}).run(f"{SYNC} --only-binary closed; {SBOM}")
     project.run([judges(shared), "-c", VALIDATE])
     advisories = [Advisory("CVE-2099-0005", "cpe", "openssl:openssl", "< 3"), Advisory("CVE-2099-0006", "cargo", "cc", "< 2")]
@@ -155,7 +155,7 @@ def test_the_vex_document_covers_only_the_selected_wheels_that_have_the_patch(sh
     for name, version in (("web", "1.0"), ("web", "2.0"), ("lint", "1.0")):
         info = f'[project]\nname = "{name}"\nversion = "{version}"\n'
         files = {"name": name, "build.sh": "", "backend.py": BACKEND.replace("-1.0", f"-{version}"), f"out/{name}.py": "", "out/version.txt": "old\n"}
-        project.at("files").write(sdist(name, version, files | {"pyproject.toml": info + OWN_BACKEND}))
+        project.at("files").write(make_sdist(name, version, files | {"pyproject.toml": info + IN_TREE_BACKEND}))
     project.write({"fix.patch": patch("out/version.txt", "old\n", "new\n"), "pyproject.toml": SEVERAL_TARGETS})
     project.run(f"uv lock -q --python python3; {SYNC} --group dev")
 

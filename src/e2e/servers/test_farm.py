@@ -5,9 +5,9 @@ import time
 from pathlib import Path
 
 import pytest
-from harness.packages import example, hashes
+from harness.packages import example_pins, file_hashes
 from harness.project import free_port, wait_for
-from harness.scripted import scripted
+from harness.scripted import scripted_sdist
 from harness.small_root import small_root
 
 pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.heavy]
@@ -38,14 +38,14 @@ def test_a_cluster_gives_the_same_wheels_through_kills_and_restarts(project, sha
     farm("start 2")
     farm("start", "runs already", code=1)
 
-    project.write({"requirements.txt": example("six", "markupsafe") + example("cffi", file="native/requirements.txt")})
+    project.write({"requirements.txt": example_pins("six", "markupsafe") + example_pins("cffi", file="native/requirements.txt")})
     for number in range(5):  # these keep the workers busy, and the processors free
-        project.write(scripted(f"slow{number}", "import time; time.sleep(4)"))
+        project.write(scripted_sdist(f"slow{number}", "import time; time.sleep(4)"))
     build = f"asaman build requirements.txt *.tar.gz --root {root} --python /usr/bin/python3"
     here, there = f"{build} -j 8", f"{build} --remote grpc://127.0.0.1:$PORT"
 
     project.run(f"{here} --sde 1500000000 -o here")
-    assert len(hashes(project / "here")) == 8
+    assert len(file_hashes(project / "here")) == 8
     with project.start(f"{there} --sde 1500000000 -o there --cache-dir second") as run:
         wait_for(lambda: run.poll() is not None or any(project.path.glob("there/*.whl")), seconds=900)
         assert second_worker_gets_busy(farm, run)
@@ -53,7 +53,7 @@ def test_a_cluster_gives_the_same_wheels_through_kills_and_restarts(project, sha
         if second_worker_gets_busy(farm, run):
             farm("restart-server")
         assert run.wait() == 0
-    assert hashes(project / "there") == hashes(project / "here")
+    assert file_hashes(project / "there") == file_hashes(project / "here")
     farm("status", re.compile(r"worker-1: .* [1-9]\d* actions"), re.compile(r"worker-2: .* [1-9]\d* actions"))
 
     # With another time, no cache has the wheels.
@@ -63,8 +63,8 @@ def test_a_cluster_gives_the_same_wheels_through_kills_and_restarts(project, sha
         assert second_worker_gets_busy(farm, run)
         farm("kill-worker 2")
         assert run.wait() == 0
-    assert hashes(project / "killed") == hashes(project / "earlier")
-    assert len(hashes(project / "killed")) == 8
+    assert file_hashes(project / "killed") == file_hashes(project / "earlier")
+    assert len(file_hashes(project / "killed")) == 8
     farm("start-worker 2")
 
     processes = re.findall(r": process (\d+),", farm("status"))
@@ -76,4 +76,4 @@ def test_a_cluster_gives_the_same_wheels_through_kills_and_restarts(project, sha
     farm("start 1")
     project.run(f"{there} --sde 1500000000 -o last --cache-dir third --json last.json")
     assert project.read("last.json").count('"result" : "cached"') == 8
-    assert hashes(project / "last") == hashes(project / "here")
+    assert file_hashes(project / "last") == file_hashes(project / "here")

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 from harness.buildbox import HOST, build_server
-from harness.packages import example, hashes
+from harness.packages import example_pins, file_hashes
 from harness.project import free_port, wait_for
-from harness.scripted import scripted
+from harness.scripted import scripted_sdist
 
 pytestmark = [pytest.mark.faketime, pytest.mark.heavy]
 FIVE = "-r $INPUTS/four.txt -s $INPUTS/slow-1.0.tar.gz --python /usr/bin/python3"
@@ -20,9 +20,9 @@ TWO = "-r $INPUTS/two.txt --python /usr/bin/python3"
 @pytest.fixture(scope="module", autouse=True)
 def inputs(workspace):
     """Both lists have pure Python and C. The slow build shows the workspace in the list of processes."""
-    two = example("typing-extensions", "markupsafe")
-    workspace.write({"two.txt": two, "four.txt": two + example("six", "poetry-core")})
-    workspace.write(scripted("slow", f"import subprocess; subprocess.run(['slow in {workspace}', '3'], executable='sleep', check=True)"))
+    two = example_pins("typing-extensions", "markupsafe")
+    workspace.write({"two.txt": two, "four.txt": two + example_pins("six", "poetry-core")})
+    workspace.write(scripted_sdist("slow", f"import subprocess; subprocess.run(['slow in {workspace}', '3'], executable='sleep', check=True)"))
     workspace.env["INPUTS"] = workspace
 
 
@@ -53,8 +53,8 @@ def there(workspace, server):
 
 
 def test_the_server_builds_the_same_wheels_and_pure_ones_by_the_same_actions(here, there):
-    assert hashes(there / "wheels") == hashes(here / "wheels")
-    for wheel in hashes(here / "wheels", "*-none-any.whl"):
+    assert file_hashes(there / "wheels") == file_hashes(here / "wheels")
+    for wheel in file_hashes(here / "wheels", "*-none-any.whl"):
         ours, theirs = (machine.read(f"wheels/{wheel}.build.json") for machine in (here, there))
         assert re.search(r'"action" : ".+"', ours)[0] in theirs
         assert json.loads(theirs)["run"]["sandbox"] == "remote"
@@ -62,18 +62,18 @@ def test_the_server_builds_the_same_wheels_and_pure_ones_by_the_same_actions(her
 
 def test_another_machine_gets_everything_and_builds_nothing(project, server, here, there):
     assert results(build(project, f"{FIVE} --remote {server}")) == ["cached"] * 5
-    assert hashes(project / "wheels") == hashes(here / "wheels")
+    assert file_hashes(project / "wheels") == file_hashes(here / "wheels")
 
 
 def test_a_remote_cache_gives_what_depends_on_no_toolchain(project, server, here, there):
     assert results(build(project, f"{FIVE} --remote-cache {server}")).count("cached") >= 4
-    assert hashes(project / "wheels") == hashes(here / "wheels")
+    assert file_hashes(project / "wheels") == file_hashes(here / "wheels")
 
 
 def test_what_is_built_here_is_shared_with_another_machine(project, server):
     giver, taker = (build(project.at(name), f"{TWO} --remote-cache {server} --sde 1500000000") for name in ("giver", "taker"))
     assert results(taker) == ["cached"] * 2
-    assert hashes(taker / "wheels") == hashes(giver / "wheels")
+    assert file_hashes(taker / "wheels") == file_hashes(giver / "wheels")
 
 
 def test_what_was_built_here_is_remembered(project, asaman, here):
@@ -112,10 +112,10 @@ def test_a_server_may_be_killed_three_times_in_a_run_and_lose_everything_before_
                 assert run.poll() is None
         with build_server(shared, project.at("server"), *HOST, port=port):
             assert run.wait() == 0
-    assert hashes(project / "wheels") == hashes(here / "wheels")
+    assert file_hashes(project / "wheels") == file_hashes(here / "wheels")
     with build_server(shared, project.at("empty"), *HOST, port=port):
         later = build(project.at("later"), f"-s $INPUTS/slow-1.0.tar.gz --python /usr/bin/python3 --remote {server}")
-    assert hashes(later / "wheels") == hashes(here / "wheels", "slow-*.whl")
+    assert file_hashes(later / "wheels") == file_hashes(here / "wheels", "slow-*.whl")
 
 
 def test_a_server_that_is_full_or_away_is_told_in_one_error(project, asaman, shared):

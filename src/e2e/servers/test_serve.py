@@ -13,7 +13,7 @@ from urllib.request import Request, urlopen
 
 import pytest
 from harness.index import JSON_PAGE
-from harness.packages import tiny, wheel
+from harness.packages import make_wheel, tiny
 from harness.project import free_port, wait_for
 
 DIFFERS = "requests-toolbelt==1.0.0"  # it installs a module that is not in its source
@@ -130,7 +130,7 @@ def test_poetry_locks_and_installs(project, url):
 @pytest.mark.heavy
 def test_the_api_is_as_its_description_says(project, workspace, asaman, data, index):
     """The names that Schemathesis makes up reach only the index of this test."""
-    index.publish(tiny("six") | wheel("six", "1.16.0", {"six.py": ""}))
+    index.publish(tiny("six") | make_wheel("six", "1.16.0", {"six.py": ""}))
     workspace.run(f"uv venv -q --python python3 {project}/tools; uv pip install -q --python {project}/tools schemathesis==4.32.5")
     with serve(project, f"--index-url {index.url}") as url:
         token = asaman("serve --data data --new-token", stderr=None).strip()

@@ -1,0 +1,127 @@
+"""Hermetic wheels for Arm are built and proved on x86-64."""
+
+import json
+import re
+
+import pytest
+from harness.cross_projects import BOTH_PLATFORMS, OUTPUT_ON_ARM, cross_built_project, format_requirements, project_files
+from harness.packages import file_hashes, make_sdist, make_wheel, pack_wheel, read_archive, sha256
+
+pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda]
+ARM_WHEEL = "wheels/fast-*aarch64.whl"
+
+
+@pytest.fixture
+def synced(project, shared):
+    project.run(f"cp -r {cross_built_project(shared)}/. .")
+
+
+def test_each_platform_gets_its_machine_code_and_a_pure_wheel_is_built_once(synced, project, asaman):
+    assert "4 wheels for Python 3.11 on linux-x86_64 and linux-aarch64: 4 built" in project.read("said")
+    assert 'platform = ["linux-x86_64", "linux-aarch64"]' in project.read("asaman.toml")
+    assert "platform=linux-aarch64,builder=linux-x86_64" in project.read("requirements.build.toml")
+    asaman("sync --locked", "4 kept\ninstalled and verified in .venv")
+    project.run(".venv/bin/python -c 'import fast, plain; print(fast.text); import armonly'", "x86_64 x86_64 linux-x86_64 1 1,", "armonly", code=1)
+
+
+def test_wheels_for_arm_alone_are_not_installed_here_and_nothing_changes(synced, project, asaman):
+    before = project.read("asaman.toml"), file_hashes(project / "wheels")
+    asaman("sync --platform linux-aarch64", "pass `--no-install`", "asaman sync --platform linux-x86_64 --platform linux-aarch64", code=2)
+    asaman("sync --only-binary plain:linux-arm64", "unsupported platform 'linux-arm64'", code=2)
+    assert (project.read("asaman.toml"), file_hashes(project / "wheels")) == before
+
+
+def test_the_arm_wheel_is_repaired_and_hardened_and_its_build_saw_arm(synced, project):
+    installed = project.at("../installed").write(read_archive(project.find_one(ARM_WHEEL)))
+    assert b"aarch64 aarch64 linux-aarch64 0 0\0" in installed.find_one("fast.cpython-311-aarch64-linux-gnu.so").read_bytes()
+    assert installed.find_one("fast-1.0.dist-info/licenses/bundled/yaml/*").stat().st_size
+    installed.run("readelf -W --dyn-syms fast.*.so", "__stack_chk_fail", "__sprintf_chk")
+    # Some Arm kernels have pages of 64 KiB.
+    assert set(re.findall(r"LOAD .* (0x\w+)\n", installed.run("readelf -hlW fast.*.so fast.libs/libyaml*", "AArch64"))) == {"0x10000"}
+
+
+@pytest.mark.heavy
+def test_the_x86_64_wheel_is_that_of_a_lock_without_arm(synced, project, asaman):
+    before = file_hashes(project / "wheels", "fast*x86_64.whl")
+    project.run("rm -r wheels requirements.build.toml verified-requirements.txt")
+    asaman("sync --platform linux-x86_64 --no-install", "2 wheels for Python 3.11: ")
+    assert file_hashes(project / "wheels", "fast*.whl") == before
+    asaman(f"sync {BOTH_PLATFORMS} --no-install", "platform linux-x86_64 -> linux-x86_64, linux-aarch64", "2 kept")
+
+
+@pytest.mark.heavy
+def test_a_changed_arm_wheel_fails_though_its_hash_is_listed(synced, project, asaman):
+    asaman("verify wheels", "4 of 4 wheels match")
+    file = project.find_one(ARM_WHEEL)
+    old, content = sha256(file), read_archive(file)
+    file.write_bytes(pack_wheel(content | {"marker.py": "print('marker')\n"}))
+    for name in "verified-requirements.txt", f"wheels/{file.name}.build.json":
+        project.write({name: project.read(name).replace(old, sha256(file))})
+    asaman("verify wheels", "marker.py", code=1)
+
+
+@pytest.mark.heavy
+def test_a_tool_of_the_builder_explains_no_library_for_arm(synced, project, asaman):
+    lock = project.read("requirements.build.toml")
+    start, _, end = lock.rpartition('    "linux-aarch64/yaml-')
+    extra = re.search(r'    "linux-64/gmp-.*\n', lock)[0].replace("linux-64", "linux-aarch64")
+    project.write({"requirements.build.toml": f'{start}{extra}    "linux-aarch64/yaml-{end}'})
+    asaman("build --platform linux-aarch64 -o other", "no requirement or setting needs conda-forge's gmp:linux-aarch64", code=1)
+
+
+@pytest.mark.heavy
+def test_a_program_of_the_builder_cannot_be_included(synced, project, asaman):
+    project.write({"asaman.toml": project.read("asaman.toml") + '[packages.fast]\ninclude = { "bin/bzip2" = "fast_tools/bzip2" }\n'})
+    asaman("sync --platform linux-aarch64 --no-install", "fast_tools/bzip2 was compiled for x86", code=1)
+
+
+@pytest.mark.heavy
+def test_landlock_and_an_offline_bundle_give_the_same_arm_wheel(synced, project, asaman):
+    asaman("bundle --platform linux-aarch64")
+    asaman("build --platform linux-aarch64 --bundle bundle.tar --sandbox landlock --cache-dir ../empty -o other --json report.json")
+    assert file_hashes(project / "other", "fast*.whl") == file_hashes(project / "wheels", "fast*aarch64.whl")
+    assert json.loads(project.read("report.json"))["wheels"][0]["load"] == {"status": "loads", "reason": "", "imported": ["fast"]}
+
+
+@pytest.mark.heavy
+@pytest.mark.parametrize(("setup", "cause"), [
+    ("import os; os.environ.update(CC='x86_64-conda-linux-gnu-gcc', LDSHARED='x86_64-conda-linux-gnu-gcc -shared')\n"
+     "open('fast.c', 'w').write('int value;')", "was compiled for x86"),
+    ("open('fast.c', 'w').write('int absent(void); int PyInit_fast(void) { return absent(); }')", "has the undefined symbol absent"),
+    ("open('fast.c', 'a').write('#include <immintrin.h>')", "the build failed"),
+], ids=["x86-code", "no-load", "x86-source"])
+def test_a_package_that_cannot_be_cross_built_gives_no_wheel(project, asaman, setup, cause):
+    setup += "\nfrom setuptools import Extension, setup\nsetup(ext_modules=[Extension('fast', ['fast.c'], define_macros=[('SEEN', '0')])])"
+    source = make_sdist("fast", "1.0", project_files("fast", setup))
+    project.write(source | {"requirements.txt": format_requirements(source)})
+    asaman("sync --platform linux-aarch64 --python 3.11 --no-install", "(cross-compiling for linux-aarch64)", cause, code=1)
+    assert not list(project.path.glob("wheels/*.whl"))
+
+
+@pytest.mark.heavy
+def test_the_printed_command_takes_a_published_wheel_for_arm_alone(project, asaman):
+    setup = "import platform, setuptools, subprocess\nassert 'x86_64' in (platform.machine(), subprocess.getoutput('uname -m'))\n"
+    setup += "setuptools.setup(py_modules=['picky'], has_ext_modules=lambda: True)"
+    links = project.at("links").write(make_sdist("picky", "1.0", project_files("picky", setup) | {"picky.py": ""}))
+    plain = project.at("../plain").write(make_wheel("picky", "1.0", {"picky.py": ""})).find_one("*.whl")
+    tagged = {path: text.replace(b"none-any", b"none-manylinux_2_17_aarch64") for path, text in read_archive(plain).items()}
+    links.write({"picky-1.0-py3-none-manylinux_2_17_aarch64.whl": pack_wheel(tagged)})
+    project.write({"requirements.txt": "-f links\npicky==1.0" + "".join(f" --hash=sha256:{digest}" for digest in file_hashes(links, "*").values())})
+
+    output = asaman(f"sync {BOTH_PLATFORMS} --python 3.11", code=1)
+    assert output.count("--only-binary picky:linux-aarch64") == 1
+    command = output.splitlines()[-1]
+    project.run(command, "1 downloaded", "not built from source: picky")
+    assert 'only-binary = ["picky:linux-aarch64"]' in project.read("asaman.toml")
+    assert json.loads(project.read("wheels/*x86_64.whl.build.json"))["inputs"]["name"] == "picky"
+    asaman("verify wheels", "1 of 1 wheel matches", "published wheels: 1 of 1 wheel traced")
+
+
+@pytest.mark.heavy
+def test_a_release_for_both_platforms_matches_without_its_records(project, asaman):
+    project.at("fast").write(project_files("asaman-cross-demo") | {"MANIFEST.in": "include fast.c\n"}).commit()
+    asaman(f"build fast --release {BOTH_PLATFORMS} --python 3.11 -o dist")
+    project.run("mkdir published; cp dist/*.whl dist/*.tar.gz published")
+    asaman("verify dist --require match", "2 of 2 wheels match")
+    asaman("verify published/*aarch64.whl --find-links published --require match --strict")
+    assert OUTPUT_ON_ARM.partition(",")[0].encode() in b"".join(read_archive(project.find_one("dist/*aarch64.whl")).values())
