@@ -22,7 +22,6 @@ import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -128,7 +127,6 @@ final class AcceptFindingsTest {
   }
 
   @Test
-  @Heavy
   void requiresNewReviewWhenBundledLibraryIsRenamedOrMoved() throws IOException {
     publishRelease("1.0", Map.of("tool.libs/libssl-1a2b3c4d.so.1.1.1k", EXTRA_MODULE_SOURCE));
     verifyExpectingExitCode(0, "--accept", "--reason", "a known library");

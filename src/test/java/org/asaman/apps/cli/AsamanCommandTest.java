@@ -21,7 +21,6 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Answers;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,7 +45,6 @@ final class AsamanCommandTest {
   private record CommandResult(int exitCode, String out, String err) {}
 
   @Test
-  @Heavy
   void buildsOfflineWhenSdistHasNoBuildRequirements() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
     Map<String, String> environment = new HashMap<>(System.getenv());

@@ -18,7 +18,6 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.NativeSdist;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
@@ -91,7 +90,6 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
-  @Heavy
   void cachesRepairedAndUnrepairedWheelsSeparately() throws Exception {
     Path sdist = createSdistLinkedToBzip2("again").write(tempDir);
     assertThat(runBuild("-s", sdist.toString(), "--repair", "--strip").exitCode()).isZero();
@@ -183,7 +181,6 @@ final class AuditwheelRepairAndStripTest {
   }
 
   @Test
-  @Heavy
   void keepsExtensionModuleImportableAfterStripping() throws Exception {
     Path sdist = new NativeSdist("naked", "", "42L", "", "").write(tempDir);
     assertThat(runBuild("-s", sdist.toString()).exitCode()).isZero();

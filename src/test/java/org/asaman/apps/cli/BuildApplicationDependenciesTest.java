@@ -12,7 +12,6 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.sync.verified.TestWheelWriter;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -136,7 +135,6 @@ final class BuildApplicationDependenciesTest {
           poetry.lock | files = []                         | 2 | --no-hash
           poetry.lock | source.type = 'git'                | 1 | pinned git commit of q 1 was not found
           """)
-  @Heavy
   void reportsLockedPackageThatCannotBeBuiltFromSource(
       String lockFileName, String entry, int exitCode, String expectedMessage) {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
@@ -171,7 +169,6 @@ final class BuildApplicationDependenciesTest {
   }
 
   @Test
-  @Heavy
   void buildsBuildDependencyFromSdistWhenNoWheelExists() {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       fixture.publishWheel("tool", "1.0");
@@ -206,7 +203,6 @@ final class BuildApplicationDependenciesTest {
           exclude-newer = '2020-01-01' ; exclude-newer-package = { tool = false }  | 2
           build-constraint-dependencies = ['tool>=3']                              | 3
           """)
-  @Heavy
   void honorsUvSettingsWhenResolvingBuildDependencies(String settings, int version) {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       for (int i = 1; i <= 4; i++) {

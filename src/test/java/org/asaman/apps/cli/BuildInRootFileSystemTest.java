@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.HostRoot;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,7 +45,6 @@ final class BuildInRootFileSystemTest {
   }
 
   @Test
-  @Heavy
   void buildsSameWheelInBubblewrapAndDefaultSandbox() throws IOException {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       Path sdist =
@@ -79,7 +77,6 @@ final class BuildInRootFileSystemTest {
   }
 
   @Test
-  @Heavy
   void rebuildsWhenRootfsContentChanges() throws IOException {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
@@ -178,7 +175,6 @@ final class BuildInRootFileSystemTest {
   /// The test image mimics pypa/manylinux: `python3` is not on `PATH`, and `/opt/python` holds
   /// absolute symlinks to the interpreters.
   @Test
-  @Heavy
   void selectsNewestStablePythonInManylinuxImage() throws IOException {
     Path image = HostRoot.make(tempDir.resolve("image"));
     Path bin = Files.createDirectories(image.resolve("opt/_internal/final/bin"));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.testing.Commands.Result;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -75,7 +74,6 @@ class BuildWithRustCratesTest {
       "fn main() { println!(\"{} {}\", itoa::Buffer::new().format(42), file!()); }\n";
 
   @Test
-  @Heavy
   void generatesAndPinsCargoLockWhenSdistHasNone() throws Exception {
     Path sdist = publishRustSdist(MAIN_RS);
     Path requirements = fixture.writeRequirements(sdist);

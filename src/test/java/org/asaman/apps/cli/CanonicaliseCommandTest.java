@@ -26,7 +26,6 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.testing.Commands;
 import org.asaman.testing.Commands.Result;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -181,7 +180,6 @@ final class CanonicaliseCommandTest {
   /// Anyone with write access to the directory can replace the input with a symlink while asaman
   /// runs. The symlink's target may be secret, and must not be copied into the output.
   @Test
-  @Heavy
   void doesNotFollowSymlinkThatReplacesInputFileMidRun() throws Exception {
     Path inputSdist = writeSdist("given", 1, false, "answer = 42\n");
     Path secretSdist = writeSdist("secret", 1, false, "password = 42\n");

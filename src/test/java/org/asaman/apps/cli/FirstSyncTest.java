@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,7 +90,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Heavy
   void fixesBuildsUnaskedOnlyUntilASyncHasFinished() throws IOException {
     fixture.publishWheel("six", "1.0");
     String needy = publishRelease("needy", "import six");
@@ -128,7 +126,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Heavy
   void reportsAllBuildFailuresTogether() throws IOException {
     finishFirstSync();
     fixture.publishWheel("django", "1.0");
@@ -253,7 +250,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Heavy
   void suggestsRightCommandForUpdatingStaleLockFile() {
     fixture.writeRequirements(fixture.publishSdist("demo", "1.0"));
     assertExitCode(0, fixture.lock());
@@ -352,7 +348,6 @@ final class FirstSyncTest {
   }
 
   @Test
-  @Heavy
   void detectsNondeterministicBuildDuringVerification() {
     writeRequirements(
         formatPinnedRequirement(

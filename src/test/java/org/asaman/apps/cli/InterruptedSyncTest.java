@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +19,6 @@ final class InterruptedSyncTest {
   @TempDir Path tempDir;
 
   @Test
-  @Heavy
   void recoversWhenKilledWhileReplacingWheel() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       fixture.write("uv.toml", "no-binary-package = ['tool']\n");
@@ -36,7 +34,6 @@ final class InterruptedSyncTest {
   }
 
   @Test
-  @Heavy
   void recoversWhenKilledWhileSwitchingToPublishedWheel() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       String settings = fixture.read("asaman.toml");
@@ -62,7 +59,6 @@ final class InterruptedSyncTest {
   }
 
   @Test
-  @Heavy
   void recoversWhenKilledWhileRenamingWheels() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       fixture.write("asaman.toml", "build-tag = 'auto'\n" + fixture.read("asaman.toml"));

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.testing.Commands.Result;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests creating lock files with `asaman lock` and building from them. The tests use the real uv,
 /// the real sandbox and a fake package index.
-@Heavy
 final class LockCommandTest {
   private static final String DEMO_WHEEL = "demo-1.0-py3-none-any.whl";
 

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.asaman.apps.cli.UntrustedBuilderFixture.BuildArtifacts;
 import org.asaman.sync.verified.TestWheelWriter;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +40,6 @@ final class LockFileEntryValidationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"helper", "optional", "windows"})
-  @Heavy
   void rejectsBuildDependencyThatNoPackageRequires(String tool) throws IOException {
     fixture.buildFixture.writeFile(
         LOCK_FILE, fixture.buildWithDependencies("tool", "lib", tool).lock());
@@ -165,7 +163,6 @@ final class LockFileEntryValidationTest {
   }
 
   @Test
-  @Heavy
   void warnsWhenLockedReleaseWasDeletedFromIndex() {
     assertPasses(fixture.buildFixture.lock());
     fixture.buildFixture.index.page(

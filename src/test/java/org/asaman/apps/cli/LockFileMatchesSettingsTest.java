@@ -14,7 +14,6 @@ import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,7 +56,6 @@ final class LockFileMatchesSettingsTest {
           uv.toml     | exclude-newer-package.tool = "2024-02-10" | 2.0 | tool-2.0-py3-none-any.whl
           asaman.toml | exclude-newer = "2024-02-10"              | 2.0 | tool-2.0-py3-none-any.whl
           """)
-  @Heavy
   void rejectsBuildDependencyUploadedAfterCutoffDate(
       String file, String setting, String version, String wheel) throws Exception {
     fixture.buildFixture.publishWheel(wheel, "tool", version, LATE_UPLOAD_TIME);
@@ -71,7 +69,6 @@ final class LockFileMatchesSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"binary", "source"})
-  @Heavy
   void appliesCutoffDateToSdistsOfBuildDependencies(String buildDeps) throws Exception {
     fixture.buildFixture.publishWheel("tool-2.0-py3-none-any.whl", "tool", "2.0", LATE_UPLOAD_TIME);
     fixture.buildFixture.publishSdist("tool", "2.0");
@@ -95,7 +92,6 @@ final class LockFileMatchesSettingsTest {
   }
 
   @Test
-  @Heavy
   void warnsWhenLockedDependencyIsYoungerThanMinimumAge() {
     fixture.write("uv.toml", "exclude-newer = '7 days'\n");
     assertExitCode(0, fixture.sync());
@@ -116,7 +112,6 @@ final class LockFileMatchesSettingsTest {
 
   @ParameterizedTest
   @CsvSource({"UV_NO_CONFIG, 1", "UV_EXCLUDE_NEWER, 2025-01-01"})
-  @Heavy
   void prefersExcludeNewerInUvTomlOverEnvVariables(String name, String value) {
     fixture.write("uv.toml", "exclude-newer = '2020-01-01'\n");
     assertExitCode(
@@ -159,7 +154,6 @@ final class LockFileMatchesSettingsTest {
   }
 
   @Test
-  @Heavy
   void rejectsLockedWheelWithUnsuitablePlatformTag() throws Exception {
     String architecture = System.getProperty("os.arch").replace("amd64", "x86_64");
     Map<Path, String> expectedErrorsByWheel = new LinkedHashMap<>();
@@ -207,7 +201,6 @@ final class LockFileMatchesSettingsTest {
   }
 
   @Test
-  @Heavy
   void checksGitDependencyVersionAgainstRepositoryTags() throws Exception {
     new SdistBuilder("demo", "1.0")
         .backend("VERSION = os.popen('git describe --tags').read().strip().lstrip('v') or '1.0'\n")

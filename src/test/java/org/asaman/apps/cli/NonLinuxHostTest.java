@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,7 +54,6 @@ class NonLinuxHostTest {
   }
 
   @Test
-  @Heavy
   void requiresDisablingSandboxToBuildOnMacos() throws Exception {
     String outputDirectory = tempDir.resolve("wheels").toString();
 
@@ -75,7 +73,6 @@ class NonLinuxHostTest {
   }
 
   @Test
-  @Heavy
   void comparesWheelWithSdistOnMacos() throws Exception {
     try (SinglePackageIndexFixture fixture = new SinglePackageIndexFixture(tempDir)) {
       fixture.publish(

@@ -9,7 +9,6 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Commands.Result;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,7 +79,6 @@ final class PerPackageBuildSettingsTest {
   }
 
   @Test
-  @Heavy
   void appliesAndRecordsPerPackageBuildSettings() throws IOException {
     publishDemoSdist("import os, json; print('SEEN', os.environ.get('FOO'), json.dumps(settings))");
     assertSucceeds(fixture.build());
@@ -247,7 +245,6 @@ final class PerPackageBuildSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"bwrap", "unshare"})
-  @Heavy
   void requiresOptInForNetworkAccessDuringBuild(String sandbox) {
     publishDemoSdist(
         "import urllib.request; urllib.request.urlopen('"

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.NativeSdist;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,6 @@ final class PostBuildWheelChecksTest {
   }
 
   @Test
-  @Heavy
   void reportsWhetherEachBuiltWheelCanBeImported() throws IOException {
     String crashingCode = "__attribute__((constructor)) static void start(void) { abort(); }";
     String undefinedSymbolCode = "int nowhere(void); int use(void) { return nowhere(); }";

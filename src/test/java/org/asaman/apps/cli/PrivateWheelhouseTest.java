@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -161,7 +160,6 @@ final class PrivateWheelhouseTest {
   }
 
   @Test
-  @Heavy
   void redactsTokenInErrorMessages() throws Exception {
     String urlWithoutScheme = urlWithToken.replace("http://", "");
     Stream.of(

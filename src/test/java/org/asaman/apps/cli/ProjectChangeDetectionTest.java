@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,7 +68,6 @@ final class ProjectChangeDetectionTest {
     "tags/v1-1-gSHORT, v1-1-gSHORT",
     "tags/abcdef01, abcdef01"
   })
-  @Heavy
   void rejectsAmbiguousGitRevision(String ref, String revision) throws Exception {
     String baseCommit = commitOnTopOfBase();
     UnaryOperator<String> expandHashPlaceholders =
@@ -84,7 +82,6 @@ final class ProjectChangeDetectionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"refs/remotes/origin/trunk", "stable", "20240131", "HEAD~1", "@^"})
-  @Heavy
   void printsCommitThatGitRevisionResolvesTo(String revision) throws Exception {
     String baseCommit = commitOnTopOfBase();
     fixture.runShell("git tag origin/trunk; git tag stable HEAD~; git tag 20240131 HEAD~");

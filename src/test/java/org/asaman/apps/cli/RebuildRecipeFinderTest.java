@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +34,6 @@ final class RebuildRecipeFinderTest {
     "no tool has the style, 69, 68, 'a,b', match, 2",
     "requirements are in another order, 60, 69, 'b,a', repacked, 1"
   })
-  @Heavy
   void infersSetuptoolsVersionFromWheelMetadata(
       String title,
       String matchingVersion,

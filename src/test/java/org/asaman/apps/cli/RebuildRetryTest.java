@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +26,6 @@ final class RebuildRetryTest {
           if os.getenv('USE_SPEEDUPS'): files['_fast.so'] = 'code' | files['_fast.so'] = 'code'
           files['_version.py'] = os.environ['SOURCE_DATE_EPOCH']   | files['_version.py'] = '1704067201'
           """)
-  @Heavy
   void adjustsBuildSettingsAfterFirstRebuildDiffers(
       String sdistBackendLine, String publisherBackendLine) throws IOException {
     try (var fixture = new PublishedWheelFixture(tempDir)) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,7 +65,6 @@ final class ReformattedSettingsTest {
   @TempDir Path tempDir;
 
   @Test
-  @Heavy
   void keepsLockFileValidAfterSettingsAreSorted() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       String syncTable = fixture.read("asaman.toml");
@@ -91,7 +89,6 @@ final class ReformattedSettingsTest {
   }
 
   @Test
-  @Heavy
   void preservesByteOrderMarkAndCrlfInSettings() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       fixture.write("pyproject.toml", "[project]\nname = 'app'\nversion = '1'\n");

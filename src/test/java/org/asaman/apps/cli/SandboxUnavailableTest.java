@@ -11,7 +11,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,7 +85,6 @@ final class SandboxUnavailableTest {
         "evidence requirements.txt",
         "serve --port 0"
       })
-  @Heavy
   void reportsMissingSandboxBeforeContactingIndex(String commandLine) throws Exception {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       fixture.writeRequirements(
@@ -97,7 +95,6 @@ final class SandboxUnavailableTest {
   }
 
   @Test
-  @Heavy
   void needsNoSandboxWhenRebuildsAreDisabled() throws Exception {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       for (String name : List.of("first", "second")) {

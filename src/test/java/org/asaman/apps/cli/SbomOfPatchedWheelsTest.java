@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.ZipFile;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,7 +38,6 @@ final class SbomOfPatchedWheelsTest {
   }
 
   @Test
-  @Heavy
   void namesPatchAndAdvisoryOfShippedWheelOnly() throws Exception {
     configure(
         table("demo", "CVE-2099-1") + table("other<1", "CVE-2099-2") + table("tool", "CVE-2099-3"));
@@ -81,7 +79,6 @@ final class SbomOfPatchedWheelsTest {
   }
 
   @Test
-  @Heavy
   void claimsNoFixThatWheelLacks() throws Exception {
     configure(table("demo", "CVE-2099-1"));
     assertExitCode(1, sbom());
@@ -103,7 +100,6 @@ final class SbomOfPatchedWheelsTest {
   }
 
   @Test
-  @Heavy
   void changedAdvisoriesNeedNoSyncAndNoRebuild() throws Exception {
     configure(table("demo", "CVE-2099-1"));
     assertExitCode(0, fixture.sync());

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a project that fetches its built wheels from a shared directory with `--wheels-from`,
 /// instead of committing them to Git.
-@Heavy
 final class SharedWheelhouseTest {
   @TempDir Path tempDir;
   private SyncedProjectFixture fixture;

@@ -15,7 +15,6 @@ import org.asaman.engine.execution.sandbox.LibfaketimeLocator;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.Suspect;
@@ -29,7 +28,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Tests `asaman stress` with build backends that deliberately depend on the clock, the CPU count
 /// or other sources of nondeterminism.
-@Heavy
 final class StressCommandTest {
   private static final JsonMapper JSON = new JsonMapper();
 

@@ -10,7 +10,6 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +21,6 @@ final class SyncWheelBackupTest {
   @TempDir Path tempDir;
 
   @Test
-  @Heavy
   void backsUpUncommittedWheelBeforeDeletion() throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir)) {
       fixture.createTamperedCopy();

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,7 +89,6 @@ final class SyncedProjectBundleTest {
   }
 
   @Test
-  @Heavy
   void namesWhatItCannotConfirmInEveryFormat() throws Exception {
     fixture.write("uv.toml", "exclude-newer = '2025-01-01'\n");
     assertExitCode(0, fixture.sync());
@@ -129,7 +127,6 @@ final class SyncedProjectBundleTest {
   }
 
   @Test
-  @Heavy
   void passesForgedToolOnlyOfflineAndWithWarning() throws Exception {
     bundleWithToolFromSource();
     assertExitCode(
@@ -147,7 +144,6 @@ final class SyncedProjectBundleTest {
   }
 
   @Test
-  @Heavy
   void takesFileOfUrlWithoutHashFromBundleOnlyOffline() throws Exception {
     fixture.write("asaman.toml", "no-hash = true\n" + fixture.read("asaman.toml"));
     fixture.write(
@@ -181,7 +177,6 @@ final class SyncedProjectBundleTest {
   }
 
   @Test
-  @Heavy
   void confirmsToolByHashOfBuildConstraint() throws Exception {
     fixture.write(
         "uv.toml",
@@ -196,7 +191,6 @@ final class SyncedProjectBundleTest {
   }
 
   @Test
-  @Heavy
   void rejectsOtherWheelUnderNameOfTool() throws Exception {
     Path tool = tempDir.resolve("offered/tool-1.0-py3-none-any.whl");
     Path other = tempDir.resolve("offered/closed-1.0-py3-none-any.whl");
@@ -213,7 +207,6 @@ final class SyncedProjectBundleTest {
   }
 
   @Test
-  @Heavy
   void comparesPublishedWheelWithItsSdist() throws Exception {
     assertExitCode(0, fixture.sync("--only-binary", "demo"));
     fixture.addToBundle();
@@ -244,7 +237,6 @@ final class SyncedProjectBundleTest {
   }
 
   @Test
-  @Heavy
   void refusesOptionsThatNeedNetwork() throws Exception {
     assertExitCode(2, verifyOffline(), "bundle.tar' was not found");
     fixture.addToBundle();

@@ -15,7 +15,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.UntrustedBuilderFixture.BuildArtifacts;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +28,6 @@ import tools.jackson.databind.node.ObjectNode;
 /// checks that asaman never accepts a tampered wheel.
 ///
 /// Set the random seed with `-Dseed=N` and the number of cases with `-Dcases=N`.
-@Heavy
 final class TamperedBuildInputsPropertyTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int CASE_COUNT = Integer.getInteger("cases", 40);

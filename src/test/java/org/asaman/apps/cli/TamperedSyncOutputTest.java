@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -84,7 +83,6 @@ final class TamperedSyncOutputTest {
         "cp " + DEMO_BUILD_RECORD + " wheels/closed-1.0-py3-none-any.whl.build.json",
         "cp " + DEMO_BUILD_RECORD + " wheels/gone-1.0-py3-none-any.whl.build.json"
       })
-  @Heavy
   void ignoresTamperedBuildRecordsInWheelsDirectory(String script) throws Exception {
     fixture.runShell(script);
     assertThat(collectCommandOutputs()).isEqualTo(originalCommandOutputs);
@@ -238,7 +236,6 @@ final class TamperedSyncOutputTest {
         "sed -i /^other/d requirements.txt",
         "echo \"source-date-epoch = '1700000000'\" >> asaman.toml"
       })
-  @Heavy
   void reportsLeftoverWheelFromOlderCommitAsOutdated(
       String updateScript, @TempDir Path oldWheelsDir) throws Exception {
     fixture.runShell(

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.testing.Commands;
 import org.asaman.testing.Commands.Result;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -203,7 +202,6 @@ final class TamperedWheelTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("tamperings")
-  @Heavy
   void listsTamperedFileFirstInReport(TamperingCase tampering) {
     byte[] wheel = createTamperedWheel(tampering);
     fixture.publishWheel(fixture.originalWheel());
@@ -254,7 +252,6 @@ final class TamperedWheelTest {
   }
 
   @Test
-  @Heavy
   void reportsChangedCodeBeforeThousandsOfHarmlessFiles() {
     fixture.publishWheel(
         fixture.tamperAndUpdateRecord(files -> {

@@ -10,7 +10,6 @@ import java.util.Map;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
@@ -67,7 +66,6 @@ final class UnusualLibpythonLocationTest {
     "9.9, '', links/python/bin/python3, --no-isolation",
     "1.0, '', real/bin/python3, --sandbox=auto"
   })
-  @Heavy
   void loadsLibpythonFromNonStandardDirectoryDuringBuild(
       String librarySuffix, String rpath, String python, String option) throws Exception {
     installPython(librarySuffix, rpath);

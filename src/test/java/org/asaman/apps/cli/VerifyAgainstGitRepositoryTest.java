@@ -12,7 +12,6 @@ import java.util.Map;
 import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,7 +105,6 @@ final class VerifyAgainstGitRepositoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"--quick", "--rebuild"})
-  @Heavy
   void comparesWheelWithCommitWhenSdistIsMissing(String modeOption) throws Exception {
     fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
     fixture.writeSettings("repositories.Tool = 'hosts/code.test/team/tool'");
@@ -127,7 +125,6 @@ final class VerifyAgainstGitRepositoryTest {
   }
 
   @Test
-  @Heavy
   void detectsLocalWheelBuiltFromTamperedSdist() throws Exception {
     fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
     SinglePackageIndexFixture.IndexFile sdist =
@@ -158,7 +155,6 @@ final class VerifyAgainstGitRepositoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Heavy
   void attestsSuccessOnlyIfSdistMatchesCommit(boolean matchesCommit) throws Exception {
     String commit = fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
     fixture.publish(matchesCommit ? release : release.backend("print('more')"));

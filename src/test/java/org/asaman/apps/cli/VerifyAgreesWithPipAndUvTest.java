@@ -15,7 +15,6 @@ import java.util.SplittableRandom;
 import org.asaman.apps.cli.SinglePackageIndexFixture.IndexFile;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// any installer picks a tampered wheel, and must pass if no wheel is tampered.
 ///
 /// Set the number of cases with `-Dcases=N` and the first seed with `-Dseed=N`.
-@Heavy
 class VerifyAgreesWithPipAndUvTest {
   private static final List<String> WHEEL_TAGS =
       List.of(

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.SinglePackageIndexFixture.IndexFile;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -170,7 +169,6 @@ class VerifyAllInstallableWheelsTest {
   }
 
   @Test
-  @Heavy
   void rejectsTamperedPurePythonFallbackWheel() throws IOException {
     IndexFile tamperedWheel = fixture.createWheel(PURE_VERSION_AND_TAG, TAMPERED_MODULE);
     fixture.publish(List.of(createNativeSdist(), tamperedWheel));

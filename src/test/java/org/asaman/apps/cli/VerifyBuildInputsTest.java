@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.asaman.apps.cli.UntrustedBuilderFixture.BuildArtifacts;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -179,7 +178,6 @@ final class VerifyBuildInputsTest {
   }
 
   @Test
-  @Heavy
   void rejectsTamperedRebuildInstructions() throws IOException {
     BuildArtifacts cleanBuild = fixture.buildWithSettings("");
     String name = String.valueOf(cleanBuild.wheel().getFileName());

@@ -17,7 +17,6 @@ import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,7 +111,6 @@ class VerifyChangesSinceCommitTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  @Heavy
   void rechecksPackageOnlyWhenHashOrMarkerChanges(String name) throws Exception {
     assertThat(
             listWheelsCheckedAfterChange(name, formatLockFile(name), formatLockFile(name) + "\n"))

@@ -10,14 +10,12 @@ import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.proof.check.venv.VirtualEnvironment;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that `asaman verify` accepts the pip that `python -m venv` preinstalls. This needs special
 /// handling, because Debian's patched pip matches no published wheel.
-@Heavy
 final class VerifyFreshVenvTest {
   @TempDir Path tempDir;
 

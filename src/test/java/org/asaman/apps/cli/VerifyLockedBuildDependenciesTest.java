@@ -6,7 +6,6 @@ import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 
 import java.nio.file.Path;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +54,6 @@ final class VerifyLockedBuildDependenciesTest {
   }
 
   @Test
-  @Heavy
   void rejectsPrebuiltWheelWhenSettingsRequireSourceBuild() throws Exception {
     forgeLockFile(SET_NO_BINARY_SCRIPT, "rm uv.toml");
     assertExitCode(1, fixture.verify(), "tool 1.0, which you build from source");
@@ -63,7 +61,6 @@ final class VerifyLockedBuildDependenciesTest {
   }
 
   @Test
-  @Heavy
   void rejectsPrebuiltWheelOfDependencyThatMustBePatched() throws Exception {
     fixture.write(
         "fix.patch", "--- a/module.py\n+++ b/module.py\n@@ -1 +1 @@\n-answer = 42\n+answer = 43\n");
@@ -94,7 +91,6 @@ final class VerifyLockedBuildDependenciesTest {
   }
 
   @Test
-  @Heavy
   void rejectsSdistWhoseHashDiffersFromBuildConstraint() throws Exception {
     String hash =
         LockAndBuildCommandFixture.sha256(tempDir.resolve("offered/tool-1.0-py3-none-any.whl"));
@@ -108,7 +104,6 @@ final class VerifyLockedBuildDependenciesTest {
   }
 
   @Test
-  @Heavy
   void rejectsStaleLockAfterBuildSettingIsRemoved() throws Exception {
     fixture.runShell(
         SET_NO_BINARY_SCRIPT
@@ -120,7 +115,6 @@ final class VerifyLockedBuildDependenciesTest {
   }
 
   @Test
-  @Heavy
   void failsWhenBuildDependencyIsDeletedFromIndex() {
     assertExitCode(0, fixture.verify());
     FakeIndex _ = fixture.buildFixture.index.remove("tool");

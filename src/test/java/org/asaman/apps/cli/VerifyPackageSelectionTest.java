@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,7 +83,6 @@ final class VerifyPackageSelectionTest {
   }
 
   @Test
-  @Heavy
   void warnsAboutDependencyMissingFromRequirements() throws IOException {
     String metadata =
         """
@@ -114,7 +112,6 @@ final class VerifyPackageSelectionTest {
   }
 
   @Test
-  @Heavy
   void acceptsUnverifiableGitDependencyThatSettingsAllow() throws IOException {
     fixture.publishWheel(fixture.originalWheel());
     Path project = Files.createDirectories(tempDir.resolve("app/requirements")).getParent();

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.sync.verified.TestWheelWriter;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -92,7 +91,6 @@ final class VerifyPrebuiltNativeWheelTest {
   }
 
   @Test
-  @Heavy
   void doesNotRecompileNativeCodeByDefault() throws IOException {
     publishAndSync(
         Map.of(

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.sync.verified.TestWheelWriter;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -84,7 +83,6 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  @Heavy
   void detectsTamperedWheelInSubdirectory() throws Exception {
     fixture.write("asaman.toml", "only-binary = ['closed']\n");
     fixture.runShell(
@@ -251,7 +249,6 @@ final class VerifySyncedWheelsTest {
   }
 
   @Test
-  @Heavy
   void suggestsWorkingRecoveryStepsForTamperedWheel() throws Exception {
     fixture.runShell("cp ../marked/" + DEMO_WHEEL + " wheels");
     assertThat(assertExitCode(1, fixture.verify(), "delete it\nhint: then run:\n  asaman sync"))
@@ -292,7 +289,6 @@ final class VerifySyncedWheelsTest {
         LOCK_FILE,
         VERIFIED_REQUIREMENTS
       })
-  @Heavy
   void invalidatesCachedSyncResultWhenAnyInputFileChanges(String file) throws Exception {
     fixture.write("more.txt", "");
     fixture.write(

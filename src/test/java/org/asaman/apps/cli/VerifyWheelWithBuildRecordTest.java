@@ -13,7 +13,6 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.asaman.testing.Suspect;
 import org.junit.jupiter.api.BeforeAll;
@@ -109,7 +108,6 @@ final class VerifyWheelWithBuildRecordTest {
 
   @ParameterizedTest
   @CsvSource({"Clean, 1.0", "clean, 1.0.0", "CLEAN, 1"})
-  @Heavy
   void detectsTamperingRegardlessOfPackageNameSpelling(String name, String version)
       throws IOException {
     Path wheel = build(new Suspect("clean", "pass"));
@@ -181,7 +179,6 @@ final class VerifyWheelWithBuildRecordTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"http://%s/shutdown", "https://%s/", "file:///dev/zero"})
-  @Heavy
   void doesNotFetchLocalUrlsFromBuildRecord(String urlTemplate) throws IOException {
     try (FakeIndex index = new FakeIndex()) {
       Path wheel = build(new Suspect("clean", "pass"));

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.LockField;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// cache.
 ///
 /// Set the seed with `-Dseed=N` and the number of cases with `-Dcases=N`.
-@Heavy
 final class VerifyWheelsPropertyTest {
   /// A shell script that makes the current changes look already merged into `main`, although `main`
   /// does not contain them. A diff against the merge base would miss these changes.

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Suspect;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +41,6 @@ class VerifyWithIndexMirrorTest {
   }
 
   @Test
-  @Heavy
   void reportsPinnedHashMissingFromMirror() throws Exception {
     String requirement =
         "tool==1.0 --hash=" + sha512(fixture.originalWheel()) + " --hash=" + sha512(OTHER_CONTENT);
@@ -89,7 +87,6 @@ class VerifyWithIndexMirrorTest {
   }
 
   @Test
-  @Heavy
   void acceptsMirrorThatHasSubsetOfPinnedFiles() throws Exception {
     String requirementWithoutWheelHash =
         "tool==1.0 --hash="

@@ -9,7 +9,6 @@ import java.util.List;
 import org.asaman.apps.cli.SinglePackageIndexFixture.IndexFile;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.testing.Commands;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -213,7 +212,6 @@ final class VerifyWithoutBuildingTest {
 
   @ParameterizedTest
   @CsvSource({"42, 1, 0", "42, 2, 1", "43, 2, 1"})
-  @Heavy
   void requiresAttestationsFromEnoughTrustedBuilders(int answer, int quorum, int exitCode)
       throws IOException {
     // The sdist's `tool.py` says `answer = 43`, but a build generates `answer = 42`. So a wheel

@@ -25,7 +25,6 @@ import org.asaman.proof.result.policy.VerificationPolicyDecision;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelPolicyViolations;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,7 +153,6 @@ class GitHubSarifAndMarkdownTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\u202e", "語"})
-  @Heavy
   void truncatesMarkdownToFitGitHubJobSummary(String letter) {
     String longText = letter.repeat(2_000);
     List<VerificationFinding> findings =

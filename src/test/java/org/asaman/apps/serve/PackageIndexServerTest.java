@@ -46,7 +46,6 @@ import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
 import org.junit.jupiter.api.AfterEach;
@@ -334,7 +333,6 @@ final class PackageIndexServerTest {
   }
 
   @Test
-  @Heavy
   void servesCachedPageWhenUpstreamIndexFails() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
     assertThat(get("/simple/tool/").statusCode()).isEqualTo(200);
@@ -413,7 +411,6 @@ final class PackageIndexServerTest {
   /// Simulates a load that has broken other index servers: 100 concurrent requests for a project
   /// with 150,000 files, while one client stalls on a large download.
   @Test
-  @Heavy
   void keepsServingLargeIndexPagesWhileOneDownloadStalls() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
     upstreamIndex.add("wide", "wide-1.0-py3-none-any.whl", new byte[64 << 20]);

@@ -15,7 +15,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.OtherUser;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -125,7 +124,6 @@ class PackageIndexClientTest {
   }
 
   @Test
-  @Heavy
   void rejectsPageOverDecompressedSizeLimit() {
     server.add("foo", "foo-1.tar.gz", CONTENT, Map.of("padding", " ".repeat(65 << 20)));
 

@@ -20,7 +20,6 @@ import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -304,7 +303,6 @@ class PipConfigurationTest {
   }
 
   @Test
-  @Heavy
   void matchesConfigFilePrecedenceOfPip() throws IOException {
     Map<String, String> environment =
         environment(

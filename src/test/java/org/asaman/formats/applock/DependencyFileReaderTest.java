@@ -20,7 +20,6 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Requirements;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -314,7 +313,6 @@ final class DependencyFileReaderTest {
 
   @ParameterizedTest
   @CsvSource({"uv.lock", "pylock.toml", "poetry.lock"})
-  @Heavy
   void doesNotCrashOnTruncatedLockFile(String fileName) throws IOException {
     String content = Files.readString(copyFixture(fileName));
     for (int end = 0; end < content.length(); end += 211) {

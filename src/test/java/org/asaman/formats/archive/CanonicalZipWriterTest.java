@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 import org.asaman.formats.archive.CanonicalZipWriter.Content;
 import org.asaman.formats.archive.CanonicalZipWriter.Item;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,7 +82,6 @@ class CanonicalZipWriterTest {
   }
 
   @Test
-  @Heavy
   void writesZip64EndRecordsForManyMembers() throws IOException {
     List<Item> items =
         IntStream.range(0, 70_000)

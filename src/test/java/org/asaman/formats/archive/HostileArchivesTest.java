@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +41,6 @@ class HostileArchivesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("corpus")
-  @Heavy
   void rejectsEachMaliciousArchiveWithSpecificErrorMessage(HostileArchiveCase archive)
       throws IOException {
     Path file = Files.write(folder.resolve(archive.fileName()), archive.bytes());

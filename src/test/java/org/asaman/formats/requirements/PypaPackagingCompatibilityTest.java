@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -32,7 +31,6 @@ class PypaPackagingCompatibilityTest {
   private final PypaPackagingComparison comparison = new PypaPackagingComparison();
 
   @Test
-  @Heavy
   void parsesUpstreamTestCasesLikePackagingLibrary() throws IOException {
     try (InputStream in =
             Objects.requireNonNull(getClass().getResourceAsStream("pep440.jsonl.gz"));
@@ -45,7 +43,6 @@ class PypaPackagingCompatibilityTest {
   }
 
   @Test
-  @Heavy
   void parsesRandomInputLikePackagingLibrary() throws Exception {
     assumeTrue(
         Files.isDirectory(PACKAGING_DIRECTORY)

@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -57,7 +56,6 @@ class TomlTableReaderTest {
   }
 
   @Test
-  @Heavy
   void parsesKeysWithCollidingHashCodes() {
     String text =
         repeat(1 << 17, i -> repeat(17, bit -> (i >> bit) % 2 == 0 ? "Aa" : "BB") + "=1\n");

@@ -23,7 +23,6 @@ import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
-import org.asaman.testing.Heavy;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// Use `-Dcases=300` for a longer run, `-Dseed=N` for different projects, and `-Dbackends=flit,pdm`
 /// to select backends.
-@Heavy
 class BuildBackendSimulatorPropertyTest {
   private static final int CASE_COUNT = Integer.getInteger("cases", 4);
   private static final int SEED = Integer.getInteger("seed", 1);

@@ -18,7 +18,6 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,7 +134,6 @@ final class RemoteExecutionOptionsTest {
   }
 
   @Test
-  @Heavy
   void rejectsInvalidRemoteOptions() throws Exception {
     String pem = Files.writeString(tempDir.resolve("some.pem"), "").toString();
     String remoteOption = "--remote=grpc://a:1";

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -50,7 +49,6 @@ final class BuildFailurePatternTest {
   /// text taken from the regular expression under test.
   @ParameterizedTest
   @MethodSource("patterns")
-  @Heavy
   void avoidsCatastrophicBacktracking(Pattern pattern) {
     List<String> literals =
         Stream.concat(

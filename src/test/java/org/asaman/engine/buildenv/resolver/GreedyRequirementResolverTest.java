@@ -23,7 +23,6 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,7 +50,6 @@ class GreedyRequirementResolverTest {
   }
 
   @Test
-  @Heavy
   void resolvesSameVersionsAsUvOnRandomIndexes() throws IOException {
     int cases = Integer.getInteger("cases", 30);
     int resolvedWithoutUvCount = 0;

@@ -22,7 +22,6 @@ import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.requirements.Version;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -60,7 +59,6 @@ class BuildEnvironmentIntegrationTest {
   }
 
   @Test
-  @Heavy
   void installsSetuptoolsAndHatchlingReproducibly() {
     IndexConfiguration indexes = requireReachableIndexes();
     BuildEnvironment first;

@@ -33,7 +33,6 @@ import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeServer;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,7 +80,6 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  @Heavy
   void concurrentBuildsDoNotMixUpInputsOrResults() throws Exception {
     Map<Digest, BuildAction> actions = new HashMap<>();
     for (int i = 0; i < 200; i++) {

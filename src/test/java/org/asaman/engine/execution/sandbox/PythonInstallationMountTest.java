@@ -18,7 +18,6 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +35,6 @@ final class PythonInstallationMountTest {
     "BWRAP,/usr/bin/python3",
     "UNSHARE,/usr/bin/python3"
   })
-  @Heavy
   void hidesPrivateFilesInVirtualenvFromBuild(SandboxKind kind, String python) throws Exception {
     Path project = folder.resolve("a project");
     runOnHost(python, "-m", "venv", "--without-pip", project.toString());

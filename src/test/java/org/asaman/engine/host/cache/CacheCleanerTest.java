@@ -14,7 +14,6 @@ import org.asaman.engine.host.cache.CacheCleaner.RepairResult;
 import org.asaman.engine.host.cache.CacheCleaner.Size;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.DirectoryLister;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,7 +60,6 @@ final class CacheCleanerTest {
   }
 
   @Test
-  @Heavy
   void prunesSafelyWhileAnotherProcessUsesCache() throws Exception {
     ChildJvmLauncher launcher = ChildJvmLauncher.prepareIn(folder);
     Path root = folder.resolve("store");

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +27,6 @@ final class PerRunTempDirectoryTest {
   }
 
   @Test
-  @Heavy
   void supportsConcurrentProcessesSharingCache() throws Exception {
     ChildJvmLauncher launcher = ChildJvmLauncher.prepareIn(folder);
     List<Process> clients = new ArrayList<>();

@@ -3,7 +3,6 @@ package org.asaman.engine.host.files;
 import java.nio.file.Path;
 import org.asaman.engine.host.cache.ChildJvmLauncher;
 import org.asaman.engine.host.cache.SymlinkRaceSimulator;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Writable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +16,6 @@ final class RecursiveDeleterTest {
   /// Runs once as the current user and once as an unprivileged user.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Heavy
   void doesNotFollowSymlinkThatReplacesFolderMidDeletion(boolean unprivileged) throws Exception {
     FilePermissions.makeTraversable(folder);
     Path workFolder = Writable.folder(folder.resolve("work"));

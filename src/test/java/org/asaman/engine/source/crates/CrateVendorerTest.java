@@ -35,7 +35,6 @@ import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,7 +85,6 @@ class CrateVendorerTest {
         "[workspace.dependencies]\nevil = { git = 'http://AT/evil' }\n"
             + "[dependencies]\nevil.workspace = true",
       })
-  @Heavy
   void neverContactsUrlsListedInCargoToml(String manifestTables) {
     Optional<AsamanException> _ =
         vendorAndCatch(
@@ -222,7 +220,6 @@ class CrateVendorerTest {
   }
 
   @Test
-  @Heavy
   void rejectsOversizedCargoTomlOrCargoLock() {
     String text = MANIFEST_TEMPLATE.formatted("tool") + "#".repeat(600_000);
     Map<String, String> manyManifests = new HashMap<>();
@@ -306,7 +303,6 @@ class CrateVendorerTest {
   }
 
   @Test
-  @Heavy
   void usesPreferredCrateVersionIfCargoTomlAllowsIt() throws Exception {
     Map<String, String> files =
         Map.of(

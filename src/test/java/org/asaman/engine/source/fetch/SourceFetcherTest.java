@@ -23,7 +23,6 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +58,6 @@ class SourceFetcherTest {
   }
 
   @Test
-  @Heavy
   void ignoresUploadTimeCachedFromAnotherIndex() {
     assertThat(fetchUploadTime(hostileIndex)).contains(FORGED_UPLOAD_TIME);
     assertThat(fetchUploadTime(honestIndex)).contains(REAL_UPLOAD_TIME);

@@ -21,7 +21,6 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Tls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -173,7 +172,6 @@ class GitRemoteClientTest {
 
   @ParameterizedTest
   @ValueSource(ints = {401, 429, 200})
-  @Heavy
   void sendsNoTokenToPrivateRepositoryNamedByUntrustedPackage(int status) throws Exception {
     server.commit("o/secret", Map.of("a", "secret"));
     server.privateRepositories.add("/o/secret");

@@ -48,7 +48,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.Version;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeAll;
@@ -261,7 +260,6 @@ final class CondaDependencyResolverTest {
   }
 
   @Test
-  @Heavy
   void repairsCorruptLibrarySharedBySeveralRootFileSystems() throws IOException {
     Path library = materializeLibxml("libone");
     assertThat(Files.isSameFile(library, materializeLibxml("libstore"))).isTrue();
@@ -279,7 +277,6 @@ final class CondaDependencyResolverTest {
   }
 
   @Test
-  @Heavy
   void tellsUserIfPackageHasNewerBuiltInBuildSettings() throws IOException {
     var _ = resolvePins("numpy", "a.c", "", "libraries = []");
     assertThat(messages).noneMatch(line -> line.contains("newer default build settings"));
@@ -363,7 +360,6 @@ final class CondaDependencyResolverTest {
     "2.0-h1a2b3c4_1, ''",
     "2.1-h1a2b3c4_0, ''"
   })
-  @Heavy
   void upgradesAWithdrawnBuildButNeverDowngradesIt(String withdrawnBuild, String newBuild)
       throws IOException {
     try (DiskCacheStore store = DiskCacheStore.open(scratch.resolve("store"))) {
@@ -389,7 +385,6 @@ final class CondaDependencyResolverTest {
   }
 
   @Test
-  @Heavy
   void keepsTheDetectedVersionBoundIfTheSettingChoosesOnlyAVariant() throws IOException {
     // Only libxml 2.0 has a package of headers, and the project asks for an older one.
     assertThat(resolvePins("dated", "a.c", "", "libraries = ['libxml=*=0*']"))
@@ -487,7 +482,6 @@ final class CondaDependencyResolverTest {
           bound | a.c   | ''           | libraries = ["!libone"] | ''
           bound | a.c   | ''           | libraries = []          | ''
           """)
-  @Heavy
   void pinsCompilersAndLibrariesForNativeCode(
       String name, String file, String platform, String settings, String extraPackages)
       throws IOException {

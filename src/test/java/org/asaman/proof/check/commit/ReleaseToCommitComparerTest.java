@@ -34,7 +34,6 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
-import org.asaman.testing.Heavy;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -311,7 +310,6 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  @Heavy
   void acceptsGeneratedCodeOnlyIfReproducedByBuild() throws Exception {
     addToCommitAndRelease("src/tool/fast.pyx", "");
     ComparisonResult outcome =
@@ -395,7 +393,6 @@ class ReleaseToCommitComparerTest {
   }
 
   @Test
-  @Heavy
   void runsCythonToVerifyPregeneratedCFile() throws Exception {
     addToCommitAndRelease("src/tool/fast.pyx", "one = 1\n");
     enableBuilds("");

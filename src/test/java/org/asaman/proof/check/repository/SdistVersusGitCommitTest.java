@@ -36,7 +36,6 @@ import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 import org.asaman.proof.result.GitRepositoryCheckResult.Status;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +72,6 @@ class SdistVersusGitCommitTest {
   }
 
   @Test
-  @Heavy
   void acceptsFileChangesCausedByGitattributes() throws Exception {
     commitFiles.put(
         ".gitattributes",
@@ -372,7 +370,6 @@ class SdistVersusGitCommitTest {
   }
 
   @Test
-  @Heavy
   void acceptsAttestedCommitOnlyIfReachableFromBranch() throws Exception {
     GitTestCommands.commitAll(writeWorkingTree());
     String firstCommit = readHeadCommit();

@@ -3,7 +3,6 @@ package org.asaman.proof.compare.diff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,7 +118,6 @@ final class ElfSymbolAndStringComparerTest {
   }
 
   @Test
-  @Heavy
   void doesNotCrashOnCorruptedLibraries() throws Exception {
     byte[] validLibrary = compileWith("");
     CompiledFileFixture.fuzzParser(

@@ -12,7 +12,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.proof.compare.machinecode.ElfMemoryImage.Segment;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,7 +69,6 @@ final class ElfByteMutationTest {
   }
 
   @Test
-  @Heavy
   void doesNotThrowWhenEitherElfFileIsCorrupted() {
     var random = new Random(SEED);
     for (int i = 0; i < CASE_COUNT; i++) {

@@ -9,14 +9,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.asaman.testing.Heavy;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that every pair of x86 functions that the prover calls equivalent also behaves identically
 /// in a CPU emulator. Use `-Dcases=10000` for a longer run, and `-Dseed=N` for different cases.
-@Heavy
 class X86ProverAgainstEmulatorTest {
   private static final int CASE_COUNT = Integer.getInteger("cases", 300);
   private static final Path PYTHON_SCRIPT_DIRECTORY = Path.of("src/test/python").toAbsolutePath();
