@@ -1,4 +1,4 @@
-"""Each main job once, on real releases. Any sandbox will do, and any user."""
+"""Tests each main command once on real releases, with any sandbox and as any user."""
 
 import json
 
@@ -11,40 +11,42 @@ pytestmark = [pytest.mark.main, pytest.mark.conda]
 
 
 @pytest.fixture(scope="module")
-def synced(workspace):
+def synced_project(workspace):
     app = workspace.at("synced").write({"requirements.txt": example_pins("markupsafe")})
     app.run("asaman sync", "1 wheel for Python", "installed and verified in .venv")
     return app
 
 
 @pytest.mark.x86_64
-def test_a_hermetic_sync_installs_machine_code_that_works(synced):
-    synced.run([".venv/bin/python", "-c", 'from markupsafe._speedups import _escape_inner as escape; assert escape("<") == "&lt;"'])
-    assert b"conda-forge gcc" in synced.find_one(".venv/lib/*/site-packages/markupsafe/*.so").read_bytes()
+def test_hermetic_sync_installs_working_c_extension(synced_project):
+    synced_project.run([".venv/bin/python", "-c", 'from markupsafe._speedups import _escape_inner as escape; assert escape("<") == "&lt;"'])
+    assert b"conda-forge gcc" in synced_project.find_one(".venv/lib/*/site-packages/markupsafe/*.so").read_bytes()
 
 
 @pytest.mark.x86_64
-def test_verify_wheels_finds_a_changed_wheel_whose_hashes_fit(synced, project, asaman):
-    project.run(f"cp -r {synced}/* .")
+def test_verify_wheels_detects_tampered_wheel_with_updated_hashes(synced_project, project, asaman):
+    project.run(f"cp -r {synced_project}/* .")
     asaman("verify wheels --require match", "1 of 1 ")
-    wheel, record = project.find_one("wheels/*.whl"), project.find_one("wheels/*.json")
-    files, honest, claim = read_archive(wheel), sha256(wheel), json.loads(record.read_text())
+    wheel, record_file = project.find_one("wheels/*.whl"), project.find_one("wheels/*.json")
+    files, original_hash, record = read_archive(wheel), sha256(wheel), json.loads(record_file.read_text())
     wheel.write_bytes(pack_wheel(files | {"markupsafe/_native.py": files["markupsafe/_native.py"] + b"MARKER = 1\n"}))
-    claim["wheel"].update(sha256=sha256(wheel), size=wheel.stat().st_size)
-    record.write_text(json.dumps(claim))
-    project.run(f"sed -i s/{honest}/{sha256(wheel)}/ verified-requirements.txt")
+    record["wheel"].update(sha256=sha256(wheel), size=wheel.stat().st_size)
+    record_file.write_text(json.dumps(record))
+    project.run(f"sed -i s/{original_hash}/{sha256(wheel)}/ verified-requirements.txt")
     asaman("verify wheels", "differs", "markupsafe/_native.py", code=1)
 
 
-def test_quick_names_a_file_that_the_sdist_lacks(asaman):
-    asaman("verify --quick idna==3.10 django-taggit==6.1.0", "1 of 2 ", wrapped_text("sample_taggit/asgi.py is not in the source distribution"), code=1)
+def test_quick_verify_reports_wheel_file_missing_from_sdist(asaman):
+    asaman(
+        "verify --quick idna==3.10 django-taggit==6.1.0", "1 of 2 ", wrapped_text("sample_taggit/asgi.py is not in the source distribution"), code=1
+    )
 
 
-def test_a_rebuild_gives_the_published_wheel(asaman):
+def test_verify_rebuilds_wheel_that_matches_published_wheel(asaman):
     asaman("verify idna==3.10 --require match", "1 of 1 ")
 
 
-def test_the_commands_of_2021_give_the_known_wheel_and_a_file_that_installs_it(project):
+def test_legacy_commands_build_known_wheel_and_installable_requirements_file(project):
     project.write({"requirements.txt": example_pins("idna")}).run("asaman -r requirements.txt; asaman-generate requirements.txt")
     ((name, digest),) = file_hashes(project / "wheels").items()
     assert f"{digest}  {name}" in (CHECKOUT / "examples/wheels.sha256").read_text()

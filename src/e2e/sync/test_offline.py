@@ -1,73 +1,73 @@
-"""A synced project is built and verified from its bundle, with an empty cache and no network."""
+"""Tests that a synced project can be rebuilt and verified from its bundle, with an empty cache and no network."""
 
 import pytest
-from harness.cross_projects import cross_built_project as cross_team
+from harness.cross_projects import cross_built_project
 from harness.index import Index
 from harness.packages import file_hashes, make_sdist, make_wheel, tiny
 from harness.project import Project, wrapped_text
 from sync.sample_projects import built_from_source, installed_origins, lock_dependencies, set_up_project
 
-FLIT = '[build-system]\nrequires = ["flit_core"]\nbuild-backend = "flit_core.buildapi"\n'
+FLIT_BUILD_SYSTEM = '[build-system]\nrequires = ["flit_core"]\nbuild-backend = "flit_core.buildapi"\n'
 
 
-def offline(project: Project, command: str, *expected: str, code: int = 0) -> str:
-    """Not even the loopback is up, so the test's index is gone too."""
-    line = f"unshare --map-current-user --net asaman {command} --bundle ../bundle.tar --cache-dir ../empty"
-    return project.run(line, *map(wrapped_text, expected), code=code)
+def run_asaman_offline(project: Project, command: str, *expected: str, code: int = 0) -> str:
+    """Runs asaman with the bundle and no network. Loopback is down too, so the test's index is unreachable."""
+    command_line = f"unshare --map-current-user --net asaman {command} --bundle ../bundle.tar --cache-dir ../empty"
+    return project.run(command_line, *map(wrapped_text, expected), code=code)
 
 
-def rebuild_offline(project: Project, *expected: str) -> None:
-    """Verifies the wheels, deletes them, and syncs them again."""
-    before = file_hashes(project / "wheels")
+def assert_rebuilds_offline(project: Project, *expected: str) -> None:
+    """Creates a bundle, verifies the wheels offline, and checks that an offline sync restores them after they are deleted."""
+    original_hashes = file_hashes(project / "wheels")
     project.run("asaman bundle -q -o ../bundle.tar")
-    offline(project, "verify wheels", *expected)
+    run_asaman_offline(project, "verify wheels", *expected)
     project.run("rm -r wheels")
-    offline(project, "sync --locked --no-install")
-    assert file_hashes(project / "wheels") == before
+    run_asaman_offline(project, "sync --locked --no-install")
+    assert file_hashes(project / "wheels") == original_hashes
 
 
 @pytest.mark.heavy
-def test_a_clone_without_wheels_is_verified_and_installed(shared, project, index, asaman):
+def test_project_without_wheels_is_verified_and_installed_from_bundle(shared, project, index, asaman):
     app = set_up_project(shared, project, index, "uv", 'only-binary = ["plain"]\n')
     module = {"plain/__init__.py": "ORIGIN = 'published'\n"}
-    pyproject = FLIT + '[project]\nname = "plain"\nversion = "1"\n'
+    pyproject = FLIT_BUILD_SYSTEM + '[project]\nname = "plain"\nversion = "1"\n'
     index.publish(make_wheel("plain", "1", module) | make_sdist("plain", "1", module | {"pyproject.toml": pyproject}))
     lock_dependencies(app, "uv", ["web==1", "plain==1"])
     asaman("sync --no-install")
     app.at("below").run("asaman bundle -o ../../bundle.tar", "4 files")
     app.run("rm -r wheels")
 
-    offline(app, "verify wheels", "2 of 2 wheels match", "(only its files were compared): plain 1")
+    run_asaman_offline(app, "verify wheels", "2 of 2 wheels match", "(only its files were compared): plain 1")
     app.run("rm -rf ../empty")
-    offline(app, "sync --locked", "installed and verified in .venv")
+    run_asaman_offline(app, "sync --locked", "installed and verified in .venv")
     assert installed_origins(app) == built_from_source("web-1", "base-1") | {"app-1": "ours", "plain-1": "published"}
 
 
 @pytest.mark.heavy
-def test_a_project_whose_own_backend_needs_an_index_is_told_what_to_pass(shared, project, index, asaman):
+def test_offline_sync_suggests_options_when_project_build_dependency_is_missing(shared, project, index, asaman):
     app = set_up_project(shared, project, index, "uv")
     lock_dependencies(app, "uv", ["base==1"])
-    tool = make_wheel("tool", "1", {"tool.py": ""})
-    index.publish(tool)
-    app.write({"pyproject.toml": app.read("pyproject.toml").replace("requires = []", 'requires = ["tool"]')}).at("../tools").write(tool)
+    tool_wheel = make_wheel("tool", "1", {"tool.py": ""})
+    index.publish(tool_wheel)
+    app.write({"pyproject.toml": app.read("pyproject.toml").replace("requires = []", 'requires = ["tool"]')}).at("../tools").write(tool_wheel)
     app.run("asaman sync --no-install; asaman bundle -o ../bundle.tar")
     app.env["UV_CACHE_DIR"] = str(app / "../uv-cache")
-    offline(app, "sync", "pass `--find-links`", "`--no-install-project`", code=1)
-    offline(app, "sync --no-install-project", "installed and verified in .venv")
-    offline(app, "sync --find-links ../tools", "app==1")
+    run_asaman_offline(app, "sync", "pass `--find-links`", "`--no-install-project`", code=1)
+    run_asaman_offline(app, "sync --no-install-project", "installed and verified in .venv")
+    run_asaman_offline(app, "sync --find-links ../tools", "app==1")
 
 
 @pytest.mark.heavy
-def test_conflicting_extras_are_all_in_the_bundle(shared, project, index, asaman):
+def test_bundle_includes_packages_of_all_conflicting_extras(shared, project, index, asaman):
     app = set_up_project(shared, project, index, "uv", 'extras = ["old", "new"]\n')
     extras = 'optional-dependencies = { old = ["web==1"], new = ["web==2"] }\n[tool.uv]\nconflicts = [[{ extra = "old" }, { extra = "new" }]]'
-    lock_dependencies(app, "uv", [], more=extras)
+    lock_dependencies(app, "uv", [], extra_toml=extras)
     asaman("sync --no-install")
-    rebuild_offline(app, "3 of 3 wheels match")
+    assert_rebuilds_offline(app, "3 of 3 wheels match")
 
 
 @pytest.mark.heavy
-def test_commits_urls_and_extra_sources_are_in_the_bundle(project, index, asaman, repository):
+def test_bundle_includes_git_commits_url_archives_and_extra_sources(project, index, asaman, repository):
     repository("data").write({"table": ""}).commit()
     library = repository("library").write(tiny("cloned"))
     library.run("tar xf cloned-1.0.tar.gz --strip-components=1; rm cloned-1.0.tar.gz PKG-INFO")
@@ -75,37 +75,37 @@ def test_commits_urls_and_extra_sources_are_in_the_bundle(project, index, asaman
     library.run("git init -qb main; git submodule add https://code.example/team/data data")
     with Index() as host:
         pins = host.publish(tiny("linked"))
-        extra = host.publish(tiny("extra")).split("sha256:")[1].strip()
-        lines = f"cloned @ git+https://code.example/team/library@{library.commit()}\n"
-        lines += pins.replace("==1.0", f" @ {host.root}/files/linked-1.0.tar.gz")
-        source = f'{{ url = "{host.root}/files/extra-1.0.tar.gz", hashes = {{ sha256 = "{extra}" }}, to = "extra" }}'
+        extra_sha256 = host.publish(tiny("extra")).split("sha256:")[1].strip()
+        requirements = f"cloned @ git+https://code.example/team/library@{library.commit()}\n"
+        requirements += pins.replace("==1.0", f" @ {host.root}/files/linked-1.0.tar.gz")
+        source = f'{{ url = "{host.root}/files/extra-1.0.tar.gz", hashes = {{ sha256 = "{extra_sha256}" }}, to = "extra" }}'
         settings = f'[sync."requirements.txt"]\nhermetic = false\n[packages.linked]\nsources = [{source}]\n'
-        project.write({"requirements.txt": lines, "asaman.toml": settings})
+        project.write({"requirements.txt": requirements, "asaman.toml": settings})
         asaman("sync --no-install")
-        rebuild_offline(project, "2 of 2 wheels match", "its locked version, which selects its patches: cloned 1.0")
+        assert_rebuilds_offline(project, "2 of 2 wheels match", "its locked version, which selects its patches: cloned 1.0")
 
 
 @pytest.mark.heavy
 @pytest.mark.x86_64
 @pytest.mark.conda
-def test_every_python_gets_its_wheels_also_from_a_build_python(project, asaman):
+def test_bundle_rebuilds_wheels_for_several_pythons_and_build_python_setting(project, asaman):
     files = tiny("old") | tiny("shared")
     settings = 'no-hash = true\n[packages.old]\nbuild-python = "3.11"\n'
     project.write(files | {"requirements.txt": "".join(f"./{name}\n" for name in files), "asaman.toml": settings})
     asaman("sync --no-install --python 3.13 --python 3.14")
-    rebuild_offline(project, "2 of 2 wheels match", "that conda-forge has the locked packages", "for Python 3.13, 3.14")
-    offline(project, "build --python 3.14 -o ../built")
+    assert_rebuilds_offline(project, "2 of 2 wheels match", "that conda-forge has the locked packages", "for Python 3.13, 3.14")
+    run_asaman_offline(project, "build --python 3.14 -o ../built")
     assert file_hashes(project / "../built") == file_hashes(project / "wheels")
 
-    lock = project.read("requirements.build.toml")
-    project.write({"requirements.build.toml": lock.replace("linux-64/bzip2-", "linux-64/bzip3-")})
-    offline(project, "verify wheels", "is not this package of conda-forge", code=2)
+    build_lock = project.read("requirements.build.toml")
+    project.write({"requirements.build.toml": build_lock.replace("linux-64/bzip2-", "linux-64/bzip3-")})
+    run_asaman_offline(project, "verify wheels", "is not this package of conda-forge", code=2)
 
 
 @pytest.mark.heavy
 @pytest.mark.slow
 @pytest.mark.x86_64
 @pytest.mark.conda
-def test_machine_code_for_both_platforms_is_rebuilt_repaired_and_loaded(shared, project):
-    project.run(f"cp -r {cross_team(shared)}/. .")
-    rebuild_offline(project, "4 of 4 wheels match", "on linux-x86_64 and linux-aarch64")
+def test_bundle_rebuilds_native_wheels_for_x86_64_and_aarch64(shared, project):
+    project.run(f"cp -r {cross_built_project(shared)}/. .")
+    assert_rebuilds_offline(project, "4 of 4 wheels match", "on linux-x86_64 and linux-aarch64")

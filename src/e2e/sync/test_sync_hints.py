@@ -1,4 +1,4 @@
-"""A command that does not fit a synced project says so, and its hint helps."""
+"""Tests the errors and warnings for commands that do not suit a synced project, and that their hints work."""
 
 import pytest
 from harness.packages import read_archive, sha256
@@ -9,35 +9,39 @@ PATCH = "--- a/module.py\n+++ b/module.py\n@@ -1 +1 @@\n-safe = False\n+safe = T
 
 
 @pytest.fixture
-def app(shared, project, index):
+def synced_project(shared, project, index):
     set_up_project(shared, project, index, "uv")
     lock_dependencies(project, "uv", ["web==2"], ["base==1"])
     project.run("uv sync; asaman sync")
     return project
 
 
-def test_a_group_without_wheels_is_added_by_the_hint(app):
-    app.run("asaman verify .venv --wheels wheels", "base 1", "the `groups` or `extras` setting", code=1)
-    app.run(suggested_commands(app.run("asaman sync --locked --group dev", "a requested group or extra is not in the saved settings", code=1)))
-    app.run("asaman sync --locked --group dev; asaman verify .venv --wheels wheels")
-    assert installed_origins(app) == built_from_source("app-1", "base-1", "web-2")
+def test_suggested_command_adds_dependency_group_that_has_no_wheels(synced_project):
+    synced_project.run("asaman verify .venv --wheels wheels", "base 1", "the `groups` or `extras` setting", code=1)
+    synced_project.run(
+        suggested_commands(synced_project.run("asaman sync --locked --group dev", "a requested group or extra is not in the saved settings", code=1))
+    )
+    synced_project.run("asaman sync --locked --group dev; asaman verify .venv --wheels wheels")
+    assert installed_origins(synced_project) == built_from_source("app-1", "base-1", "web-2")
 
 
-def test_no_build_tells_a_changed_wheel_from_a_missing_one(app):
-    app.run("cp wheels/web-*.whl changed.zip; echo marker > marker.py; python3 -m zipfile -c changed.zip marker.py; mv changed.zip wheels/web-*.whl")
-    refusal = app.run("asaman sync --locked --no-build", "web-2-py3-none-any.whl exists, but verified-uv.txt lacks its hash", code=1)
-    app.run(suggested_commands(refusal), "web 2", code=1)
-    assert "exists" not in app.run("rm wheels/web-*.whl; asaman sync --locked --no-build --cache-dir ../empty", "missing: web==2", code=1)
+def test_sync_no_build_distinguishes_tampered_wheel_from_missing_wheel(synced_project):
+    synced_project.run(
+        "cp wheels/web-*.whl changed.zip; echo marker > marker.py; python3 -m zipfile -c changed.zip marker.py; mv changed.zip wheels/web-*.whl"
+    )
+    output = synced_project.run("asaman sync --locked --no-build", "web-2-py3-none-any.whl exists, but verified-uv.txt lacks its hash", code=1)
+    synced_project.run(suggested_commands(output), "web 2", code=1)
+    assert "exists" not in synced_project.run("rm wheels/web-*.whl; asaman sync --locked --no-build --cache-dir ../empty", "missing: web==2", code=1)
 
 
-def test_a_build_warns_before_it_adds_another_wheel_to_the_synced_ones(app):
+def test_build_warns_before_adding_wheel_to_synced_wheel_directory(synced_project):
     warning = "which is only for the wheels of `asaman sync`"
-    assert warning not in app.run("asaman build; asaman build . -o dist; asaman verify wheels")
-    app.run("asaman build .", warning)
-    app.run("asaman verify wheels", "app-1", code=1)
+    assert warning not in synced_project.run("asaman build; asaman build . -o dist; asaman verify wheels")
+    synced_project.run("asaman build .", warning)
+    synced_project.run("asaman verify wheels", "app-1", code=1)
 
 
-def test_the_evidence_of_own_wheels_has_the_patches_and_the_sources_from_git(project, index, repository):
+def test_evidence_for_synced_wheels_includes_patches_and_git_sources(project, index, repository):
     library = repository("library")
     ((name, content),) = scripted_sdist("library", "FILES = {}").items()
     library.write({name: content}).run(f"tar -xf {name} --strip-components 1; rm {name}")

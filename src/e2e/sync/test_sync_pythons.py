@@ -1,16 +1,16 @@
-"""The main job on the Pythons of conda-forge, also free-threaded, and wheels that several of them share."""
+"""Tests syncing for conda-forge's Python versions, including free-threaded ones, and wheels shared between versions."""
 
 import pytest
 from harness.packages import example_pins, file_hashes, make_sdist
 
 pytestmark = [pytest.mark.conda, pytest.mark.micromamba, pytest.mark.x86_64]
 HEAVY_PYTHONS = [pytest.param(version, marks=pytest.mark.heavy) for version in ("3.10", "3.14t", "3.15")]
-ESCAPE = 'from markupsafe._speedups import _escape_inner as escape; assert escape("<") == "&lt;"'
-STABLE_SETUP = """from setuptools import Extension, setup
+CHECK_MARKUPSAFE_SCRIPT = 'from markupsafe._speedups import _escape_inner as escape; assert escape("<") == "&lt;"'
+STABLE_ABI_SETUP_PY = """from setuptools import Extension, setup
 module = Extension("stable", ["stable.c"], py_limited_api=True)
 setup(name="stable", version="1.0", ext_modules=[module], options={"bdist_wheel": {"py_limited_api": "cp310"}})
 """
-STABLE_MODULE = """#define Py_LIMITED_API 0x030A0000
+STABLE_ABI_C_SOURCE = """#define Py_LIMITED_API 0x030A0000
 #include <Python.h>
 static PyModuleDef definition = {PyModuleDef_HEAD_INIT, "stable"};
 #if NEEDS_NEWER
@@ -21,29 +21,29 @@ PyMODINIT_FUNC PyInit_stable(void) { return PyModuleDef_Init(&definition); }
 """
 
 
-def with_pythons(shared, project, *versions):
+def add_pythons_to_path(shared, project, *versions):
     project.env["PATH"] = ":".join([*(str(shared.install_python(version)) for version in versions), project.env["PATH"]])
 
 
-def stable_abi(project, needs_newer):
-    """`needs_newer` is the condition under which the module uses a function of Python 3.13."""
-    files = {"setup.py": STABLE_SETUP, "stable.c": STABLE_MODULE.replace("NEEDS_NEWER", needs_newer)}
+def write_stable_abi_project(project, needs_newer):
+    """Writes a project that depends on an abi3 extension, which uses a Python 3.13 function if the C condition `needs_newer` is true."""
+    files = {"setup.py": STABLE_ABI_SETUP_PY, "stable.c": STABLE_ABI_C_SOURCE.replace("NEEDS_NEWER", needs_newer)}
     project.write(make_sdist("stable", "1.0", files) | {"requirements.txt": "./stable-1.0.tar.gz\n"})
 
 
 @pytest.mark.parametrize("version", ["3.14", *HEAVY_PYTHONS])
-def test_a_sync_installs_machine_code_that_works_and_verifies(shared, project, asaman, version):
-    with_pythons(shared, project, version)
+def test_sync_installs_working_verifiable_c_extension_on_each_python(shared, project, asaman, version):
+    add_pythons_to_path(shared, project, version)
     project.write({"requirements.txt": example_pins("markupsafe"), ".python-version": version})
     assert "warning" not in asaman("sync", f"1 wheel for Python {version}: ", "installed and verified in .venv")
-    project.run([project.find_one(f".venv/bin/python{version}"), "-c", ESCAPE])
+    project.run([project.find_one(f".venv/bin/python{version}"), "-c", CHECK_MARKUPSAFE_SCRIPT])
     asaman("verify wheels --require match", "1 of 1 ")
     asaman("verify .venv --wheels wheels", "1 of 1 ")
 
 
 @pytest.mark.heavy
-def test_the_standard_and_the_free_threaded_python_share_a_project(shared, project, asaman):
-    with_pythons(shared, project, "3.14", "3.14t")
+def test_one_project_syncs_for_both_standard_and_free_threaded_python(shared, project, asaman):
+    add_pythons_to_path(shared, project, "3.14", "3.14t")
     project.write({"requirements.txt": "markupsafe==3.0.4\nsix==1.17.0\n"})
     asaman("sync --no-install --no-hash --python 3.14t --python 3.14", "3 wheels for Python 3.14, 3.14t: ")
     project.run("asaman-generate --check")
@@ -51,12 +51,12 @@ def test_the_standard_and_the_free_threaded_python_share_a_project(shared, proje
         project.run(f"rm -rf .venv; asaman sync --locked --python {version}; uv venv --seed --python {version} pip{version}")
         project.run(f"pip{version}/bin/pip install --no-index --find-links wheels --require-hashes -r verified-requirements.txt")
         for environment in (".venv", f"pip{version}"):
-            project.run([f"{environment}/bin/python{version}", "-c", ESCAPE])
+            project.run([f"{environment}/bin/python{version}", "-c", CHECK_MARKUPSAFE_SCRIPT])
     asaman("sync --locked --python 3.14", "has Python 3.14t, but the wheels are for 3.14", code=2)
 
-    standard, threaded = (project.find_one(f"wheels/*-{abi}-many*.whl") for abi in ("cp314", "cp314t"))
+    standard_wheel, free_threaded_wheel = (project.find_one(f"wheels/*-{abi}-many*.whl") for abi in ("cp314", "cp314t"))
     project.commit()
-    threaded.write_bytes(standard.read_bytes())
+    free_threaded_wheel.write_bytes(standard_wheel.read_bytes())
     asaman("verify wheels", code=1)
     project.run("git checkout wheels")
     asaman("verify wheels --require match", "3 of 3 ")
@@ -69,32 +69,32 @@ def test_the_standard_and_the_free_threaded_python_share_a_project(shared, proje
 
 
 @pytest.mark.heavy
-@pytest.mark.parametrize(("first", "needs_newer"), [("3.15", "0"), ("3.14", "PY_MINOR_VERSION > 12")], ids=["file-name", "symbol"])
-def test_an_older_python_builds_the_shared_wheel_that_it_could_not_load(shared, project, asaman, first, needs_newer):
-    with_pythons(shared, project, "3.10")
-    stable_abi(project, needs_newer)
-    asaman(f"sync --no-install --no-hash --python {first}")
-    asaman(f"sync --no-install --python {first} --python 3.10", "the oldest one builds first", f"1 wheel for Python 3.10, {first}")
+@pytest.mark.parametrize(("first_python", "needs_newer"), [("3.15", "0"), ("3.14", "PY_MINOR_VERSION > 12")], ids=["file-name", "symbol"])
+def test_oldest_python_rebuilds_abi3_wheel_that_it_cannot_load(shared, project, asaman, first_python, needs_newer):
+    add_pythons_to_path(shared, project, "3.10")
+    write_stable_abi_project(project, needs_newer)
+    asaman(f"sync --no-install --no-hash --python {first_python}")
+    asaman(f"sync --no-install --python {first_python} --python 3.10", "the oldest one builds first", f"1 wheel for Python 3.10, {first_python}")
     project.run("asaman sync --locked --python 3.10; .venv/bin/python -c 'import stable'")
     asaman("verify wheels --require match")
 
 
 @pytest.mark.heavy
-def test_a_shared_wheel_that_loads_keeps_its_bytes(project, asaman):
-    stable_abi(project, "0")
+def test_adding_older_python_reuses_compatible_abi3_wheel(project, asaman):
+    write_stable_abi_project(project, "0")
     asaman("sync --no-install --no-hash --python 3.14")
-    before = file_hashes(project / "wheels")
+    original_hashes = file_hashes(project / "wheels")
     asaman("sync --no-install --python 3.14 --python 3.10", "1 wheel for Python 3.14, 3.10: 1 kept")
-    assert file_hashes(project / "wheels") == before
+    assert file_hashes(project / "wheels") == original_hashes
 
 
 @pytest.mark.heavy
 @pytest.mark.root
 @pytest.mark.parametrize("version", ["3.9", "3.14t"])
-def test_a_machine_whose_only_python_cannot_run_the_conda_client_is_told_what_to_install(shared, project, version):
-    python = shared.install_python(version).parent / "env/bin"
+def test_sync_suggests_installing_cpython_when_no_python_can_run_conda_client(shared, project, version):
+    python_bin = shared.install_python(version).parent / "env/bin"
     project.write({"requirements.txt": "six==1.16.0\n", "sync.sh": f"""
         find /usr/bin /usr/local/bin -maxdepth 1 -name 'python3.[1-9][0-9]' -exec mount --bind /dev/null {{}} ';'
-        PATH={python}:/usr/bin:/bin "$CHECKOUT/asaman" sync --no-hash --no-install --python 3.12 --cache-dir cache
+        PATH={python_bin}:/usr/bin:/bin "$CHECKOUT/asaman" sync --no-hash --no-install --python 3.12 --cache-dir cache
     """})
     project.run("unshare -m sh -e sync.sh", "install CPython 3.10 or newer", code=1)

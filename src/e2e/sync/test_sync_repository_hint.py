@@ -1,4 +1,4 @@
-"""The hint for a release without an sdist locks its repository, in each package manager."""
+"""Tests, with each package manager, the hint to lock a git repository when a release has no sdist."""
 
 import re
 
@@ -6,20 +6,20 @@ import pytest
 from builds.applications import POETRY, set_up_application, source_files, write_pyproject
 from harness.packages import make_wheel
 
-LOCKS = {"uv": "uv.lock", "poetry": "poetry.lock", "pdm": "pdm.lock", "pipenv": "Pipfile.lock"}
+LOCK_FILES = {"uv": "uv.lock", "poetry": "poetry.lock", "pdm": "pdm.lock", "pipenv": "Pipfile.lock"}
 PIPFILE = '[[source]]\nname = "local"\nurl = "INDEX"\nverify_ssl = false\n[packages]\nsealed = "==1"\n'
 
 
 @pytest.mark.parametrize("tool", ["uv", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("poetry", "pdm", "pipenv"))])
-def test_the_suggested_command_locks_the_repository(shared, project, index, repository, tool):
-    code = repository("sealed")
-    code.write(source_files("sealed"))
-    code.commit("v1")
+def test_suggested_command_locks_git_repository_for_release_without_sdist(shared, project, index, repository, tool):
+    source_repository = repository("sealed")
+    source_repository.write(source_files("sealed"))
+    source_repository.commit("v1")
     index.publish(make_wheel("sealed", "1", {"sealed.py": ""}, "Project-URL: Source, https://code.example/team/sealed\n"))
     set_up_application(shared, project, index).env["POETRY_SYSTEM_GIT_CLIENT"] = "true"
     app = project.at("app")
     write_pyproject(app, ["sealed==1"], POETRY if tool == "poetry" else "")
-    app.write({"asaman.toml": f'[sync."{LOCKS[tool]}"]\nhermetic = false\n[verify]\nrepository-hosts = ["code.example"]\n'})
+    app.write({"asaman.toml": f'[sync."{LOCK_FILES[tool]}"]\nhermetic = false\n[verify]\nrepository-hosts = ["code.example"]\n'})
     if tool == "pipenv":
         app.write({"Pipfile": PIPFILE.replace("INDEX", index.url)})
     app.run([tool, "lock"])

@@ -1,4 +1,4 @@
-"""uv, Poetry, PDM and Pipenv judge asaman sync after random steps of a team."""
+"""Tests that `asaman sync` installs the same packages as uv, Poetry, PDM and Pipenv after random project changes."""
 
 import contextlib
 import random
@@ -9,130 +9,142 @@ from harness import seed
 from harness.project import wait_for
 from sync.sample_projects import inspect_environment, installed_origins, lock_dependencies, make_release, set_up_project
 
-# What installs the lock with the group dev, and without it.
-INSTALL = {
+# Maps each package manager to its two install commands: with the dev group, and without it.
+INSTALL_COMMANDS = {
     "uv": ("uv sync", "uv sync --no-dev"),
     "poetry": ("poetry install", "poetry install --without dev"),
     "pdm": ("pdm sync", "pdm sync --prod"),
     "pipenv": ("pipenv sync --dev", "pipenv sync"),
 }
-CONFLICTS = """optional-dependencies = { old = ["tensor==1"], new = ["tensor==2"] }
+CONFLICTING_EXTRAS = """optional-dependencies = { old = ["tensor==1"], new = ["tensor==2"] }
 [tool.uv]
 conflicts = [[{ extra = "old" }, { extra = "new" }]]"""
-EDITABLE = "uv pip list --python .venv --format json"
+LIST_PACKAGES_COMMAND = "uv pip list --python .venv --format json"
 UV_VARIABLES = {"UV_NO_DEV": 1, "UV_NO_GROUP": "dev", "UV_NO_DEFAULT_GROUPS": 1, "UV_NO_INSTALL_PROJECT": 1, "UV_NO_EDITABLE": 1}
 
 
-class Team:
-    """`lint` stays in the group dev, as some tools refuse an empty group."""
+class RandomWorkflow:
+    """Changes a project at random, as its developers might, and compares each sync with the package manager's own install.
 
-    more_settings, sync = "", "asaman sync"
+    The dev group always contains `lint`, because some package managers reject an empty group.
+    """
 
-    def __init__(self, app, tool, chance):
-        self.app, self.tool, self.chance = app, tool, chance
-        self.main, self.lint, self.branches = {"web": 1}, 1, []
+    extra_toml, sync_command = "", "asaman sync"
+
+    def __init__(self, app, tool, rng):
+        self.app, self.tool, self.rng = app, tool, rng
+        self.dependencies, self.lint_version, self.history = {"web": 1}, 1, []
         self.environment = None
-        self.lock()
+        self.write_lock_file()
 
-    def lock(self):
-        lock_dependencies(self.app, self.tool, [f"{name}=={version}" for name, version in self.main.items()], [f"lint=={self.lint}"], self.more_settings)
+    def write_lock_file(self):
+        lock_dependencies(
+            self.app,
+            self.tool,
+            [f"{name}=={version}" for name, version in self.dependencies.items()],
+            [f"lint=={self.lint_version}"],
+            self.extra_toml,
+        )
 
-    def add(self):
-        self.main[self.chance.choice(sorted({"web", "large", "extra"} - set(self.main)) or ["extra"])] = 1
-        self.lock()
+    def add_dependency(self):
+        self.dependencies[self.rng.choice(sorted({"web", "large", "extra"} - set(self.dependencies)) or ["extra"])] = 1
+        self.write_lock_file()
 
-    def drop(self):
-        self.main.pop(self.chance.choice(sorted(self.main) or ["web"]), None)
-        self.lock()
+    def remove_dependency(self):
+        self.dependencies.pop(self.rng.choice(sorted(self.dependencies) or ["web"]), None)
+        self.write_lock_file()
 
-    def update(self):
-        name = self.chance.choice(sorted(set(self.main) - {"extra"}) + ["lint"])
+    def change_dependency_version(self):
+        name = self.rng.choice(sorted(set(self.dependencies) - {"extra"}) + ["lint"])
         if name == "lint":
-            self.lint = 3 - self.lint
+            self.lint_version = 3 - self.lint_version
         else:
-            self.main[name] = 3 - self.main[name]
-        self.lock()
+            self.dependencies[name] = 3 - self.dependencies[name]
+        self.write_lock_file()
 
-    def switch(self):
-        commit, main, self.lint = self.chance.choice(self.branches)
-        self.main = dict(main)
+    def check_out_earlier_commit(self):
+        commit, dependencies, self.lint_version = self.rng.choice(self.history)
+        self.dependencies = dict(dependencies)
         self.app.commit()
         self.app.run(f"git checkout -q --detach {commit}")
 
-    def install(self):
-        self.app.run(INSTALL[self.tool][0])
+    def install_with_package_manager(self):
+        self.app.run(INSTALL_COMMANDS[self.tool][0])
 
-    def kill(self):
-        """Stops an update of `large`, most often while the environment changes. Then the lock may change again."""
-        self.main["large"] = 3 - self.main.get("large", 2)
-        self.lock()
+    def interrupt_sync(self):
+        """Kills a sync that updates `large`, usually during the installation. Afterwards, the lock file may change again."""
+        self.dependencies["large"] = 3 - self.dependencies.get("large", 2)
+        self.write_lock_file()
         manifest = self.app / self.environment / "asaman-installed.json"
-        before, delay = manifest.stat().st_mtime_ns, self.chance.uniform(0, 2)
-        with self.app.start(self.sync) as process:
-            if self.chance.random() < 0.75:
-                wait_for(lambda: process.poll() is not None or manifest.stat().st_mtime_ns != before, pause=0.002)
+        original_mtime, delay = manifest.stat().st_mtime_ns, self.rng.uniform(0, 2)
+        with self.app.start(self.sync_command) as process:
+            if self.rng.random() < 0.75:
+                wait_for(lambda: process.poll() is not None or manifest.stat().st_mtime_ns != original_mtime, pause=0.002)
                 delay /= 8
             with contextlib.suppress(subprocess.TimeoutExpired):
                 process.wait(delay)
-        self.chance.choice([self.lock, self.drop, self.switch])()
+        self.rng.choice([self.write_lock_file, self.remove_dependency, self.check_out_earlier_commit])()
 
-    def sync_and_judge(self):
-        no_dev = self.chance.random() < 0.3
+    def sync_and_compare_with_package_manager(self):
+        no_dev = self.rng.random() < 0.3
         option = " --no-dev" * no_dev
         self.app.run("asaman sync" + option)
-        self.environment, found = inspect_environment(self.app, f"{self.tool} run{option * (self.tool == 'uv')} python")
+        self.environment, origins = inspect_environment(self.app, f"{self.tool} run{option * (self.tool == 'uv')} python")
         self.app.run(["uv", "pip", "check", "--python", self.environment])
-        self.branches.append((self.app.commit(), dict(self.main), self.lint))
+        self.history.append((self.app.commit(), dict(self.dependencies), self.lint_version))
 
-        judge = self.app.at("../judge")
-        judge.run("git -C ../project archive HEAD | tar x; uv venv -q --clear --no-project; " + INSTALL[self.tool][no_dev])
-        selected = installed_origins(judge)
-        assert {name: found.get(name) for name in selected} == dict.fromkeys(selected, "ours")
-        # Outside the project, what the tool installed stays, with what it needs.
-        assert set(found) == set(selected) or ("published" in found.values() and not self.environment.startswith(str(self.app)))
+        reference = self.app.at("../judge")
+        reference.run("git -C ../project archive HEAD | tar x; uv venv -q --clear --no-project; " + INSTALL_COMMANDS[self.tool][no_dev])
+        expected_releases = installed_origins(reference)
+        assert {name: origins.get(name) for name in expected_releases} == dict.fromkeys(expected_releases, "ours")
+        # In an environment outside the project, asaman leaves the packages that the package manager installed, and their dependencies.
+        assert set(origins) == set(expected_releases) or ("published" in origins.values() and not self.environment.startswith(str(self.app)))
 
 
-class TeamWithSettings(Team):
-    """Each sync draws one of two conflicting extras, and some of uv's variables."""
+class RandomWorkflowWithUvSettings(RandomWorkflow):
+    """Runs each sync with a random choice of conflicting extra and of uv environment variables."""
 
-    more_settings, sync = CONFLICTS, "asaman sync --no-install; asaman sync --locked --extra old"
+    extra_toml, sync_command = CONFLICTING_EXTRAS, "asaman sync --no-install; asaman sync --locked --extra old"
 
-    def sync_and_judge(self):
-        extra = self.chance.choice(["old", "new", None])
-        app = self.app.at(**dict(self.chance.sample(sorted(UV_VARIABLES.items()), 2)))
+    def sync_and_compare_with_package_manager(self):
+        extra = self.rng.choice(["old", "new", None])
+        app = self.app.at(**dict(self.rng.sample(sorted(UV_VARIABLES.items()), 2)))
         app.run(f"asaman sync --no-install; asaman sync --locked --extra {extra or ':none:'}")
-        self.environment, found = inspect_environment(app)
-        self.branches.append((app.commit(), dict(self.main), self.lint))
+        self.environment, origins = inspect_environment(app)
+        self.history.append((app.commit(), dict(self.dependencies), self.lint_version))
 
-        judge = app.at("../judge")
-        judge.run("git -C ../project archive HEAD | tar x; uv venv -q --clear --no-project; uv sync" + f" --extra {extra}" * bool(extra))
-        assert found == dict.fromkeys(installed_origins(judge), "ours")
-        assert ("editable" in app.run(EDITABLE)) == ("editable" in judge.run(EDITABLE))
+        reference = app.at("../judge")
+        reference.run("git -C ../project archive HEAD | tar x; uv venv -q --clear --no-project; uv sync" + f" --extra {extra}" * bool(extra))
+        assert origins == dict.fromkeys(installed_origins(reference), "ours")
+        assert ("editable" in app.run(LIST_PACKAGES_COMMAND)) == ("editable" in reference.run(LIST_PACKAGES_COMMAND))
 
 
-def walk(members, chance, pytestconfig):
-    members.sync_and_judge()
-    steps = [members.add, members.drop, members.update, members.switch, members.install, members.kill]
-    for step in chance.choices([*steps, members.kill], k=25) if pytestconfig.option.long else chance.sample(steps, 2):
+def run_random_steps(workflow, rng, pytestconfig):
+    workflow.sync_and_compare_with_package_manager()
+    steps = [
+        workflow.add_dependency, workflow.remove_dependency, workflow.change_dependency_version,
+        workflow.check_out_earlier_commit, workflow.install_with_package_manager, workflow.interrupt_sync
+    ]
+    for step in rng.choices([*steps, workflow.interrupt_sync], k=25) if pytestconfig.option.long else rng.sample(steps, 2):
         print("step:", step.__name__)
         step()
-        members.sync_and_judge()
+        workflow.sync_and_compare_with_package_manager()
 
 
 @pytest.mark.heavy
-def test_uv_installs_the_same_with_its_variables_and_conflicting_extras(shared, project, index, pytestconfig):
+def test_sync_matches_uv_with_random_uv_variables_and_conflicting_extras(shared, project, index, pytestconfig):
     print(f"E2E_SEED={seed()}")
-    chance = random.Random(seed())
+    rng = random.Random(seed())
     index.publish(make_release("tensor", "1", "base") | make_release("tensor", "2", ""))
     app = set_up_project(shared, project, index, "uv", 'groups = ["dev"]\nextras = ["old", "new"]\n')
-    walk(TeamWithSettings(app, "uv", chance), chance, pytestconfig)
+    run_random_steps(RandomWorkflowWithUvSettings(app, "uv", rng), rng, pytestconfig)
 
 
 @pytest.mark.parametrize("tool", ["uv", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("poetry", "pdm", "pipenv"))])
-def test_the_tool_finds_our_wheels_after_each_step(shared, project, index, pytestconfig, tool):
+def test_package_manager_uses_synced_wheels_after_each_random_project_change(shared, project, index, pytestconfig, tool):
     print(f"E2E_SEED={seed()}")
-    chance = random.Random(f"{seed()} {tool}")
-    members = Team(set_up_project(shared, project, index, tool, 'groups = ["dev"]\n'), tool, chance)
-    walk(members, chance, pytestconfig)
+    rng = random.Random(f"{seed()} {tool}")
+    workflow = RandomWorkflow(set_up_project(shared, project, index, tool, 'groups = ["dev"]\n'), tool, rng)
+    run_random_steps(workflow, rng, pytestconfig)
     project.run(["asaman", "sync"])
-    project.run(["asaman", "verify", members.environment, "--wheels", "wheels"])
+    project.run(["asaman", "verify", workflow.environment, "--wheels", "wheels"])

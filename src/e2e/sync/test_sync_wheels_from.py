@@ -1,4 +1,4 @@
-"""`--wheels-from` with a server that serves files by name, and lists none."""
+"""Tests `asaman sync --wheels-from` against a server that serves files by name and has no directory listing."""
 
 import base64
 import contextlib
@@ -8,13 +8,13 @@ from harness.index import Index
 from harness.project import free_port
 from sync.sample_projects import installed_origins, lock_dependencies, set_up_project
 
-WEB = "web-1-py3-none-any.whl"
-SYNC = "asaman sync --locked --cache-dir ../empty"
+WEB_WHEEL = "web-1-py3-none-any.whl"
+SYNC_WITH_EMPTY_CACHE = "asaman sync --locked --cache-dir ../empty"
 
 
 @pytest.fixture
-def app(shared, project, index):
-    """A synced project without its wheels, which lie in `../place`."""
+def project_without_wheels(shared, project, index):
+    """Returns a synced project whose wheels were moved to `../place`."""
     set_up_project(shared, project, index, "uv")
     lock_dependencies(project, "uv", ["web==1"])
     project.run("asaman sync --no-install; mkdir ../place; mv wheels/*.whl ../place; rm -r wheels")
@@ -22,7 +22,7 @@ def app(shared, project, index):
     return project
 
 
-def endless(request):
+def send_endless_response(request):
     request.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n")
     with contextlib.suppress(OSError):
         while True:
@@ -31,41 +31,53 @@ def endless(request):
     return True
 
 
-def test_a_changed_cut_or_endless_file_is_never_installed(app):
-    right = (app / "../place" / WEB).read_bytes()
+def test_wheels_from_never_installs_tampered_truncated_or_endless_download(project_without_wheels):
+    wheel_bytes = (project_without_wheels / "../place" / WEB_WHEEL).read_bytes()
 
-    def breaks_off(request):
+    def send_partial_response(request):
         request.close_connection = True
-        return request.send(right[:100], Content_Length=len(right))
+        return request.send(wheel_bytes[:100], Content_Length=len(wheel_bytes))
 
-    faults = {"changed": lambda request: request.send(right[:-1] + b"x"), "cut": lambda request: request.send(right[:100]), "endless": endless,
-              "broken": breaks_off, "bucket": lambda request: request.send(status=403)}
+    faults = {
+        "changed": lambda request: request.send(wheel_bytes[:-1] + b"x"),
+        "cut": lambda request: request.send(wheel_bytes[:100]),
+        "endless": send_endless_response,
+        "broken": send_partial_response,
+        "bucket": lambda request: request.send(status=403),
+    }
 
-    def answer(request):
-        return (request.name == WEB or "endless" in request.path) and faults[request.path.split("/")[1]](request)
+    def answer_with_fault(request):
+        return (request.name == WEB_WHEEL or "endless" in request.path) and faults[request.path.split("/")[1]](request)
 
-    with Index(answer, app / "..") as server:
-        places = " ".join(f"--wheels-from {server.root}/{name}" for name in faults)
-        app.run(f"{SYNC} --no-build {places}", *(f"web==1: hash mismatch in {server.root}/{name}" for name in ("changed", "cut", "endless")),
-                f"failed to download from {server.root}/broken", "missing or requires credentials", code=1)
-        assert not (app / "wheels").exists() and not (app / ".venv").exists()
-        app.run(f"{SYNC} {places}", "2 built")
-    assert (app / "wheels" / WEB).read_bytes() == right
+    with Index(answer_with_fault, project_without_wheels / "..") as server:
+        options = " ".join(f"--wheels-from {server.root}/{name}" for name in faults)
+        project_without_wheels.run(
+            f"{SYNC_WITH_EMPTY_CACHE} --no-build {options}",
+            *(f"web==1: hash mismatch in {server.root}/{name}" for name in ("changed", "cut", "endless")),
+            f"failed to download from {server.root}/broken",
+            "missing or requires credentials",
+            code=1,
+        )
+        assert not (project_without_wheels / "wheels").exists() and not (project_without_wheels / ".venv").exists()
+        project_without_wheels.run(f"{SYNC_WITH_EMPTY_CACHE} {options}", "2 built")
+    assert (project_without_wheels / "wheels" / WEB_WHEEL).read_bytes() == wheel_bytes
 
 
-def test_a_place_gets_its_login_and_nothing_is_built(app, index):
-    login = "Basic " + base64.b64encode(b"team:secret").decode()
-    with Index(lambda request: request.headers["Authorization"] != login and request.send(status=401), app / "..") as server:
-        nobody = f"http://127.0.0.1:{free_port()}"
-        fetch = f"{SYNC} --no-build --sandbox none --wheels-from {nobody} --wheels-from {server.root}/place"
-        reasons = f"failed to download from {nobody}", f"missing or rejected credentials for {server.root}/place"
-        app.run(fetch, *(f"base==1, web==1: {reason}" for reason in reasons), code=1)
-        app.write({"../netrc": "machine 127.0.0.1 login team password secret\n"})
+def test_wheels_from_uses_netrc_credentials_and_builds_nothing(project_without_wheels, index):
+    authorization = "Basic " + base64.b64encode(b"team:secret").decode()
+    with Index(
+        lambda request: request.headers["Authorization"] != authorization and request.send(status=401), project_without_wheels / ".."
+    ) as server:
+        unreachable_url = f"http://127.0.0.1:{free_port()}"
+        sync_command = f"{SYNC_WITH_EMPTY_CACHE} --no-build --sandbox none --wheels-from {unreachable_url} --wheels-from {server.root}/place"
+        reasons = f"failed to download from {unreachable_url}", f"missing or rejected credentials for {server.root}/place"
+        project_without_wheels.run(sync_command, *(f"base==1, web==1: {reason}" for reason in reasons), code=1)
+        project_without_wheels.write({"../netrc": "machine 127.0.0.1 login team password secret\n"})
         index.request_counts.clear()
-        app.at(NETRC=app / "../netrc").run(fetch, "2 fetched\ninstalled and verified in .venv")
-    assert installed_origins(app) == dict.fromkeys(["app-1", "web-1", "base-1"], "ours")
+        project_without_wheels.at(NETRC=project_without_wheels / "../netrc").run(sync_command, "2 fetched\ninstalled and verified in .venv")
+    assert installed_origins(project_without_wheels) == dict.fromkeys(["app-1", "web-1", "base-1"], "ours")
     assert not [path for path in index.request_counts if path.endswith(".tar.gz")]
-    app.run("rm wheels/web*; asaman sync", "1 cached, 1 kept")
-    verified = app.read("verified-uv.txt")
-    assert "not built" not in app.run("asaman verify .venv --wheels wheels; asaman-generate; asaman verify wheels", "2 of 2")
-    assert app.read("verified-uv.txt") == verified
+    project_without_wheels.run("rm wheels/web*; asaman sync", "1 cached, 1 kept")
+    verified_requirements = project_without_wheels.read("verified-uv.txt")
+    assert "not built" not in project_without_wheels.run("asaman verify .venv --wheels wheels; asaman-generate; asaman verify wheels", "2 of 2")
+    assert project_without_wheels.read("verified-uv.txt") == verified_requirements
