@@ -1,9 +1,9 @@
-"""What the tests of applications share: an index of tiny packages, whose own builds differ from the published wheels."""
+"""Provides an index of tiny test packages whose sdists build wheels that differ from the published ones."""
 
 from harness import locktools
 from harness.packages import IN_TREE_BACKEND, make_sdist, make_wheel
 
-# A build backend whose wheel says how it was built.
+# This build backend records its build dependencies and settings in the wheel, so tests can check how the wheel was built.
 BACKEND = '''
 import base64, hashlib, importlib.metadata, os, subprocess, tarfile, tomllib, zipfile
 
@@ -43,22 +43,25 @@ def build_sdist(folder, config_settings=None):
     return os.path.basename(archive.name)
 '''
 POETRY = '[[tool.poetry.source]]\nname = "local"\nurl = "INDEX"\n'
+# This command prints 'ours' if the installed `web` package was built from source, and 'published' if it is the index's wheel.
 ORIGIN = "python -c 'import web; print(web.ORIGIN)'"
 SITE = ".venv/lib/python3*/site-packages"
 
 
 def source_files(name, requires=(), version='version = "1"', more=""):
-    system = IN_TREE_BACKEND.replace("[]", str(list(requires)))
-    return {"backend.py": BACKEND, "pyproject.toml": f'{system}[project]\nname = "{name}"\n{version}\n{more}'}
+    """Returns the files of a project that builds with BACKEND. `requires` lists its build dependencies."""
+    build_system = IN_TREE_BACKEND.replace("[]", str(list(requires)))
+    return {"backend.py": BACKEND, "pyproject.toml": f'{build_system}[project]\nname = "{name}"\n{version}\n{more}'}
 
 
 def published_wheel(name, version):
+    """Creates the wheel that the index serves for a release. Its module sets ORIGIN to 'published', while a source build sets 'ours'."""
     files = {f"{name}.py": "ORIGIN = 'published'\n"} | ({"web_old.py": ""} if name == "web" else {})
     return make_wheel(name, version, files, "Requires-Dist: member\n" if name == "wrapper" else "")
 
 
 def set_up_application(shared, project, index):
-    """Fills the index, and gives the project the lock tools."""
+    """Publishes the test packages on the index, puts the lock tools (such as Poetry and PDM) on the project's PATH, and returns the project."""
     index.html = True
     for release in "web-1 lint-1 closed-1 tool-1 tool-2 helper-1 helper-2 member-9 cloned-9 wrapper-1".split():
         index.publish(published_wheel(*release.split("-")))

@@ -1,4 +1,4 @@
-"""Locks, bundles, offline builds, and build tools from source."""
+"""Tests build locks, bundles, offline builds and building the build dependencies from source."""
 
 import os
 import re
@@ -8,54 +8,54 @@ from harness import CHECKOUT
 from harness.packages import example_pins, file_hashes, make_sdist, read_archive
 
 pytestmark = [pytest.mark.slow, pytest.mark.heavy]
-KNOWN = {name: digest for digest, name in map(str.split, (CHECKOUT / "examples/wheels.sha256").read_text().splitlines())}
-OFFLINE = "unshare -n" if os.geteuid() == 0 else "unshare -rn"  # not even the loopback is up
+EXPECTED_WHEEL_HASHES = {name: digest for digest, name in map(str.split, (CHECKOUT / "examples/wheels.sha256").read_text().splitlines())}
+WITHOUT_NETWORK = "unshare -n" if os.geteuid() == 0 else "unshare -rn"  # This command prefix disables all networking, even loopback.
 
 
 @pytest.fixture(scope="module")
-def built(workspace):
-    """The example, built without a lock."""
+def built_example_project(workspace):
+    """Returns a project in which examples/requirements.txt was built without a build lock."""
     folder = workspace.at("built")
     folder.run('cp "$CHECKOUT/examples/requirements.txt" .; asaman -r requirements.txt')
     return folder
 
 
-def test_the_pure_wheels_of_the_example_have_their_known_bytes(built):
-    assert file_hashes(built / "wheels", "*-any.whl") == KNOWN
+def test_pure_python_example_wheels_match_recorded_hashes(built_example_project):
+    assert file_hashes(built_example_project / "wheels", "*-any.whl") == EXPECTED_WHEEL_HASHES
 
 
-def test_a_lock_is_stable_and_its_bundle_gives_the_same_wheels_without_a_network(project, asaman, built):
-    project.write({"requirements.txt": built.read("requirements.txt")})
+def test_offline_build_from_bundle_matches_online_build(project, asaman, built_example_project):
+    project.write({"requirements.txt": built_example_project.read("requirements.txt")})
     asaman("lock requirements.txt")
     lock = project.read("requirements.build.toml")
     asaman("lock requirements.txt")
     assert project.read("requirements.build.toml") == lock
     asaman("bundle -r requirements.txt -o bundle.tar")
-    project.run(f"{OFFLINE} asaman -r requirements.txt --locked --bundle bundle.tar --store bundled")
-    assert file_hashes(project / "wheels") == file_hashes(built / "wheels")
+    project.run(f"{WITHOUT_NETWORK} asaman -r requirements.txt --locked --bundle bundle.tar --store bundled")
+    assert file_hashes(project / "wheels") == file_hashes(built_example_project / "wheels")
 
 
-def test_uv_installs_from_our_pylock_alone_and_checks_its_hashes(project, built):
-    project.run(["cp", "-R", built / "requirements.txt", built / "wheels", "."])
+def test_uv_installs_from_generated_pylock_and_checks_hashes(project, built_example_project):
+    project.run(["cp", "-R", built_example_project / "requirements.txt", built_example_project / "wheels", "."])
     project.run("asaman-generate --format pylock -w wheels requirements.txt")
-    install = "python3 -m venv --clear --without-pip new; uv pip sync --python new/bin/python --no-index --offline --no-cache"
-    project.run(f"{install} pylock.verified.toml; new/bin/python -c 'import attr, jinja2, msgpack, propcache, six'")
+    install_command = "python3 -m venv --clear --without-pip new; uv pip sync --python new/bin/python --no-index --offline --no-cache"
+    project.run(f"{install_command} pylock.verified.toml; new/bin/python -c 'import attr, jinja2, msgpack, propcache, six'")
     project.write({"pylock.wrong.toml": re.sub('sha256 = ".{8}', 'sha256 = "00000000', project.read("pylock.verified.toml"), count=1)})
-    project.run(f"{install} pylock.wrong.toml", "Hash mismatch", code=1)
+    project.run(f"{install_command} pylock.wrong.toml", "Hash mismatch", code=1)
 
 
-def test_build_tools_that_need_each_other_start_from_a_seed(project, asaman):
-    """The chain of six ends in two tools of 2022."""
+def test_seed_wheel_breaks_build_dependency_cycle(project, asaman):
+    """The build dependencies of six lead to two tools from 2022 that each need the other to build."""
     project.write({"cycle.txt": example_pins("six")})
     asaman("lock --build-deps=source cycle.txt", "to be built\nhint: to break the cycle with a published wheel", 'seed = ["wheel"]', code=1)
     asaman("lock --build-deps=source --seed wheel cycle.txt")
     asaman("-r cycle.txt --build-deps=source --store chain", re.compile(r"(?m)used as prebuilt wheels: wheel [\d.]+ \(seed\)$"))
-    six = "six-1.16.0-py2.py3-none-any.whl"
-    assert file_hashes(project / "wheels") == {six: KNOWN[six]}
+    six_wheel = "six-1.16.0-py2.py3-none-any.whl"
+    assert file_hashes(project / "wheels") == {six_wheel: EXPECTED_WHEEL_HASHES[six_wheel]}
 
 
-def test_build_tools_from_source_give_the_same_wheels(project, asaman):
-    """These have different backends. The chains of the whole example take minutes, as Cython is in one of them."""
+def test_building_build_dependencies_from_source_yields_identical_wheels(project, asaman):
+    """These six packages cover different build backends. The full example would take minutes, because it needs Cython built from source."""
     project.write({"chain.txt": example_pins("six", "pluggy", "packaging", "attrs", "poetry-core", "fastapi")})
     asaman("-r chain.txt --exclude-newer 2025-06-01 -o dated")
     asaman("lock --build-deps=source --exclude-newer 2025-06-01 chain.txt")
@@ -64,15 +64,15 @@ def test_build_tools_from_source_give_the_same_wheels(project, asaman):
     assert file_hashes(project / "source") == file_hashes(project / "dated")
     records = "".join(file.read_text() for file in project.path.glob("source/*.json"))
     assert '"from" : "index"' not in records
-    from_source = set(re.findall(r'"name" : "([^"]+)"[^{}]*"from" : "source"', records))
-    assert from_source >= {"flit-core", "setuptools", "hatchling", "pdm-backend", "setuptools-scm"}
+    source_built_tools = set(re.findall(r'"name" : "([^"]+)"[^{}]*"from" : "source"', records))
+    assert source_built_tools >= {"flit-core", "setuptools", "hatchling", "pdm-backend", "setuptools-scm"}
 
 
-def test_packages_that_need_different_versions_of_a_tool_each_get_their_own(project, asaman):
+def test_packages_can_require_conflicting_setuptools_versions(project, asaman):
     for name, requires in {"old": ["setuptools==59.8.0", "wheel==0.37.1"], "new": ["setuptools>=75"]}.items():
-        settings = f'[build-system]\nrequires = {requires}\nbuild-backend = "setuptools.build_meta"\n'
-        script = f'from setuptools import setup\nsetup(name="{name}", version="1.0", py_modules=[])\n'
-        project.write(make_sdist(name, "1.0", {"pyproject.toml": settings, "setup.py": script}))
+        pyproject = f'[build-system]\nrequires = {requires}\nbuild-backend = "setuptools.build_meta"\n'
+        setup_py = f'from setuptools import setup\nsetup(name="{name}", version="1.0", py_modules=[])\n'
+        project.write(make_sdist(name, "1.0", {"pyproject.toml": pyproject, "setup.py": setup_py}))
     project.write({"both.txt": "".join(f"./{file} --hash=sha256:{digest}\n" for file, digest in file_hashes(project, "*.tar.gz").items())})
     asaman("lock both.txt")
     asaman("-r both.txt --locked")

@@ -1,21 +1,21 @@
-"""asaman selects from the locks of uv, pip, Poetry, PDM and Pipenv exactly what they install."""
+"""Tests that asaman selects the same packages from a lock file as uv, pip, Poetry, PDM and Pipenv install."""
 
 import pytest
 from harness import locktools
 from harness.packages import make_wheel
 
-RELEASES = {
+DEPENDENCIES_BY_RELEASE = {
     "web-1": ["core", "win; sys_platform == 'win32'", "posix; os_name == 'posix'", "tls; extra == 'secure'", "docs; extra == 'more'"],
     "win-1": ["winlib"],
     "lint-1": ["web[more]"],
     "speed-1": ["simd"],
     **{name: [] for name in ("core-1", "core-2", "core-3", "winlib-1", "posix-1", "tls-1", "docs-1", "simd-1")},
 }
-FORKED = '''"web[secure]", "core<2; sys_platform != 'win32'", "core>=2; sys_platform == 'win32'"'''
-GROUPS = '[project.optional-dependencies]\nfast = ["speed"]\n[dependency-groups]\ndev = ["lint"]\n'
-WORKSPACE = '[tool.uv.workspace]\nmembers = ["libs/*"]\n'
-POETRY = '[tool.poetry]\npackage-mode = false\n[[tool.poetry.source]]\nname = "local"\nurl = "INDEX"\n'
-POETRY_1 = """[tool.poetry.dependencies]
+PER_PLATFORM_DEPENDENCIES = '''"web[secure]", "core<2; sys_platform != 'win32'", "core>=2; sys_platform == 'win32'"'''
+EXTRAS_AND_GROUPS = '[project.optional-dependencies]\nfast = ["speed"]\n[dependency-groups]\ndev = ["lint"]\n'
+UV_WORKSPACE = '[tool.uv.workspace]\nmembers = ["libs/*"]\n'
+POETRY_SETTINGS = '[tool.poetry]\npackage-mode = false\n[[tool.poetry.source]]\nname = "local"\nurl = "INDEX"\n'
+POETRY_1_DEPENDENCIES = """[tool.poetry.dependencies]
 python = "^3.9"
 web = {version = "^1", extras = ["secure"]}
 core = [{version = "~1", python = ">=3.10"}, {version = "^2", python = "3.9"}]
@@ -36,7 +36,7 @@ winlib = {version = "*", markers = "sys_platform == 'win32'"}
 [dev-packages]
 lint = "*"
 """
-CONFLICTS = """[project.optional-dependencies]
+CONFLICTING_GROUPS = """[project.optional-dependencies]
 old = ["core==1", "web[secure]"]
 new = ["core==2"]
 [dependency-groups]
@@ -48,64 +48,69 @@ conflicts = [[{extra = "old"}, {extra = "new"}, {group = "dev"}], [{group = "leg
 """
 
 
-def pyproject(name, dependencies):
+def format_pyproject(name, dependencies):
     return f'[project]\nname = "{name}"\nversion = "1"\nrequires-python = ">=3.9"\ndependencies = [{dependencies}]\n'
 
 
-def uv(root, choices, **members):
-    files = {"pyproject.toml": root, **{f"libs/{name}/pyproject.toml": text for name, text in members.items()}}
+def make_uv_case(root_pyproject, selections, **members):
+    files = {"pyproject.toml": root_pyproject, **{f"libs/{name}/pyproject.toml": text for name, text in members.items()}}
     sync = "uv sync --frozen --all-packages --no-default-groups --no-install-workspace "
-    return files, "uv lock", "uv.lock", {choice: sync + choice for choice in ["", *choices]}
+    return files, "uv lock", "uv.lock", {selection: sync + selection for selection in ["", *selections]}
 
 
-def poetry(text):
-    return {"pyproject.toml": text}, "poetry lock", "poetry.lock", {"": "poetry install --only main", BOTH: "poetry install -E fast"}
+def make_poetry_case(text):
+    return {"pyproject.toml": text}, "poetry lock", "poetry.lock", {"": "poetry install --only main", GROUP_AND_EXTRA: "poetry install -E fast"}
 
 
-def pdm(options):
-    text = pyproject("app", '"web[secure]"') + GROUPS + "[tool.pdm]\ndistribution = false\n"
-    return {"pyproject.toml": text}, "pdm lock -G :all " + options, "pdm.lock", {"": "pdm sync --prod", BOTH: "pdm sync -G fast"}
+def make_pdm_case(options):
+    text = format_pyproject("app", '"web[secure]"') + EXTRAS_AND_GROUPS + "[tool.pdm]\ndistribution = false\n"
+    return {"pyproject.toml": text}, "pdm lock -G :all " + options, "pdm.lock", {"": "pdm sync --prod", GROUP_AND_EXTRA: "pdm sync -G fast"}
 
 
 PIP = '"$TOOLS/pip" --python .venv'
-BOTH = "--group dev --extra fast"
-APP = pyproject("app", FORKED) + GROUPS
-# The files, the command that locks, the lock, and the command that installs for each choice.
-PROJECTS = {
+GROUP_AND_EXTRA = "--group dev --extra fast"
+APP_PYPROJECT = format_pyproject("app", PER_PLATFORM_DEPENDENCIES) + EXTRAS_AND_GROUPS
+# Each case is a tuple of the project files, the lock command, the lock file's name, and a dictionary
+# that maps asaman's selection options (such as `--group dev`) to the tool's equivalent install command.
+LOCK_CASES = {
     "pipenv": ({"Pipfile": PIPFILE}, "pipenv lock", "Pipfile.lock", {"": "pipenv sync", "--group dev": "pipenv sync --dev"}),
-    "poetry-1": poetry(POETRY + POETRY_1),
-    "poetry-2": poetry(APP + POETRY),
-    "pdm": pdm(""),
-    "pdm-without-markers": pdm("-S no_inherit_metadata"),
+    "poetry-1": make_poetry_case(POETRY_SETTINGS + POETRY_1_DEPENDENCIES),
+    "poetry-2": make_poetry_case(APP_PYPROJECT + POETRY_SETTINGS),
+    "pdm": make_pdm_case(""),
+    "pdm-without-markers": make_pdm_case("-S no_inherit_metadata"),
     "pip": ({}, f"{PIP} lock 'web[secure]'", "pylock.toml", {"": f"{PIP} install -r pylock.toml"}),
-    "uv": uv(APP, ["--group dev", "--extra fast"]),
-    "uv-conflicts": uv(pyproject("app", '"web"') + CONFLICTS, ["--extra old", "--extra new", "--group dev", "--group legacy", "--group empty"]),
-    "uv-workspace": uv(pyproject("root", '"simd"') + WORKSPACE, [BOTH], app=APP),
-    "uv-rootless": uv(WORKSPACE + '[dependency-groups]\ndev = ["core", "web[more]"]\n', [BOTH], app=APP, b=pyproject("b", '"simd"')),
-    "uv-one-member": uv(WORKSPACE, [BOTH], app=APP),
-    "uv-only-groups": uv(WORKSPACE + f"[dependency-groups]\ndev = [{FORKED}]\n", ["--group dev"]),
-    "uv-empty": uv(WORKSPACE, []),
-    "uv-export": ({"pyproject.toml": APP}, "uv export -o pylock.toml", "pylock.toml", {"": "uv pip sync --python .venv pylock.toml"}),
+    "uv": make_uv_case(APP_PYPROJECT, ["--group dev", "--extra fast"]),
+    "uv-conflicts": make_uv_case(
+        format_pyproject("app", '"web"') + CONFLICTING_GROUPS, ["--extra old", "--extra new", "--group dev", "--group legacy", "--group empty"]
+    ),
+    "uv-workspace": make_uv_case(format_pyproject("root", '"simd"') + UV_WORKSPACE, [GROUP_AND_EXTRA], app=APP_PYPROJECT),
+    "uv-rootless": make_uv_case(
+        UV_WORKSPACE + '[dependency-groups]\ndev = ["core", "web[more]"]\n', [GROUP_AND_EXTRA], app=APP_PYPROJECT, b=format_pyproject("b", '"simd"')
+    ),
+    "uv-one-member": make_uv_case(UV_WORKSPACE, [GROUP_AND_EXTRA], app=APP_PYPROJECT),
+    "uv-only-groups": make_uv_case(UV_WORKSPACE + f"[dependency-groups]\ndev = [{PER_PLATFORM_DEPENDENCIES}]\n", ["--group dev"]),
+    "uv-empty": make_uv_case(UV_WORKSPACE, []),
+    "uv-export": ({"pyproject.toml": APP_PYPROJECT}, "uv export -o pylock.toml", "pylock.toml", {"": "uv pip sync --python .venv pylock.toml"}),
 }
 
 
-@pytest.mark.parametrize("name", PROJECTS)
-def test_asaman_selects_what_the_tool_installs(shared, project, index, name):
-    files, locking, lock, choices = PROJECTS[name]
+@pytest.mark.parametrize("name", LOCK_CASES)
+def test_asaman_selects_same_packages_as_lock_tool_installs(shared, project, index, name):
+    files, lock_command, lock_file, install_commands = LOCK_CASES[name]
     index.html = True
-    for release, needs in RELEASES.items():
-        fields = "Provides-Extra: secure\nProvides-Extra: more\n" + "".join(f"Requires-Dist: {need}\n" for need in needs)
-        index.publish(make_wheel(*release.split("-"), {}, fields))
+    for release, dependencies in DEPENDENCIES_BY_RELEASE.items():
+        metadata = "Provides-Extra: secure\nProvides-Extra: more\n" + "".join(f"Requires-Dist: {dependency}\n" for dependency in dependencies)
+        index.publish(make_wheel(*release.split("-"), {}, metadata))
     project.env = locktools.tool_environment(shared, project, index)
     if name == "poetry-1":
         project.env["PATH"] = f"{locktools.install_programs(shared, name, ['poetry==1.8.5'])}:{project.env['PATH']}"
-    project.write({file: text.replace("INDEX", index.url) for file, text in files.items()}).run(f"uv venv --no-project; {locking}")
+    project.write({file: text.replace("INDEX", index.url) for file, text in files.items()}).run(f"uv venv --no-project; {lock_command}")
 
     installed = {}
-    for choice, command in choices.items():
+    for selection, command in install_commands.items():
         project.run(command)
-        installed[choice] = locktools.normalize_pins(info.stem.split("-") for info in project.path.glob(".venv/lib/*/site-packages/*.dist-info"))
+        installed[selection] = locktools.normalize_pins(info.stem.split("-") for info in project.path.glob(".venv/lib/*/site-packages/*.dist-info"))
     installed["--all"] = set().union(*installed.values())
-    answers = locktools.select_from_locks(shared, project, [(project / lock, choice) for choice in installed])
-    for choice, answer in zip(installed, answers, strict=True):
-        assert sorted(answer["packages"]) == sorted(installed[choice]), choice
+    asaman_results = locktools.select_from_locks(shared, project, [(project / lock_file, selection) for selection in installed])
+    for selection, asaman_result in zip(installed, asaman_results, strict=True):
+        assert sorted(asaman_result["packages"]) == sorted(installed[selection]), selection

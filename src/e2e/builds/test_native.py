@@ -1,4 +1,4 @@
-"""C and Rust are built in a root file system, repaired, and used in a system that lacks their libraries."""
+"""Tests building and repairing C and Rust wheels in a root file system, then using them without system libraries."""
 
 import re
 
@@ -8,8 +8,8 @@ from harness.project import as_user
 from harness.small_root import small_root
 
 pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.cargo, pytest.mark.faketime, pytest.mark.slow, pytest.mark.heavy]
-# Like cffi it needs libffi, but it compiles at once.
-LINKED = {
+# This project links against libffi like cffi does, but compiles much faster.
+LIBFFI_PROJECT_FILES = {
     "pyproject.toml": '[build-system]\nrequires = ["setuptools==75.6.0"]\nbuild-backend = "setuptools.build_meta"\n',
     "setup.py": 'from setuptools import *\nsetup(name="linked", version="1.0", ext_modules=[Extension("linked", ["linked.c"], libraries=["ffi"])])\n',
     "linked.c": """#include <Python.h>
@@ -18,7 +18,7 @@ static PyModuleDef module = {PyModuleDef_HEAD_INIT, "linked"};
 PyMODINIT_FUNC PyInit_linked(void) { return ffi_type_sint.size ? PyModule_Create(&module) : NULL; }
 """,
 }
-USE = """import bcrypt, cffi, markupsafe._speedups
+SMOKE_TEST_SCRIPT = """import bcrypt, cffi, markupsafe._speedups
 assert bcrypt.checkpw(b"asaman", bcrypt.hashpw(b"asaman", bcrypt.gensalt(4)))
 ffi = cffi.FFI()
 ffi.cdef("int abs(int);")
@@ -27,58 +27,59 @@ assert markupsafe._speedups._escape_inner("<") == "&lt;"
 """
 
 
-def pins(*names):
+def read_native_pins(*names):
     return example_pins(*names, file="native/requirements.txt")
 
 
 @pytest.fixture(scope="module")
-def small(workspace, shared):
-    """The arguments for two small packages, of which one gets a library grafted."""
-    workspace.write(make_sdist("linked", "1.0", LINKED) | {"small.txt": pins("markupsafe")})
+def small_build_arguments(workspace, shared):
+    """Returns the arguments to build and repair two small packages. Repairing the package `linked` bundles libffi into its wheel."""
+    workspace.write(make_sdist("linked", "1.0", LIBFFI_PROJECT_FILES) | {"small.txt": read_native_pins("markupsafe")})
     return f"-r {workspace}/small.txt -s {workspace}/linked-1.0.tar.gz --root {shared.debian_root('rust')} --repair"
 
 
 @pytest.fixture(scope="module")
-def wheels(workspace, small):
-    workspace.write({"large.txt": pins("bcrypt", "cffi", "pycparser")}).run(f"asaman -r large.txt {small} -o wheels")
+def repaired_wheels(workspace, small_build_arguments):
+    """Returns a directory with the wheels of bcrypt, cffi, pycparser, markupsafe and `linked`, built with `--repair`."""
+    workspace.write({"large.txt": read_native_pins("bcrypt", "cffi", "pycparser")}).run(f"asaman -r large.txt {small_build_arguments} -o wheels")
     return workspace.at("wheels")
 
 
-def test_every_platform_wheel_has_a_manylinux_tag(wheels):
-    assert len(file_hashes(wheels, "*manylinux*.whl")) == 4
-    assert not list(wheels.path.glob("*-linux_*.whl"))
+def test_repair_gives_every_platform_wheel_manylinux_tag(repaired_wheels):
+    assert len(file_hashes(repaired_wheels, "*manylinux*.whl")) == 4
+    assert not list(repaired_wheels.path.glob("*-linux_*.whl"))
 
 
-def test_the_record_says_which_package_each_grafted_library_is_from(wheels):
-    assert re.search(r'"grafted" : [^}]*"path" : ".*libffi', wheels.read("cffi-*.json"))
-    assert '"name" : "libffi8"' in wheels.read("cffi-*.json")
+def test_build_record_lists_system_package_of_bundled_library(repaired_wheels):
+    assert re.search(r'"grafted" : [^}]*"path" : ".*libffi', repaired_wheels.read("cffi-*.json"))
+    assert '"name" : "libffi8"' in repaired_wheels.read("cffi-*.json")
 
 
-def test_the_record_names_every_crate_with_its_checksum(wheels):
-    assert len(re.findall(r"[\w-]+ [\d.]+ sha256:[0-9a-f]{64}", wheels.read("bcrypt-*.json"))) >= 10
+def test_build_record_lists_rust_crates_with_checksums(repaired_wheels):
+    assert len(re.findall(r"[\w-]+ [\d.]+ sha256:[0-9a-f]{64}", repaired_wheels.read("bcrypt-*.json"))) >= 10
 
 
-def test_another_user_with_another_umask_locale_and_time_zone_gets_the_same_wheels(project, small, wheels):
+def test_repaired_wheels_are_identical_across_user_umask_locale_and_time_zone(project, small_build_arguments, repaired_wheels):
     project.path.chmod(0o777)
-    other = project.at(HOME=project, XDG_CACHE_HOME=None, CARGO_HOME=None, LANG="de_DE.UTF-8", TZ="Asia/Tokyo")
-    other.run(f"{as_user()} asaman {small} --store store -o wheels", umask=0o077)
-    assert file_hashes(project / "wheels") == file_hashes(wheels, "linked-*.whl") | file_hashes(wheels, "markupsafe-*.whl")
+    other_user_project = project.at(HOME=project, XDG_CACHE_HOME=None, CARGO_HOME=None, LANG="de_DE.UTF-8", TZ="Asia/Tokyo")
+    other_user_project.run(f"{as_user()} asaman {small_build_arguments} --store store -o wheels", umask=0o077)
+    assert file_hashes(project / "wheels") == file_hashes(repaired_wheels, "linked-*.whl") | file_hashes(repaired_wheels, "markupsafe-*.whl")
     assert any("libffi" in name for name in read_archive(project.find_one("wheels/linked-*.whl")))
 
 
-def test_repaired_wheels_are_reproducible(asaman, small):
-    asaman(f"stress {small}")
+def test_repaired_wheels_pass_stress_command(asaman, small_build_arguments):
+    asaman(f"stress {small_build_arguments}")
 
 
-def test_a_tag_that_cannot_be_reached_is_refused_with_the_symbol_and_its_library(project, asaman, shared):
-    project.write({"cffi.txt": pins("cffi")})
-    reason = re.compile("cannot make the wheel portable to manylinux_2_17\n  cause: .* of GLIBC_2.34 from libc.so.6")
-    asaman(f"-r cffi.txt --root {shared.debian_root('rust')} --repair --plat manylinux_2_17 -o wheels", reason, code=1)
+def test_repair_reports_glibc_symbol_too_new_for_requested_tag(project, asaman, shared):
+    project.write({"cffi.txt": read_native_pins("cffi")})
+    expected_error = re.compile("cannot make the wheel portable to manylinux_2_17\n  cause: .* of GLIBC_2.34 from libc.so.6")
+    asaman(f"-r cffi.txt --root {shared.debian_root('rust')} --repair --plat manylinux_2_17 -o wheels", expected_error, code=1)
     assert not list(project.path.glob("wheels/*.whl"))
 
 
-def test_the_wheels_work_in_another_system_without_its_libraries(project, shared, wheels):
+def test_repaired_wheels_work_on_system_without_libffi(project, shared, repaired_wheels):
     python = "chroot . env -i PATH=/usr/bin:/bin HOME=/ python3"
-    project.run(f"tar -xf {small_root(shared)}; cp -r {wheels} wheels")
+    project.run(f"tar -xf {small_root(shared)}; cp -r {repaired_wheels} wheels")
     project.run(f"{python} -m pip install --break-system-packages --no-index --find-links /wheels bcrypt cffi markupsafe")
-    project.run(f"rm usr/lib/*/libffi.*; {python} -", input=USE)
+    project.run(f"rm usr/lib/*/libffi.*; {python} -", input=SMOKE_TEST_SCRIPT)

@@ -1,4 +1,4 @@
-"""A package with C code builds with each kind of Python installation, and its wheel works there."""
+"""Tests that a C extension builds and imports with each kind of Python installation."""
 
 import re
 from pathlib import Path
@@ -8,13 +8,13 @@ from harness.packages import example_pins, read_archive
 
 pytestmark = pytest.mark.heavy
 
-POOLED = """import setuptools, subprocess, sys
+MULTIPROCESSING_SETUP_PY = """import setuptools, subprocess, sys
 subprocess.run([sys.executable, "-c", "import multiprocessing; multiprocessing.Pool(2).map(abs, [-1])"], check=True)
 setuptools.setup(name="pooled", version="1.0", py_modules=[])
 """
 
 
-def build_and_import(project, python):
+def build_and_import_c_extension(project, python):
     project.write({"requirements.txt": example_pins("markupsafe")})
     project.run(f"asaman build requirements.txt --as-of 2025-10-01 --python {python} -o wheels --cache-dir cache")
     project.at("unpacked").write(read_archive(project.find_one("wheels/*.whl")))
@@ -22,44 +22,44 @@ def build_and_import(project, python):
 
 
 @pytest.fixture(scope="module")
-def conda(workspace):
+def conda_python_prefix(workspace):
     workspace.run("micromamba create -q -y -p $PWD/conda -c conda-forge 'python>=3.14'")
     return workspace / "conda"
 
 
-def test_the_python_of_the_system_builds(project):
-    build_and_import(project, "/usr/bin/python3")
+def test_builds_c_extension_with_system_python(project):
+    build_and_import_c_extension(project, "/usr/bin/python3")
 
 
 @pytest.mark.pyenv
-def test_the_newest_python_of_pyenv_builds(project):
+def test_builds_c_extension_with_newest_pyenv_python(project):
     versions = list(Path(project.run("pyenv root").strip()).glob("versions/3.*"))
     if not versions:
         pytest.skip("needs a Python of pyenv")
     newest = max(versions, key=lambda folder: [int(number) for number in re.findall(r"\d+", folder.name)])
-    build_and_import(project, newest / "bin/python3")
+    build_and_import_c_extension(project, newest / "bin/python3")
 
 
 @pytest.mark.micromamba
-def test_the_newest_python_of_conda_forge_builds(project, conda):
-    build_and_import(project, conda / "bin/python3")
+def test_builds_c_extension_with_newest_conda_forge_python(project, conda_python_prefix):
+    build_and_import_c_extension(project, conda_python_prefix / "bin/python3")
 
 
 @pytest.mark.micromamba
-def test_the_pool_of_processes_of_the_newest_python_needs_no_socket_in_landlock(project, asaman, conda):
-    project.write({"pooled/setup.py": POOLED})
-    asaman(f"build pooled/ --python {conda}/bin/python3 --sandbox landlock")
+def test_multiprocessing_pool_works_in_landlock_with_newest_python(project, asaman, conda_python_prefix):
+    project.write({"pooled/setup.py": MULTIPROCESSING_SETUP_PY})
+    asaman(f"build pooled/ --python {conda_python_prefix}/bin/python3 --sandbox landlock")
 
 
 @pytest.mark.micromamba
 @pytest.mark.parametrize("python", ["uv/bin/python3", ".venv/bin/python"])
-def test_a_python_in_the_layout_of_uv_builds(project, conda, python):
-    """uv links the minor version to the patch release, and programs and environments go through that link."""
-    moved = conda.rename(project.at("uv/python") / "patch")  # like uv's, it is not where it was made
+def test_builds_c_extension_with_python_in_uv_symlink_layout(project, conda_python_prefix, python):
+    """uv symlinks the minor version's directory to the patch release, and its executables and virtual environments resolve through that link."""
+    moved_prefix = conda_python_prefix.rename(project.at("uv/python") / "patch")  # uv's Pythons also run outside their build prefix.
     try:
-        (project / "uv/python/minor").symlink_to(moved)
+        (project / "uv/python/minor").symlink_to(moved_prefix)
         (project.at("uv/bin") / "python3").symlink_to(project / "uv/python/minor/bin/python3")
         project.run("uv venv -q --python uv/python/minor/bin/python3 .venv")
-        build_and_import(project, python)
+        build_and_import_c_extension(project, python)
     finally:
-        moved.rename(conda)
+        moved_prefix.rename(conda_python_prefix)

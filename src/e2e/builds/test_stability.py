@@ -1,6 +1,6 @@
-"""The same wheels, whoever builds them, where and how.
+"""Tests that wheels are byte-identical regardless of user, directory, sandbox, umask, locale and parallelism.
 
-It builds one package of every kind, or with --long the whole example. Each run starts with an empty cache.
+The tests build one package of each kind, or all of examples/requirements.txt with --long. Each build starts with an empty cache.
 """
 
 import os
@@ -12,32 +12,35 @@ from harness.packages import example_pins, file_hashes
 from harness.project import as_user
 
 pytestmark = [pytest.mark.root, pytest.mark.heavy]
-# "alone" is root of a user namespace in which nobody else is mapped, as in rootless containers.
-USERS = {"root": "", "nobody": as_user(), "alone": f"{as_user()} unshare --user --map-root-user"}
+# The user "alone" is root in a user namespace that maps no other user, as in a rootless container.
+USER_COMMAND_PREFIXES = {"root": "", "nobody": as_user(), "alone": f"{as_user()} unshare --user --map-root-user"}
 
 
 @pytest.fixture(scope="module")
-def build(workspace, pytestconfig):
-    kinds = example_pins("six", "zipp", "idna", "iniconfig", "backoff", "markupsafe")
-    copy = copy_checkout(workspace.at("program"), built=True)  # other users may not reach the checkout
-    copy.write({"requirements.txt": (CHECKOUT / "examples/requirements.txt").read_text() if pytestconfig.option.long else kinds})
+def wheel_builder(workspace, pytestconfig):
+    """Returns a function that builds the sample packages under the given conditions and returns the wheel hashes."""
+    sample_pins = example_pins("six", "zipp", "idna", "iniconfig", "backoff", "markupsafe")
+    checkout_copy = copy_checkout(workspace.at("program"), built=True)  # Other users may be unable to read the original checkout.
+    checkout_copy.write({"requirements.txt": (CHECKOUT / "examples/requirements.txt").read_text() if pytestconfig.option.long else sample_pins})
 
-    def wheels(parent, user, sandbox, umask, jobs, variables):
+    def build_and_hash_wheels(parent, user, sandbox, umask, jobs, variables):
         folder = parent.at(f"{user}, {sandbox}, -j{jobs}", XDG_CACHE_HOME=None)
         folder.env["HOME"] = folder.at("home")
         if user != "root":
             for path in (folder, folder / "home"):
                 os.chown(path, 65534, 65534)
         options = f"-o wheels -j {jobs} --sandbox {sandbox} --python /usr/bin/python3 --store store"
-        folder.run(f"umask {umask}; {USERS[user]} env {variables} {copy}/asaman -r {copy}/requirements.txt {options}")
+        folder.run(
+            f"umask {umask}; {USER_COMMAND_PREFIXES[user]} env {variables} {checkout_copy}/asaman -r {checkout_copy}/requirements.txt {options}"
+        )
         return file_hashes(folder / "wheels")
 
-    return wheels
+    return build_and_hash_wheels
 
 
 @pytest.fixture(scope="module")
-def expected(workspace, build):
-    return build(workspace, "root", "bwrap", "022", 1, "TZ=UTC LANG=C.UTF-8")
+def reference_hashes(workspace, wheel_builder):
+    return wheel_builder(workspace, "root", "bwrap", "022", 1, "TZ=UTC LANG=C.UTF-8")
 
 
 @pytest.mark.parametrize(
@@ -50,5 +53,5 @@ def expected(workspace, build):
         ("alone", "unshare", "022", 2, "TZ=UTC"),
     ],
 )
-def test_every_user_gets_the_same_bytes_in_a_deeper_folder(project, build, expected, user, sandbox, umask, jobs, variables):
-    assert build(project, user, sandbox, umask, jobs, variables) == expected
+def test_wheels_are_identical_across_users_sandboxes_and_directories(project, wheel_builder, reference_hashes, user, sandbox, umask, jobs, variables):
+    assert wheel_builder(project, user, sandbox, umask, jobs, variables) == reference_hashes

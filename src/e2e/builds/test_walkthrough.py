@@ -1,10 +1,10 @@
-"""From two names to an environment of our own wheels, with pip and pip-tools."""
+"""Tests going from unpinned requirements to an environment of source-built wheels, using pip and pip-tools."""
 
 import pytest
 
 
 @pytest.mark.heavy
-def test_pip_installs_what_asaman_built_from_the_pins_of_pip_compile(project, asaman):
+def test_pip_installs_wheels_built_from_pip_compile_output(project, asaman):
     project.run('uv venv --python python3 tools; uv pip install --python tools/bin/python pip-tools; cp "$CHECKOUT/examples/bootstrap.in" .')
     project.run("tools/bin/pip-compile -q --generate-hashes --allow-unsafe bootstrap.in -o bootstrap.txt")
     asaman("-r bootstrap.txt")
@@ -15,7 +15,7 @@ def test_pip_installs_what_asaman_built_from_the_pins_of_pip_compile(project, as
     project.run("new/bin/pip --python new install --no-index --find-links ./wheels --require-hashes --only-binary :all: -r verified-bootstrap.txt")
     project.run("new/bin/pip-compile --version; new/bin/python -m build --version; new/bin/pip --python new check")
 
-    # A missing wheel is named, and nothing is written.
+    # If a wheel is missing, asaman-generate reports which one and writes no output file.
     project.run("rm wheels/build-*.whl verified-bootstrap.txt")
     project.run("asaman-generate bootstrap.txt", "wheel of build", code=1)
     assert not (project / "verified-bootstrap.txt").exists()

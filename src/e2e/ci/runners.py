@@ -1,4 +1,4 @@
-"""Runs the files for continuous integration as the services do."""
+"""Runs action.yml and the CI examples locally, the way GitHub Actions and GitLab CI run them."""
 
 import functools
 import json
@@ -9,15 +9,16 @@ from pathlib import Path
 from harness import CHECKOUT
 from harness.packages import sha256
 
-TOOLS = "PyYAML==6.0.5 yamllint==1.38.0 pre-commit==4.7.0"
-FORK = "github.event.pull_request.head.repo.id != github.event.pull_request.base.repo.id"
-OPERATORS = {"&&": "and", "||": "or", "==": "==", "!=": "!=", "!cancelled()": "True"}
-INHERITED = re.compile(r"(PIP|UV|SSL|GIT)_.*|.*_proxy|JAVA_HOME|XDG_CACHE_HOME|CHECKOUT")
+TOOL_PINS = "PyYAML==6.0.5 yamllint==1.38.0 pre-commit==4.7.0"
+IS_FORK_EXPRESSION = "github.event.pull_request.head.repo.id != github.event.pull_request.base.repo.id"
+PYTHON_OPERATORS = {"&&": "and", "||": "or", "==": "==", "!=": "!=", "!cancelled()": "True"}
+INHERITED_VARIABLES = re.compile(r"(PIP|UV|SSL|GIT)_.*|.*_proxy|JAVA_HOME|XDG_CACHE_HOME|CHECKOUT")
 
 
 def ci_tool(shared, name):
-    install = f"uv venv -q --python python3 env; uv pip install -q --python env {TOOLS}"
-    return shared.create_once("ci", install, f"{CHECKOUT} {sys.prefix} {sys.version} {TOOLS}") / "env/bin" / name
+    """Returns the path of a program such as yamllint or pre-commit, and installs these tools on first use."""
+    install_command = f"uv venv -q --python python3 env; uv pip install -q --python env {TOOL_PINS}"
+    return shared.create_once("ci", install_command, f"{CHECKOUT} {sys.prefix} {sys.version} {TOOL_PINS}") / "env/bin" / name
 
 
 @functools.cache
@@ -30,81 +31,87 @@ def url_with_hash(wheel):
     return f"{wheel.as_uri()}#sha256={sha256(wheel)}"
 
 
-def read_example(shared, name, wheel=None):
+def read_ci_example(shared, name, wheel=None):
+    """Parses a YAML file from examples/ci, replacing its placeholder URL with the URL of `wheel` if there is one."""
     text = (CHECKOUT / "examples/ci" / name).read_text()
     return parse_yaml(shared, text.replace("WHEEL_URL#sha256=HASH", url_with_hash(wheel)) if wheel else text)
 
 
-def on_runner(shared, project):
-    """The project with a home of its own, without asaman on PATH, and without the variables of a CI that runs these tests."""
+def with_runner_environment(shared, project):
+    """Returns the project with a CI runner's environment: a separate HOME, no asaman on PATH, and no variables from the real CI."""
     path = project.env["PATH"].replace(f"{shared.directory}/bin:", "")
-    bare = project.at(**{name: None for name in project.env if not INHERITED.fullmatch(name)})
-    return bare.at(PATH=path, HOME=project.path.parent, LC_ALL="C.UTF-8", GIT_CONFIG_NOSYSTEM=1, PIP_FIND_LINKS=None)
+    clean_project = project.at(**{name: None for name in project.env if not INHERITED_VARIABLES.fullmatch(name)})
+    return clean_project.at(PATH=path, HOME=project.path.parent, LC_ALL="C.UTF-8", GIT_CONFIG_NOSYSTEM=1, PIP_FIND_LINKS=None)
 
 
 class Action:
-    """Runs the steps of action.yml. `restore` stands in for the runner's cache, and gives its cache-hit."""
+    """Simulates a GitHub runner that executes the steps of action.yml.
+
+    A test can set `restore_cache` to replace actions/cache/restore. That function receives the cache path and returns the `cache-hit` output.
+    """
 
     def __init__(self, shared, project, installed=None):
-        self.file = parse_yaml(shared, (CHECKOUT / "action.yml").read_text())
-        self.steps = self.file["runs"]["steps"]
-        self.temporary = project.at(project.path.with_name("runner"))
-        self.bin = self.temporary.at("asaman") / "bin"
-        self.project = on_runner(shared, project).at(GITHUB_ACTION_PATH=CHECKOUT, GITHUB_SERVER_URL="https://code.example.org")
+        self.definition = parse_yaml(shared, (CHECKOUT / "action.yml").read_text())
+        self.steps = self.definition["runs"]["steps"]
+        self.temp_dir = project.at(project.path.with_name("runner"))
+        self.bin = self.temp_dir.at("asaman") / "bin"
+        self.project = with_runner_environment(shared, project).at(GITHUB_ACTION_PATH=CHECKOUT, GITHUB_SERVER_URL="https://code.example.org")
         self.env = self.project.env
-        self.env.update(RUNNER_TEMP=self.temporary, GITHUB_OUTPUT=self.temporary / "output", GITHUB_STEP_SUMMARY=self.temporary / "summary")
-        self.context, self.restore, self.saved = {FORK: "false"}, lambda path: "", []
+        self.env.update(RUNNER_TEMP=self.temp_dir, GITHUB_OUTPUT=self.temp_dir / "output", GITHUB_STEP_SUMMARY=self.temp_dir / "summary")
+        self.context, self.restore_cache, self.saved_keys = {IS_FORK_EXPRESSION: "false"}, lambda path: "", []
         if installed:
             self.bin.symlink_to(installed)
 
-    def value(self, expression):
-        """Evaluates an expression of GitHub as Python. A name that the context lacks is empty."""
+    def evaluate(self, expression):
+        """Evaluates a GitHub Actions expression by translating it to Python. An undefined name evaluates to the empty string."""
         if expression in self.context:
             return self.context[expression]
-        words = [OPERATORS.get(word) or (word if word[0] == "'" else repr(self.context.get(word, ""))) for word in expression.split()]
-        return eval(" ".join(words))
+        tokens = [PYTHON_OPERATORS.get(token) or (token if token[0] == "'" else repr(self.context.get(token, ""))) for token in expression.split()]
+        return eval(" ".join(tokens))
 
-    def fill(self, text):
-        def shown(found):
-            value = self.value(found[1])
+    def expand_expressions(self, text):
+        """Replaces each `${{ ... }}` expression in the text with its value."""
+
+        def format_value(match):
+            value = self.evaluate(match[1])
             return json.dumps(value) if isinstance(value, bool) else value
 
-        return re.sub(r"\$\{\{ (.*?) \}\}", shown, text)
+        return re.sub(r"\$\{\{ (.*?) \}\}", format_value, text)
 
-    def step(self, step, code=0):
-        """Returns the exit code, what was printed, and the outputs."""
-        given = {name: self.fill(value) for name, value in step.get("env", step.get("with", {})).items()}
+    def run_step(self, step, code=0):
+        """Runs one workflow step and returns its exit code, its printed text and its step outputs."""
+        settings = {name: self.expand_expressions(value) for name, value in step.get("env", step.get("with", {})).items()}
         if "cache/restore@" in step.get("uses", ""):
-            return 0, "", {"cache-hit": self.restore(Path(given["path"]))}
+            return 0, "", {"cache-hit": self.restore_cache(Path(settings["path"]))}
         if "uses" in step:
-            self.saved.append(given["key"])
+            self.saved_keys.append(settings["key"])
             return 0, "", {}
-        self.temporary.write({"step.sh": step["run"], "output": ""})
-        said = self.project.at(**given).run(["bash", "--noprofile", "--norc", "-eo", "pipefail", self.temporary / "step.sh"], code=code)
-        return said.code, said, dict(line.split("=", 1) for line in self.temporary.read("output").splitlines())
+        self.temp_dir.write({"step.sh": step["run"], "output": ""})
+        output = self.project.at(**settings).run(["bash", "--noprofile", "--norc", "-eo", "pipefail", self.temp_dir / "step.sh"], code=code)
+        return output.code, output, dict(line.split("=", 1) for line in self.temp_dir.read("output").splitlines())
 
-    def run(self, steps, expected="", code=0, **inputs):
-        """The steps end with this code and print the expected text. Sets `said`, `outputs` and `summary`."""
-        self.temporary.write({"summary": ""})
+    def run_steps(self, steps, expected="", code=0, **inputs):
+        """Runs a slice of the action's steps and asserts their exit code and printed text. Stores the results in `log`, `outputs` and `summary`."""
+        self.temp_dir.write({"summary": ""})
         self.context = {name: value for name, value in self.context.items() if name.startswith("github.")}
-        for name, known in self.file["inputs"].items():
-            self.context[f"inputs.{name}"] = inputs.get(name, self.fill(known["default"]))
-        status, self.said, self.outputs = 0, "", {}
+        for name, declaration in self.definition["inputs"].items():
+            self.context[f"inputs.{name}"] = inputs.get(name, self.expand_expressions(declaration["default"]))
+        status, self.log, self.outputs = 0, "", {}
         for step in self.steps[steps]:
-            if status == 0 and ("if" not in step or self.value(step["if"])):
-                status, said, outputs = self.step(step, (0, code))
-                self.said += said
+            if status == 0 and ("if" not in step or self.evaluate(step["if"])):
+                status, output, outputs = self.run_step(step, (0, code))
+                self.log += output
                 self.outputs |= outputs
                 self.context |= {f"steps.{step.get('id')}.outputs.{name}": value for name, value in outputs.items()}
-        self.summary = self.temporary.read("summary")
-        assert status == code and expected in self.said, f"the action ended with {status}; expected {code} and {expected!r}"
+        self.summary = self.temp_dir.read("summary")
+        assert status == code and expected in self.log, f"the action ended with {status}; expected {code} and {expected!r}"
         return self
 
-    choose = functools.partialmethod(run, slice(1))
-    install = functools.partialmethod(run, slice(-2))
-    build = functools.partialmethod(run, slice(-2, None))
-    verify = functools.partialmethod(run, slice(-2, None), mode="verify")
+    run_first_step = functools.partialmethod(run_steps, slice(1))
+    install = functools.partialmethod(run_steps, slice(-2))
+    build = functools.partialmethod(run_steps, slice(-2, None))
+    verify = functools.partialmethod(run_steps, slice(-2, None), mode="verify")
 
-    def replace_program(self, script):
+    def replace_asaman_with_script(self, script):
         self.bin.unlink()
-        self.temporary.at(self.bin).write({"asaman": f"#!/bin/sh\n{script}\n"}).find_one("asaman").chmod(0o755)
+        self.temp_dir.at(self.bin).write({"asaman": f"#!/bin/sh\n{script}\n"}).find_one("asaman").chmod(0o755)

@@ -1,4 +1,4 @@
-"""Wheels that were built in a container image, as publishers do it, are rebuilt there."""
+"""Tests verifying wheels by rebuilding them in the container image that their publisher used."""
 
 import pytest
 from harness.project import free_port
@@ -6,7 +6,7 @@ from harness.small_root import small_root
 
 pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.micromamba(optional=True), pytest.mark.patchelf, pytest.mark.zstd]
 pytestmark += [pytest.mark.heavy]
-PUBLISH = """
+PUBLISHER_BUILD_SCRIPT = """
 export PIP_NO_INDEX=1 PIP_FIND_LINKS=/downloads PIP_BREAK_SYSTEM_PACKAGES=1
 python3.11 -m pip install -q auditwheel patchelf
 # As in pypa/manylinux, each Python is in /opt/_internal, behind an absolute link.
@@ -35,71 +35,77 @@ rm /usr/bin/python3
 
 
 @pytest.fixture(scope="module")
-def published(workspace, shared):
-    """Has a folder with a wheel for each folder that the publisher built in."""
+def published_wheels(workspace, shared):
+    """Builds markupsafe in a chroot as a publisher would. Returns a directory with one subdirectory of wheels per build directory."""
     workspace.at("system").run(["tar", "-xf", small_root(shared)])
     workspace.run("uv venv -q --seed --python python3 venv")
-    download = "venv/bin/pip --python venv download -q -d system/downloads"
-    platform = "--python-version 3.11 --platform manylinux_2_17_x86_64 --platform manylinux2014_x86_64"
-    workspace.run(f"{download} --only-binary :all: {platform} auditwheel patchelf setuptools wheel")
-    workspace.run(f"{download} --no-binary markupsafe --no-deps markupsafe==3.0.2")
-    workspace.run(["chroot", "system", "env", "-i", "PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/root", "sh", "-euc", PUBLISH])
+    download_command = "venv/bin/pip --python venv download -q -d system/downloads"
+    platform_options = "--python-version 3.11 --platform manylinux_2_17_x86_64 --platform manylinux2014_x86_64"
+    workspace.run(f"{download_command} --only-binary :all: {platform_options} auditwheel patchelf setuptools wheel")
+    workspace.run(f"{download_command} --no-binary markupsafe --no-deps markupsafe==3.0.2")
+    workspace.run(["chroot", "system", "env", "-i", "PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/root", "sh", "-euc", PUBLISHER_BUILD_SCRIPT])
     return workspace / "system/published"
 
 
 @pytest.fixture(scope="module")
-def crane(shared):
+def crane_program(shared):
     return shared.install_program("crane", "0.21.6", "github.com/google/go-containerregistry/cmd/crane")
 
 
 @pytest.fixture(scope="module")
-def tag(workspace, crane, published):
-    """The publisher's system in a registry, with one layer in gzip and one in zstd."""
+def image_tag(workspace, crane_program, published_wheels):
+    """Pushes the publisher's file system to a local registry and yields the image's tag. One layer uses gzip and the other uses zstd."""
     workspace.run("tar --exclude=usr/share --exclude=usr/local -c -C system etc usr bin lib lib64 sbin | gzip -1 > system.tar.gz")
     workspace.run("tar --zstd -cf tools.tar.zst -C system opt usr/local")
     port = free_port()
-    name = f"127.0.0.1:{port}/wheels"
-    with workspace.start(f"{crane} registry serve --address 127.0.0.1:{port} 2> registry.log", port):
-        workspace.run(f"{crane} append --insecure --oci-empty-base -f system.tar.gz -f tools.tar.zst -t {name}:new")
-        workspace.run(f"{crane} mutate --insecure {name}:new --env PATH=/usr/local/bin:/usr/bin:/bin --set-platform linux/amd64 -t {name}:1")
-        yield f"{name}:1"
+    image_name = f"127.0.0.1:{port}/wheels"
+    with workspace.start(f"{crane_program} registry serve --address 127.0.0.1:{port} 2> registry.log", port):
+        workspace.run(f"{crane_program} append --insecure --oci-empty-base -f system.tar.gz -f tools.tar.zst -t {image_name}:new")
+        workspace.run(
+            f"{crane_program} mutate --insecure {image_name}:new --env PATH=/usr/local/bin:/usr/bin:/bin --set-platform linux/amd64 -t {image_name}:1"
+        )
+        yield f"{image_name}:1"
 
 
 @pytest.fixture(scope="module")
-def image(workspace, crane, tag):
-    digest = workspace.run(f"{crane} digest --insecure {tag}").split()[-1]
-    return f"oci://{tag.removesuffix(':1')}@{digest}"
+def pinned_image_url(workspace, crane_program, image_tag):
+    digest = workspace.run(f"{crane_program} digest --insecure {image_tag}").split()[-1]
+    return f"oci://{image_tag.removesuffix(':1')}@{digest}"
 
 
-def test_a_wheel_is_rebuilt_to_the_byte_in_the_image_of_a_registry(project, asaman, published, image):
-    asaman(f"verify {published}/project/*.whl --root {image} --require match --json result.json")
+def test_verify_rebuilds_identical_wheel_in_registry_image(project, asaman, published_wheels, pinned_image_url):
+    asaman(f"verify {published_wheels}/project/*.whl --root {pinned_image_url} --require match --json result.json")
     assert '"times-copied" : false' in project.read("result.json")
 
 
-def test_a_tag_alone_is_refused_with_the_address_to_write(asaman, published, tag, image):
-    asaman(f"verify {published}/project/*.whl --root oci://{tag}", f"use this reference instead:\n  {image}", code=2)
+def test_verify_rejects_image_tag_and_suggests_digest_reference(asaman, published_wheels, image_tag, pinned_image_url):
+    asaman(f"verify {published_wheels}/project/*.whl --root oci://{image_tag}", f"use this reference instead:\n  {pinned_image_url}", code=2)
 
 
-@pytest.mark.parametrize("form, name", [("tarball", "image.tar"), ("oci", "layout")])
-def test_docker_save_and_an_oci_layout_give_the_same_image(project, asaman, published, crane, tag, form, name):
-    project.run(f"{crane} pull --insecure --format {form} {tag} {name}")
-    asaman(f"verify {published}/project/*.whl --root {name} --require match")
+@pytest.mark.parametrize("image_format, name", [("tarball", "image.tar"), ("oci", "layout")])
+def test_verify_accepts_image_as_docker_tarball_or_oci_layout(project, asaman, published_wheels, crane_program, image_tag, image_format, name):
+    project.run(f"{crane_program} pull --insecure --format {image_format} {image_tag} {name}")
+    asaman(f"verify {published_wheels}/project/*.whl --root {name} --require match")
 
 
-def test_a_wheel_that_was_built_in_io_matches_too(asaman, published, image):
-    asaman(f"verify {published}/io/*.whl --root {image} --require match")
+def test_verify_matches_wheel_that_publisher_built_in_io_directory(asaman, published_wheels, pinned_image_url):
+    asaman(f"verify {published_wheels}/io/*.whl --root {pinned_image_url} --require match")
 
 
-def test_machine_code_from_any_other_folder_is_proven_with_the_compiler_of_the_image(project, asaman, published, image):
-    asaman(f"verify {published}/elsewhere/*.whl --root {image} --machine-code --require equivalent --json result.json")
+def test_verify_compares_machine_code_using_compiler_from_image(project, asaman, published_wheels, pinned_image_url):
+    asaman(f"verify {published_wheels}/elsewhere/*.whl --root {pinned_image_url} --machine-code --require equivalent --json result.json")
     assert '"toolchain" : "image"' in project.read("result.json")
 
 
-def test_a_twin_with_a_marker_is_not_proven_and_gets_a_way_forward(project, asaman, published, image):
-    asaman(f"verify {published}/marked/*.whl --root {image} --machine-code --json result.json", "from source instead, run:\n  asaman sync")
+def test_verify_reports_tampered_extension_and_suggests_source_build(project, asaman, published_wheels, pinned_image_url):
+    """The wheel in `marked` was compiled from an altered copy of the C source, so its machine code does not match the sdist."""
+    asaman(
+        f"verify {published_wheels}/marked/*.whl --root {pinned_image_url} --machine-code --json result.json",
+        "from source instead, run:\n  asaman sync",
+    )
     assert '"not-proven"' in project.read("result.json")
 
 
-def test_outside_the_image_the_wheel_is_only_compiled(project, asaman, published):
-    asaman(f"verify {published}/project/*.whl --json result.json")
+def test_verify_without_publisher_image_cannot_confirm_compiled_code(project, asaman, published_wheels):
+    asaman(f"verify {published_wheels}/project/*.whl --json result.json")
     assert '"result" : "compiled"' in project.read("result.json")

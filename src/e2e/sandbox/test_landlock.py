@@ -1,4 +1,7 @@
-"""The sandbox for containers, where user namespaces are refused: as an ordinary user, and as root with Docker's capabilities."""
+"""Tests the Landlock sandbox in containers that forbid user namespaces, as a normal user and as root.
+
+Root has only the capabilities that Docker grants.
+"""
 
 import contextlib
 import json
@@ -17,14 +20,16 @@ from harness.scripted import scripted_sdist
 
 pytestmark = [pytest.mark.root, pytest.mark.x86_64, pytest.mark.heavy]
 ROOT, USER = 0, 54301
-DOCKER = "-all,+chown,+dac_override,+fowner,+fsetid,+kill,+setgid,+setuid,+setpcap,+net_bind_service,+net_raw,+sys_chroot,+mknod,+setfcap"
+DOCKER_CAPABILITIES = (
+    "-all,+chown,+dac_override,+fowner,+fsetid,+kill,+setgid,+setuid,+setpcap,+net_bind_service,+net_raw,+sys_chroot,+mknod,+setfcap"
+)
 REQUIREMENTS = {"requirements.txt": example_pins("six", "packaging", "pluggy", "markupsafe")}
-CARGO = '[package]\nname = "demo"\nversion = "1.0.0"\nedition = "2021"\n[dependencies]\nitoa = "=1.0.11"\n'
-COMPILE = """import subprocess
+CARGO_TOML = '[package]\nname = "demo"\nversion = "1.0.0"\nedition = "2021"\n[dependencies]\nitoa = "=1.0.11"\n'
+CARGO_BUILD_CODE = """import subprocess
 subprocess.run(["cargo", "build", "--offline"], check=True)
 MADE = __import__("hashlib").sha256(open("target/debug/demo", "rb").read()).hexdigest()
 """
-NEEDS = """import mimetypes, os, pwd, shutil, subprocess
+PROBE_SANDBOX_CODE = """import mimetypes, os, pwd, shutil, subprocess
 subprocess.run(["git", "config", "--list"], env={"PATH": os.environ["PATH"]}, check=True)
 pool = "import multiprocessing as m; print([m.get_context(way).Pool(2).map(abs, [-1, -2]) for way in ('fork', 'spawn')])"
 MADE = subprocess.check_output(["python", "-c", pool]), pwd.getpwuid(os.getuid()).pw_name, os.listdir()
@@ -36,185 +41,194 @@ MADE += ([(os.path.exists(path), os.path.lexists(path)) for path in ("link", "..
 subprocess.run("echo hello > /dev/stderr; echo hello > /dev/stdout", shell=True, check=True)
 subprocess.run("for i in $(seq 200); do true & for j in 1 2 3 4 5; do [ -d /usr ] || exit; done; done; wait", shell=True, check=True)
 """
-CLOSE = """import os
+UNREADABLE_DIRECTORIES_CODE = """import os
 os.makedirs("a/b/c")
 MADE = os.chmod("a/b", 0), os.chmod("a", 0)
 """
-STAY = """import subprocess, time
+HANGING_BUILD_CODE = """import subprocess, time
 child = subprocess.Popen(["sleep", "600"], start_new_session=True)
 open("../started", "w").write(f"{os.getppid()} {child.pid}")
 time.sleep(600)
 """
-FILL = "import os; os.system('cat /dev/zero > big; sleep 5; rm big')"
+FILL_DISK_CODE = "import os; os.system('cat /dev/zero > big; sleep 5; rm big')"
 
 
 @pytest.fixture
-def tmp(project):
-    """What the containers of a test have as /tmp. Builds run in its folder pip-wheel-build."""
+def container_tmp(project):
+    """Returns the directory that the simulated containers mount as /tmp. Builds run in its subdirectory pip-wheel-build."""
     folder = project.at(project.path.with_name("tmp")).path
     folder.chmod(0o1777)
     return folder
 
 
 @pytest.fixture
-def contained(project, workspace, tmp):
-    """contained(USER, "build") is the command that runs asaman in a container. `mount` first changes its file systems."""
-    project.path.chmod(0o777)
-    visible = [folder for folder in (CHECKOUT, workspace.path.parent) if folder.is_relative_to("/tmp")]
-    for folder in visible:
-        (tmp / folder.relative_to("/tmp")).mkdir(parents=True, exist_ok=True)
-    mounts = [shlex.join(["mount", "--bind", str(folder), str(tmp / folder.relative_to("/tmp"))]) for folder in visible]
-    mounts.append(f"mount --rbind {tmp} /tmp")
+def container_command(project, workspace, container_tmp):
+    """Returns a function that creates the command line for running asaman as a given user in a simulated container.
 
-    def command(user, line, mount="", capabilities=DOCKER):
+    The function's `mount` argument is a shell command that changes the container's mounts before asaman starts.
+    """
+    project.path.chmod(0o777)
+    folders_under_tmp = [folder for folder in (CHECKOUT, workspace.path.parent) if folder.is_relative_to("/tmp")]
+    for folder in folders_under_tmp:
+        (container_tmp / folder.relative_to("/tmp")).mkdir(parents=True, exist_ok=True)
+    mounts = [shlex.join(["mount", "--bind", str(folder), str(container_tmp / folder.relative_to("/tmp"))]) for folder in folders_under_tmp]
+    mounts.append(f"mount --rbind {container_tmp} /tmp")
+
+    def make_command(user, arguments, mount="", capabilities=DOCKER_CAPABILITIES):
         home = workspace.at(f"home-{user}")
         os.chown(home, user, user)
-        demotion = f"setpriv --bounding-set={capabilities} env" if user == ROOT else f"{as_user(user)} env HOME={home} PATH=/usr/bin:/bin"
-        deny = '/usr/bin/python3 "$CHECKOUT/src/test/python/deny.py" namespaces'
-        script = [*mounts, mount, "umask 077", f'exec {deny} {demotion} XDG_CACHE_HOME={home}/cache "$CHECKOUT/asaman" {line}']
+        drop_privileges = f"setpriv --bounding-set={capabilities} env" if user == ROOT else f"{as_user(user)} env HOME={home} PATH=/usr/bin:/bin"
+        deny_namespaces = '/usr/bin/python3 "$CHECKOUT/src/test/python/deny.py" namespaces'
+        script = [*mounts, mount, "umask 077", f'exec {deny_namespaces} {drop_privileges} XDG_CACHE_HOME={home}/cache "$CHECKOUT/asaman" {arguments}']
         return ["unshare", "--mount", "sh", "-ec", "\n".join(script)]
 
-    return command
+    return make_command
 
 
-def test_two_users_at_once_get_the_bytes_of_bubblewrap(project, asaman, contained):
-    """Only one of them can have the usual folder at a time."""
+def test_concurrent_landlock_builds_by_two_users_match_bubblewrap_build(project, asaman, container_command):
+    """Both builds want the fixed build directory /tmp/pip-wheel-build, but only one user can own it at a time."""
     project.write(REQUIREMENTS)
-    build = "build requirements.txt --python /usr/bin/python3"
-    asaman(build, umask=0o077)
+    build_arguments = "build requirements.txt --python /usr/bin/python3"
+    asaman(build_arguments, umask=0o077)
     assert len(file_hashes(project / "wheels")) == 4
-    with project.start(contained(ROOT, f"{build} -o root")) as other:
-        project.run(contained(USER, f"{build} -o user --cache-dir empty"))
-        assert other.wait() == 0
+    with project.start(container_command(ROOT, f"{build_arguments} -o root")) as root_build:
+        project.run(container_command(USER, f"{build_arguments} -o user --cache-dir empty"))
+        assert root_build.wait() == 0
     for folder in (project / "root", project / "user"):
         assert file_hashes(folder) == file_hashes(project / "wheels")
         assert {json.loads(file.read_text())["run"]["sandbox"] for file in folder.glob("*.json")} == {"landlock"}
 
 
 @pytest.mark.cargo
-def test_cargo_fetches_crates_and_compiles_the_same_program(project, asaman, contained):
-    files = {"Cargo.toml": CARGO, "src/main.rs": 'fn main() { println!("{}", itoa::Buffer::new().format(1)); }\n'}
-    project.write(scripted_sdist("rusty", COMPILE, files, requires=["setuptools-rust==1.10.2"]))
-    project.run(contained(ROOT, "build *.tar.gz -o contained"))
+def test_landlock_cargo_build_matches_bubblewrap_build(project, asaman, container_command):
+    files = {"Cargo.toml": CARGO_TOML, "src/main.rs": 'fn main() { println!("{}", itoa::Buffer::new().format(1)); }\n'}
+    project.write(scripted_sdist("rusty", CARGO_BUILD_CODE, files, requires=["setuptools-rust==1.10.2"]))
+    project.run(container_command(ROOT, "build *.tar.gz -o contained"))
     asaman("build *.tar.gz", umask=0o077)
     assert file_hashes(project / "contained") == file_hashes(project / "wheels")
 
 
-def test_a_planted_folder_blocks_no_build_and_changes_no_wheel_unnoticed(project, contained, tmp):
-    (tmp / "pip-wheel-build").symlink_to(project.at("planted"))
+def test_symlink_at_build_directory_fails_only_path_dependent_builds(project, container_command, container_tmp):
+    (container_tmp / "pip-wheel-build").symlink_to(project.at("planted"))
     project.write(scripted_sdist("plain") | scripted_sdist("telling", "import os; MADE = hash(os.getcwd())"))
-    project.run(contained(USER, "build plain-1.0.tar.gz"))
+    project.run(container_command(USER, "build plain-1.0.tar.gz"))
     assert file_hashes(project / "wheels")
-    project.run(contained(USER, "build telling-1.0.tar.gz"), "depends on the build directory", code=1)
+    project.run(container_command(USER, "build telling-1.0.tar.gz"), "depends on the build directory", code=1)
 
 
 @pytest.mark.npm
-def test_a_build_has_the_files_tools_pipes_name_and_listings_of_bubblewrap(project, asaman, contained, tmp):
-    """The container's /etc has the settings that GitHub's runners have for git."""
-    (tmp / ".gitignore").symlink_to("/tmp/pip-wheel-build/needy-1.0/src/a")
+def test_landlock_build_sees_same_files_and_tools_as_bubblewrap_build(project, asaman, container_command, container_tmp):
+    """The container gets the /etc/gitconfig of GitHub's runners, which must not affect the build."""
+    (container_tmp / ".gitignore").symlink_to("/tmp/pip-wheel-build/needy-1.0/src/a")
     project.write({"etc/gitconfig": "[safe]\ndirectory = *\n", "etc/mime.types": "text/planted planted\n"})
-    project.write(scripted_sdist("needy", NEEDS, dict.fromkeys("bfcgead", "")))
-    build = "build *.tar.gz --python /usr/bin/python3"
-    asaman(build, umask=0o077)
+    project.write(scripted_sdist("needy", PROBE_SANDBOX_CODE, dict.fromkeys("bfcgead", "")))
+    build_arguments = "build *.tar.gz --python /usr/bin/python3"
+    asaman(build_arguments, umask=0o077)
     for user in (ROOT, USER):
-        project.run(contained(user, f"{build} -o of-{user}", f"mount -t overlay -o lowerdir={project}/etc:/etc none /etc"))
+        project.run(container_command(user, f"{build_arguments} -o of-{user}", f"mount -t overlay -o lowerdir={project}/etc:/etc none /etc"))
         assert file_hashes(project / f"of-{user}") == file_hashes(project / "wheels")
 
 
-STOPS = {
+# Each expected error message maps to the build code and the mount command that provoke it.
+FAILURE_CASES = {
     "/tmp is mounted `noexec`": ("", "mount -o remount,bind,noexec /tmp"),
     "mount /tmp with the options `rw,exec`": ("", "mount -o remount,bind,ro /tmp"),
     "the build writes '/tmp/fixed'": ("import os; os.system('touch /tmp/fixed')", ""),
     "the build writes '/tmp/linked'": ("import os; os.system('ln -s a /tmp/linked')", ""),
-    "No space left on device for": (FILL, f"mount -t tmpfs -o X-mount.mkdir,size=8m,mode=711,uid={USER} none /tmp/pip-wheel-build"),
+    "No space left on device for": (FILL_DISK_CODE, f"mount -t tmpfs -o X-mount.mkdir,size=8m,mode=711,uid={USER} none /tmp/pip-wheel-build"),
 }
 
 
-@pytest.mark.parametrize("cause", STOPS)
-def test_a_build_stops_with_its_cause(project, contained, cause):
-    code, mount = STOPS[cause]
-    project.write(scripted_sdist("stopped", code)).run(contained(USER, "build *.tar.gz --cache-dir empty", mount), cause, code=1)
+@pytest.mark.parametrize("cause", FAILURE_CASES)
+def test_landlock_build_reports_cause_of_file_system_failure(project, container_command, cause):
+    code, mount = FAILURE_CASES[cause]
+    project.write(scripted_sdist("stopped", code)).run(container_command(USER, "build *.tar.gz --cache-dir empty", mount), cause, code=1)
     assert not list(project.path.glob("wheels/*.whl"))
 
 
-def test_a_python_without_variables_still_has_a_temporary_folder(project, contained):
+def test_landlock_allows_tempfile_in_subprocess_with_empty_environment(project, container_command):
     code = "import subprocess, sys; subprocess.check_call([sys.executable, '-c', 'import tempfile; tempfile.mkstemp()'], env={})"
-    project.write(scripted_sdist("bare", code)).run(contained(USER, "build *.tar.gz"))
+    project.write(scripted_sdist("bare", code)).run(container_command(USER, "build *.tar.gz"))
     assert file_hashes(project / "wheels")
 
 
-def test_bubblewrap_refuses_a_noexec_cache(project):
+def test_bubblewrap_rejects_cache_on_noexec_mount(project):
     script = "mount -t tmpfs -o X-mount.mkdir,noexec,mode=755 none disk; asaman build *.tar.gz --cache-dir disk/cache"
     project.write(scripted_sdist("plain")).run(["unshare", "--mount", "sh", "-ec", script], "the cache is mounted `noexec`", code=1)
     assert not list(project.path.glob("wheels/*.whl"))
 
 
 @pytest.fixture
-def interrupt(project, contained, tmp):
-    """Kills these processes of a build that would go on, and waits for the end of the build's child. Root has no CAP_KILL."""
-    project.write(scripted_sdist("stay", CLOSE + STAY))
-    started = tmp / "pip-wheel-build/stay-1.0/started"
+def build_killer(project, container_command, container_tmp):
+    """Yields a function that starts a hanging build, kills the named processes, and waits until the build's child process has exited.
 
-    def kill(user, names, options=""):
-        run = runs.enter_context(project.start(contained(user, f"build stay-1.0.tar.gz {options}", capabilities=DOCKER.replace(",+kill", ""))))
+    The names are `asaman` and its sandbox processes `supervisor` and `keeper`. Root runs without CAP_KILL.
+    """
+    project.write(scripted_sdist("stay", UNREADABLE_DIRECTORIES_CODE + HANGING_BUILD_CODE))
+    started = container_tmp / "pip-wheel-build/stay-1.0/started"
+
+    def start_build_and_kill(user, names, options=""):
+        build_process = exit_stack.enter_context(
+            project.start(container_command(user, f"build stay-1.0.tar.gz {options}", capabilities=DOCKER_CAPABILITIES.replace(",+kill", "")))
+        )
         supervisor, child = map(int, wait_for(lambda: started.exists() and started.read_text()).split())
-        processes = {"asaman": run.pid, "supervisor": supervisor, "keeper": int(Path(f"/proc/{supervisor}/stat").read_text().split()[3])}
-        for number in (signal.SIGSTOP, signal.SIGKILL):
+        pids = {"asaman": build_process.pid, "supervisor": supervisor, "keeper": int(Path(f"/proc/{supervisor}/stat").read_text().split()[3])}
+        for signal_number in (signal.SIGSTOP, signal.SIGKILL):
             for name in names:
-                os.kill(processes[name], number)
+                os.kill(pids[name], signal_number)
         wait_for(lambda: not os.path.exists(f"/proc/{child}"))
-        assert run.wait() == (-signal.SIGKILL if "asaman" in names else 1)
+        assert build_process.wait() == (-signal.SIGKILL if "asaman" in names else 1)
 
-    with contextlib.ExitStack() as runs:  # what is left of a run lives until the test has looked
-        yield kill
+    with contextlib.ExitStack() as exit_stack:  # Leftover processes are killed only after the test has made its assertions.
+        yield start_build_and_kill
 
 
 @pytest.mark.parametrize("user, name", [(USER, "supervisor"), (USER, "asaman"), (ROOT, "asaman")])
-def test_a_killed_process_leaves_no_process_and_no_file(interrupt, tmp, user, name):
-    interrupt(user, [name])
-    wait_for(lambda: not (tmp / "pip-wheel-build").exists())
+def test_killed_landlock_build_leaves_no_processes_or_files(build_killer, container_tmp, user, name):
+    build_killer(user, [name])
+    wait_for(lambda: not (container_tmp / "pip-wheel-build").exists())
 
 
-def test_root_without_cap_kill_ends_a_build_when_its_time_is_up(interrupt, tmp):
-    interrupt(ROOT, [], "--timeout 10")
-    assert not (tmp / "pip-wheel-build").exists()
+def test_timeout_stops_build_when_root_lacks_cap_kill(build_killer, container_tmp):
+    build_killer(ROOT, [], "--timeout 10")
+    assert not (container_tmp / "pip-wheel-build").exists()
 
 
-def test_a_killed_keeper_leaves_only_files_which_the_next_run_removes_with_its_own_closed_folders(project, contained, interrupt, tmp):
-    interrupt(USER, ["keeper", "asaman"])
-    assert (tmp / "pip-wheel-build").exists()
-    project.write(scripted_sdist("closed", CLOSE)).run(contained(USER, "build closed-1.0.tar.gz"))
+def test_next_build_removes_files_left_by_killed_sandbox(project, container_command, build_killer, container_tmp):
+    build_killer(USER, ["keeper", "asaman"])
+    assert (container_tmp / "pip-wheel-build").exists()
+    project.write(scripted_sdist("closed", UNREADABLE_DIRECTORIES_CODE)).run(container_command(USER, "build closed-1.0.tar.gz"))
     assert file_hashes(project / "wheels")
-    assert not (tmp / "pip-wheel-build").exists()
+    assert not (container_tmp / "pip-wheel-build").exists()
 
 
-def test_verify_rebuilds(project, contained):
-    project.run(contained(USER, "verify idna==3.10"), "1 of 1 wheel match")
+def test_verify_rebuilds_wheel_in_landlock_sandbox(project, container_command):
+    project.run(container_command(USER, "verify idna==3.10"), "1 of 1 wheel match")
 
 
 @pytest.mark.faketime
-def test_stress_finds_a_wheel_that_depends_on_the_clock(project, contained):
+def test_stress_detects_clock_dependent_wheel_in_landlock_sandbox(project, container_command):
     project.write(scripted_sdist("yearly", "import time; MADE = time.gmtime().tm_year"))
-    project.run(contained(USER, "stress *.tar.gz --without-asaman"), "time", code=1)
+    project.run(container_command(USER, "stress *.tar.gz --without-asaman"), "time", code=1)
 
 
-def test_lock_asks_the_backends(project, contained):
-    project.write({"requirements.txt": example_pins("six", "packaging")}).run(contained(USER, "lock requirements.txt"))
+def test_lock_command_works_in_landlock_sandbox(project, container_command):
+    project.write({"requirements.txt": example_pins("six", "packaging")}).run(container_command(USER, "lock requirements.txt"))
 
 
-def test_a_root_is_refused_in_one_error(project, contained):
-    command = contained(USER, "build requirements.txt --root absent.tar --sandbox landlock")
+def test_landlock_sandbox_rejects_root_file_system_option(project, container_command):
+    command = container_command(USER, "build requirements.txt --root absent.tar --sandbox landlock")
     project.write(REQUIREMENTS).run(command, "`--root` works only with the bubblewrap sandbox", ONE_ERROR, code=1)
 
 
-def test_serve_verifies_a_wheel(project, contained):
+def test_serve_verifies_wheel_in_landlock_sandbox(project, container_command):
     port = free_port()
 
-    def matches():
+    def server_reports_match():
         time.sleep(0.5)
         with contextlib.suppress(OSError):
             urlopen(f"http://127.0.0.1:{port}/simple/iniconfig/").close()
             return b">match<" in urlopen(f"http://127.0.0.1:{port}/project/iniconfig").read()
 
-    with project.start(contained(USER, f"serve --port {port}"), port):
-        wait_for(matches)
+    with project.start(container_command(USER, f"serve --port {port}"), port):
+        wait_for(server_reports_match)

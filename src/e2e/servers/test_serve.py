@@ -1,4 +1,4 @@
-"""asaman serve, with the installers that people use."""
+"""Tests `asaman serve` with pip, uv and Poetry as clients."""
 
 import contextlib
 import json
@@ -16,8 +16,8 @@ from harness.index import JSON_PAGE
 from harness.packages import make_wheel, tiny
 from harness.project import free_port, wait_for
 
-DIFFERS = "requests-toolbelt==1.0.0"  # it installs a module that is not in its source
-POETRY = """[project]
+MISMATCHED_PIN = "requests-toolbelt==1.0.0"  # This wheel contains a module that is missing from its sdist.
+POETRY_PYPROJECT = """[project]
 name = "application"
 version = "1"
 requires-python = ">=3.11"
@@ -28,30 +28,30 @@ package-mode = false
 name = "asaman"
 url = "{url}/simple/"
 """
-CERTIFICATES = """
+CREATE_CERTIFICATES_SCRIPT = """
 openssl req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.crt -days 2 -subj /CN=authority
 openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tls.key -out tls.csr -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1
 openssl x509 -req -in tls.csr -CA ca.crt -CAkey ca.key -CAcreateserial -copy_extensions copy -days 2 -out tls.crt
 """
 
 
-def get(url, **headers):
-    with urlopen(Request(url, headers=headers), timeout=60) as answer:
-        return answer.read().decode()
+def http_get(url, **headers):
+    with urlopen(Request(url, headers=headers), timeout=60) as response:
+        return response.read().decode()
 
 
-def query(database, statement):
+def query_database(database, statement):
     with contextlib.closing(sqlite3.connect(database)) as connection:
         return connection.execute(statement).fetchall()
 
 
 @contextlib.contextmanager
-def serve(folder, options="", port=None, until=""):
-    """Yields the address once the server has printed `until`. It is ended as a service manager does it."""
+def run_server(folder, options="", port=None, ready_text=""):
+    """Runs `asaman serve` and yields its URL once it has printed `ready_text`. Stops the server with SIGTERM, as a service manager would."""
     port = port or free_port()
     with folder.start(f"exec asaman serve --port {port} --data data --log log.json {options} > server.log 2>&1", port) as server:
         try:
-            wait_for(lambda: server.poll() is not None or until in folder.read("server.log"))
+            wait_for(lambda: server.poll() is not None or ready_text in folder.read("server.log"))
             yield f"http://127.0.0.1:{port}"
         finally:
             server.terminate()
@@ -60,103 +60,108 @@ def serve(folder, options="", port=None, until=""):
 
 
 @pytest.fixture(scope="module")
-def venv(workspace):
+def venv_with_pip(workspace):
     workspace.run("uv venv -q --seed --python python3 venv")
     return workspace / "venv"
 
 
 @pytest.fixture(scope="module")
-def url(workspace, venv):
-    """A server that was killed in the middle of its work, and finished it after another start. The folder `copy` has its data of then."""
-    pins = f"six==1.16.0\nidna==3.10\ndocopt==0.6.2\n{DIFFERS}\n"
-    workspace.run(f"uv pip compile -q --python {venv} --no-deps --generate-hashes - -o requirements.txt", input=pins)
+def server_url(workspace, venv_with_pip):
+    """Yields the URL of a server that was killed while verifying wheels, and finished verifying them after a restart.
+
+    The workspace directory `copy` holds a snapshot of the server's data, taken after the verification finished.
+    """
+    pins = f"six==1.16.0\nidna==3.10\ndocopt==0.6.2\n{MISMATCHED_PIN}\n"
+    workspace.run(f"uv pip compile -q --python {venv_with_pip} --no-deps --generate-hashes - -o requirements.txt", input=pins)
     port = free_port()
     with workspace.start(f"exec asaman serve --port {port} --data data --log log.json -r requirements.txt", port):
-        wait_for(lambda: "running" in get(f"http://127.0.0.1:{port}/api/queue"))
-    assert query(workspace / "data/asaman.db", "select 1 from wheel where state = 'running' and worker <> ''")
-    with serve(workspace, "-r requirements.txt", port, until="pip install -i") as address:
+        wait_for(lambda: "running" in http_get(f"http://127.0.0.1:{port}/api/queue"))
+    assert query_database(workspace / "data/asaman.db", "select 1 from wheel where state = 'running' and worker <> ''")
+    with run_server(workspace, "-r requirements.txt", port, ready_text="pip install -i") as base_url:
         shutil.copytree(workspace / "data", workspace / "copy", ignore=shutil.ignore_patterns("asaman.db*"))
         sqlite3.connect(workspace / "data/asaman.db").backup(sqlite3.connect(workspace / "copy/asaman.db"))
-        yield address
+        yield base_url
 
 
 @pytest.fixture
-def data(project, workspace, url):
-    """A server in the project knows the results of the first one."""
+def copied_server_data(project, workspace, server_url):
+    """Copies the shared server's data into the project, so that a server started there already has the verification results."""
     shutil.copytree(workspace / "copy", project / "data")
 
 
 @pytest.fixture
-def pip(project, venv):
-    """pip(URL, "download six") knows no other index and no other authority than those on its line."""
-    user = project.at(PIP_CONFIG_FILE="/dev/null", PIP_FIND_LINKS=None, REQUESTS_CA_BUNDLE=None, CURL_CA_BUNDLE=None)
-    program = f"{venv}/bin/pip --python {venv} --disable-pip-version-check --no-cache-dir"
-    return lambda url, line, *expected, **options: user.run(f"{program} {line} --no-deps -i {url}/simple/", *expected, **options)
+def pip_runner(project, venv_with_pip):
+    """Returns a function that runs pip against a given server URL, ignoring any other configured index or CA certificate."""
+    isolated_project = project.at(PIP_CONFIG_FILE="/dev/null", PIP_FIND_LINKS=None, REQUESTS_CA_BUNDLE=None, CURL_CA_BUNDLE=None)
+    pip_command = f"{venv_with_pip}/bin/pip --python {venv_with_pip} --disable-pip-version-check --no-cache-dir"
+    return lambda base_url, arguments, *expected, **options: isolated_project.run(
+        f"{pip_command} {arguments} --no-deps -i {base_url}/simple/", *expected, **options
+    )
 
 
-def uv_install(url, line):
-    return f"uv venv -q --python python3; uv pip install --python .venv --no-cache --no-deps --default-index {url}/simple/ {line}"
+def format_uv_install_command(base_url, arguments):
+    return f"uv venv -q --python python3; uv pip install --python .venv --no-cache --no-deps --default-index {base_url}/simple/ {arguments}"
 
 
-def test_it_goes_on_after_a_kill_and_prints_the_command_to_install_with(workspace, url):
+def test_serve_resumes_after_kill_and_prints_install_command(workspace, server_url):
     assert re.search(r"(?m)^[2-9] of", workspace.read("server.log"))
-    assert f"pip install -i {url}/simple/ -r requirements.txt" in workspace.read("server.log").splitlines()
+    assert f"pip install -i {server_url}/simple/ -r requirements.txt" in workspace.read("server.log").splitlines()
 
 
-def test_it_signs_the_results(url):
-    assert get(f"{url}/evidence/six/1.16.0/")
+def test_serve_publishes_signed_evidence_for_verified_release(server_url):
+    assert http_get(f"{server_url}/evidence/six/1.16.0/")
 
 
-def test_a_wheel_that_was_built_here_stands_in_where_there_is_none(url):
-    assert re.search(r'docopt-0.6.2-py[^"]*whl', get(f"{url}/simple/docopt/", Accept=JSON_PAGE))
+def test_serve_offers_built_wheel_for_release_with_only_sdist(server_url):
+    assert re.search(r'docopt-0.6.2-py[^"]*whl', http_get(f"{server_url}/simple/docopt/", Accept=JSON_PAGE))
 
 
-def test_pip_installs_with_hashes_and_each_request_and_result_is_a_line_of_json(workspace, pip, url):
-    pip(url, f"install --target installed --require-hashes -r {workspace}/requirements.txt")
+def test_serve_supports_pip_install_with_hashes_and_logs_json_events(workspace, pip_runner, server_url):
+    pip_runner(server_url, f"install --target installed --require-hashes -r {workspace}/requirements.txt")
     assert {json.loads(line)["event"] for line in workspace.read("log.json").splitlines()} >= {"request", "result", "unproven"}
 
 
-def test_uv_installs_with_hashes(project, workspace, url):
-    project.run(uv_install(url, f"--require-hashes -r {workspace}/requirements.txt"))
+def test_serve_supports_uv_install_with_hashes(project, workspace, server_url):
+    project.run(format_uv_install_command(server_url, f"--require-hashes -r {workspace}/requirements.txt"))
 
 
 @pytest.mark.heavy
-def test_poetry_locks_and_installs(project, url):
+def test_serve_supports_poetry_lock_and_install(project, server_url):
     project.run("uv venv -q --python python3 tools; uv pip install -q --python tools poetry==2.5.3")
-    user = project.at(POETRY_VIRTUALENVS_IN_PROJECT="true").write({"pyproject.toml": POETRY.format(url=url)})
-    user.run("tools/bin/poetry lock -n; tools/bin/poetry install -n; .venv/bin/python -c 'import six, idna'")
+    poetry_project = project.at(POETRY_VIRTUALENVS_IN_PROJECT="true").write({"pyproject.toml": POETRY_PYPROJECT.format(url=server_url)})
+    poetry_project.run("tools/bin/poetry lock -n; tools/bin/poetry install -n; .venv/bin/python -c 'import six, idna'")
 
 
 @pytest.mark.heavy
-def test_the_api_is_as_its_description_says(project, workspace, asaman, data, index):
-    """The names that Schemathesis makes up reach only the index of this test."""
+def test_serve_api_conforms_to_openapi_schema(project, workspace, asaman, copied_server_data, index):
+    """The server uses the test index as its upstream, so the package names that Schemathesis generates never reach a real index."""
     index.publish(tiny("six") | make_wheel("six", "1.16.0", {"six.py": ""}))
     workspace.run(f"uv venv -q --python python3 {project}/tools; uv pip install -q --python {project}/tools schemathesis==4.32.5")
-    with serve(project, f"--index-url {index.url}") as url:
+    with run_server(project, f"--index-url {index.url}") as server_url:
         token = asaman("serve --data data --new-token", stderr=None).strip()
-        with pytest.raises(HTTPError) as unknown:
-            urlopen(f"{url}/api/wheels/again", b"")
-        assert json.load(unknown.value)["error"] == "unknown API route, see /openapi.json"
+        with pytest.raises(HTTPError) as http_error:
+            urlopen(f"{server_url}/api/wheels/again", b"")
+        assert json.load(http_error.value)["error"] == "unknown API route, see /openapi.json"
         checks = "--max-examples 20 --seed 1 --checks all --exclude-checks unsupported_method"
-        project.run(f"tools/bin/schemathesis run {url}/openapi.json --url {url} --header 'Authorization: Bearer {token}' {checks}")
+        project.run(f"tools/bin/schemathesis run {server_url}/openapi.json --url {server_url} --header 'Authorization: Bearer {token}' {checks}")
     assert [json.loads(line)["event"] for line in project.read("log.json").splitlines()]
 
 
-def test_it_answers_beside_thousands_of_slow_connections(url):
+def test_serve_stays_responsive_with_thousands_of_slow_connections(server_url):
     limits = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (limits[1], limits[1]))
     with contextlib.ExitStack() as stack:
         stack.callback(resource.setrlimit, resource.RLIMIT_NOFILE, limits)
-        connections = [stack.enter_context(socket.create_connection(("127.0.0.1", urlsplit(url).port))) for _ in range(5000)]
+        connections = [stack.enter_context(socket.create_connection(("127.0.0.1", urlsplit(server_url).port))) for _ in range(5000)]
         for byte in b"GET / HTTP/1.1\r\nHost":
             for connection in connections:
-                with contextlib.suppress(OSError):  # the server may have had enough
+                with contextlib.suppress(OSError):  # The server may already have closed this slow connection.
                     connection.send(bytes([byte]))
-            urlopen(f"{url}/health", timeout=30).close()  # sooner than the server drops them
+            urlopen(f"{server_url}/health", timeout=30).close()  # This timeout expires before the server drops slow connections.
 
 
 @pytest.mark.heavy
-def test_it_answers_its_first_connection_and_a_second_server_is_refused(project):
+def test_serve_answers_first_connection_and_reports_port_in_use(project):
     port = free_port()
     with project.start(f"exec asaman serve --port {port} --data data") as server, socket.socket() as client:
         while client.connect_ex(("127.0.0.1", port)):
@@ -166,46 +171,48 @@ def test_it_answers_its_first_connection_and_a_second_server_is_refused(project)
         project.run(f"asaman serve --port {port} --data other", f"cannot listen on 127.0.0.1:{port}", "pass another `--port`", code=2)
 
 
-def test_the_database_can_be_copied_while_it_runs(workspace, url):
-    assert query(workspace / "copy/asaman.db", "select * from wheel")
+def test_serve_database_can_be_backed_up_while_server_runs(workspace, server_url):
+    assert query_database(workspace / "copy/asaman.db", "select * from wheel")
 
 
-def test_it_counts_a_wheel_once_warns_of_a_line_without_a_release_and_does_not_ask_itself(project, data):
+def test_serve_counts_duplicate_pin_once_and_warns_of_unsatisfiable_one(project, copied_server_data):
     port = free_port()
-    project.write({"pyproject.toml": POETRY.format(url=f"http://127.0.0.1:{port}"), "repeated.txt": "six==1.16.0\nsix[extra]==1.16.0\nsix>999\n"})
-    with serve(project, "-r repeated.txt", port, until="pip install -i") as url:
+    project.write(
+        {"pyproject.toml": POETRY_PYPROJECT.format(url=f"http://127.0.0.1:{port}"), "repeated.txt": "six==1.16.0\nsix[extra]==1.16.0\nsix>999\n"}
+    )
+    with run_server(project, "-r repeated.txt", port, ready_text="pip install -i") as server_url:
         output = project.read("server.log")
     assert " of 1 wheel " in output
     assert re.search("repeated.txt:3: .* is not verified", output)
-    assert f"with packages in {url}" not in output
+    assert f"with packages in {server_url}" not in output
 
 
-def test_strict_lets_pip_and_uv_say_why_they_get_no_wheel(project, pip, data):
-    with serve(project, "--policy strict") as url:
-        pip(url, f"download {DIFFERS}", "asaman: differs: ", code=1)
-        project.run(uv_install(url, DIFFERS), "asaman: differs: ", code=2)
+def test_strict_policy_shows_rejection_reason_in_pip_and_uv(project, pip_runner, copied_server_data):
+    with run_server(project, "--policy strict") as server_url:
+        pip_runner(server_url, f"download {MISMATCHED_PIN}", "asaman: differs: ", code=1)
+        project.run(format_uv_install_command(server_url, MISMATCHED_PIN), "asaman: differs: ", code=2)
 
 
 @pytest.mark.heavy
-def test_strict_gives_a_wheel_whose_findings_are_accepted(project, pip, data):
-    decided = project.at("decided").write({"pins.txt": DIFFERS, "asaman.toml": ""})
-    decided.run("asaman verify --quick --accept --reason read pins.txt; mv asaman-accepted.toml ..")
+def test_strict_policy_serves_wheel_with_accepted_findings(project, pip_runner, copied_server_data):
+    accepting_project = project.at("decided").write({"pins.txt": MISMATCHED_PIN, "asaman.toml": ""})
+    accepting_project.run("asaman verify --quick --accept --reason read pins.txt; mv asaman-accepted.toml ..")
     project.write({"pyproject.toml": '[project]\nname = "application"\nversion = "1"\n'})
-    with serve(project, "--policy strict") as url:
-        pip(url, f"download {DIFFERS}")
+    with run_server(project, "--policy strict") as server_url:
+        pip_runner(server_url, f"download {MISMATCHED_PIN}")
 
 
 @pytest.mark.heavy
-def test_avoid_gives_a_wheel_without_proof_only_if_it_is_pinned_and_says_why(project, pip, data):
-    with serve(project, "--policy avoid") as url:
-        pip(url, "download 'requests-toolbelt>=1'", "No matching", code=1)
-        pip(url, f"download {DIFFERS}", "differs: ")
-        pip(url, "download certifi", "No matching", code=1)  # its older releases are not proven either
+def test_avoid_policy_serves_unverified_wheel_only_when_pinned(project, pip_runner, copied_server_data):
+    with run_server(project, "--policy avoid") as server_url:
+        pip_runner(server_url, "download 'requests-toolbelt>=1'", "No matching", code=1)
+        pip_runner(server_url, f"download {MISMATCHED_PIN}", "differs: ")
+        pip_runner(server_url, "download certifi", "No matching", code=1)  # The older releases of certifi are unverified too.
 
 
 @pytest.mark.openssl
 @pytest.mark.heavy
-def test_pip_downloads_over_https(project, pip, data):
-    project.run(CERTIFICATES)
-    with serve(project, "--tls-cert tls.crt --tls-key tls.key") as url:
-        pip(url.replace("http", "https"), "download --cert ca.crt six==1.16.0")
+def test_serve_supports_pip_download_over_https(project, pip_runner, copied_server_data):
+    project.run(CREATE_CERTIFICATES_SCRIPT)
+    with run_server(project, "--tls-cert tls.crt --tls-key tls.key") as server_url:
+        pip_runner(server_url.replace("http", "https"), "download --cert ca.crt six==1.16.0")
