@@ -1,6 +1,7 @@
-"""Faulty indexes, full disks, limits and a damaged cache.
+"""Tests builds with faulty indexes, full disks, resource limits and a corrupted cache.
 
-A run gives the right wheels or a line that says what is wrong, never a wrong wheel or half a file. When all is well again, it gives them all.
+A run must produce correct wheels or a clear error, and never a wrong wheel or a partial file.
+Once the fault is gone, the next run must produce all wheels.
 """
 
 import random
@@ -14,7 +15,7 @@ from harness import packages, seed
 from harness.index import JSON_PAGE
 
 BUILD = 'build "$REQUIREMENTS" -o wheels --cache-dir store'
-DENY = 'python3 "$CHECKOUT/src/test/python/deny.py"'
+DENY_FEATURE = 'python3 "$CHECKOUT/src/test/python/deny.py"'
 
 
 @pytest.fixture(scope="module")
@@ -23,122 +24,122 @@ def workspace(workspace):
 
 
 @pytest.fixture(scope="module")
-def clean(workspace):
-    """The folder of a run without faults."""
-    place = workspace.at("clean")
-    place.run(f"asaman {BUILD}")
-    assert len(packages.built_wheel_hashes(place)) == 1
-    return place
+def reference_build(workspace):
+    """Returns the directory of a build that ran without faults."""
+    directory = workspace.at("clean")
+    directory.run(f"asaman {BUILD}")
+    assert len(packages.built_wheel_hashes(directory)) == 1
+    return directory
 
 
-def build(place, clean, program="asaman", code=0):
-    """Asserts what holds after any run."""
-    output = place.run(f"{program} {BUILD}", code=code)
-    made = packages.built_wheel_hashes(place)
+def build_and_check_invariants(directory, reference_build, program="asaman", code=0):
+    """Runs a build and returns its output. Asserts that it leaves no wrong wheel, partial file or stack trace, even if it fails."""
+    output = directory.run(f"{program} {BUILD}", code=code)
+    wheel_hashes = packages.built_wheel_hashes(directory)
     if output.code == 0:
-        assert made == packages.built_wheel_hashes(clean)
+        assert wheel_hashes == packages.built_wheel_hashes(reference_build)
     else:
-        assert made.items() <= packages.built_wheel_hashes(clean).items()
+        assert wheel_hashes.items() <= packages.built_wheel_hashes(reference_build).items()
         assert re.search(r"(?m)^(error|failed|asaman): ", output)
     assert not re.search(r"\bat org\.|Traceback|this is a bug|\$\{", output)
-    assert {file.name.removesuffix(".build.json") for file in place.path.glob("wheels/*")} == set(made)
-    assert not list(filter(Path.is_dir, place.path.glob("store/tmp/*")))
+    assert {file.name.removesuffix(".build.json") for file in directory.path.glob("wheels/*")} == set(wheel_hashes)
+    assert not list(filter(Path.is_dir, directory.path.glob("store/tmp/*")))
     return output
 
 
-def reset(request):
+def reset_connection(request):
     request.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
     request.close_connection = True
     request.connection.close()
 
 
-def endless(request):
+def send_endless_page(request):
     request.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Type: text/html\r\n\r\n")
     while True:
         request.wfile.write(b"<a href='x'>x</a>" * 60_000)
 
 
-def cut(request):
-    whole = request.server.files.get(f"files/{request.name}") or request.server.page(request.name)
-    request.send(whole[: len(whole) // 2], JSON_PAGE, Content_Length=len(whole))
+def send_truncated_response(request):
+    body = request.server.files.get(f"files/{request.name}") or request.server.page(request.name)
+    request.send(body[: len(body) // 2], JSON_PAGE, Content_Length=len(body))
     request.close_connection = True
 
 
-def other(request):
-    """A page of the wrong type, or the file of another project."""
+def send_wrong_content(request):
+    """Responds with the wrong content type for a project page, or with another project's sdist for a file."""
     index = request.server
     request.send(index.page(request.name) if request.name in index.projects else index.files["files/usual-1.0.tar.gz"], "image/png")
 
 
-def changed_page(request, **changes):
+def send_modified_page(request, **changes):
     request.send(request.server.page(request.name, **changes), JSON_PAGE)
 
 
 @pytest.fixture
 def closed_port():
-    with socket.socket() as held:
-        held.bind(("127.0.0.1", 0))
-        yield held.getsockname()[1]
+    with socket.socket() as bound_socket:
+        bound_socket.bind(("127.0.0.1", 0))
+        yield bound_socket.getsockname()[1]
 
 
 @pytest.mark.heavy
-def test_a_passing_fault_of_the_index_is_tried_again_and_a_lasting_one_is_told(project, index, closed_port):
-    """In one run, each project meets the fault in its name: on its page or its file, once or always."""
-    passing = {
+def test_retries_transient_index_faults_and_reports_permanent_ones(project, index, closed_port):
+    """Each project's name encodes its fault, whether the fault hits the page or the file, and whether it occurs once or always."""
+    transient_faults = {
         "error500": lambda request: request.send(status=500),
         "error502": lambda request: request.send(b"<html>", "text/html", status=502),
         "error503": lambda request: request.send(status=503),
         "busy429": lambda request: request.send(status=429, Retry_After=1),
-        "reset": reset,
-        "cut": cut,
+        "reset": reset_connection,
+        "cut": send_truncated_response,
     }
-    lasting = {
+    permanent_faults = {
         "forbidden": lambda request: request.send(status=403),
         "circle": lambda request: request.send(status=302, Location=request.path),
         "elsewhere": lambda request: request.send(status=302, Location=(project / "requirements.txt").as_uri()),
         "unpacked": lambda request: request.send(b"x" * 500, JSON_PAGE, Content_Encoding="gzip"),
-        "other": other,
+        "other": send_wrong_content,
         "empty": lambda request: request.send(b"", JSON_PAGE),
     }
-    of_pages = {
-        "busy429": passing["busy429"],
-        "endless": endless,
-        "wronghash": lambda request: changed_page(request, hashes={"sha256": "0" * 64}),
-        "short": lambda request: changed_page(request, size=7),
-        "nowhere": lambda request: changed_page(request, url=f"http://127.0.0.1:{closed_port}/x.tar.gz"),
-        "climbing": lambda request: changed_page(request, filename=f"../../{request.name}-1.0.tar.gz"),
+    page_faults = {
+        "busy429": transient_faults["busy429"],
+        "endless": send_endless_page,
+        "wronghash": lambda request: send_modified_page(request, hashes={"sha256": "0" * 64}),
+        "short": lambda request: send_modified_page(request, size=7),
+        "nowhere": lambda request: send_modified_page(request, url=f"http://127.0.0.1:{closed_port}/x.tar.gz"),
+        "climbing": lambda request: send_modified_page(request, filename=f"../../{request.name}-1.0.tar.gz"),
     }
-    once = {f"{name}{where}once": fault for name, fault in passing.items() for where in ("page", "file")}
-    always = {f"{name}{where}always": fault for name, fault in lasting.items() for where in ("page", "file")}
-    always |= {f"{name}pagealways": fault for name, fault in of_pages.items()}
-    names = {"usual", *once, *always}
+    failing_once = {f"{name}{where}once": fault for name, fault in transient_faults.items() for where in ("page", "file")}
+    failing_always = {f"{name}{where}always": fault for name, fault in permanent_faults.items() for where in ("page", "file")}
+    failing_always |= {f"{name}pagealways": fault for name, fault in page_faults.items()}
+    names = {"usual", *failing_once, *failing_always}
 
-    def fail(request):
+    def inject_fault(request):
         name = request.name.removesuffix("-1.0.tar.gz")
-        fault = (always if request.earlier_requests else always | once).get(name)
+        fault = (failing_always if request.earlier_requests else failing_always | failing_once).get(name)
         if fault and ("page" in name) == request.path.startswith("/simple/"):
             fault(request)
             return True
 
     project.write({"requirements.txt": f"--index-url {index.url}\n" + index.publish(packages.tiny(*sorted(names)))})
     project.env["REQUIREMENTS"] = project / "requirements.txt"
-    clean = project.at("clean")
-    clean.run(f"asaman {BUILD}")
-    assert len(packages.built_wheel_hashes(clean)) == len(names)
+    reference_build = project.at("clean")
+    reference_build.run(f"asaman {BUILD}")
+    assert len(packages.built_wheel_hashes(reference_build)) == len(names)
 
     index.request_counts.clear()
-    index.answer = fail
-    output = build(project, clean, code=1)
-    made = {file.split("-")[0] for file in packages.built_wheel_hashes(project)}
-    assert made == {"usual", *once}
-    assert {name for name in names if re.search(rf"(?m)^error: .*\b{name}\b", output)} == names - made
+    index.answer = inject_fault
+    output = build_and_check_invariants(project, reference_build, code=1)
+    built_names = {file.split("-")[0] for file in packages.built_wheel_hashes(project)}
+    assert built_names == {"usual", *failing_once}
+    assert {name for name in names if re.search(rf"(?m)^error: .*\b{name}\b", output)} == names - built_names
 
     index.answer = lambda request: False
-    build(project, clean)
+    build_and_check_invariants(project, reference_build)
 
 
 @pytest.fixture
-def disk(project):
+def tmpfs_project(project):
     project.run("mkdir disk; mount -t tmpfs tmpfs disk")
     yield project.at("disk")
     project.run("umount -l disk")
@@ -147,94 +148,94 @@ def disk(project):
 @pytest.mark.heavy
 @pytest.mark.root
 @pytest.mark.parametrize(("limit", "percent"), [("size", 10), ("size", 60), ("nr_inodes", 50)])
-def test_a_full_disk_is_told_and_the_next_run_with_room_succeeds(disk, clean, limit, percent):
-    """The disk may fill up during the build of a package (1), or outside it (2)."""
-    needed = int(clean.run("du -sB1" if limit == "size" else "find . | wc -l").split()[0])
-    disk.run(f"mount -o remount,{limit}={needed * percent // 100} {disk}")
-    assert re.search("(?i)no space left|disk is full", build(disk, clean, code=(1, 2)))
-    disk.run(f"mount -o remount,size=2g,nr_inodes=1000000 {disk}")
-    build(disk, clean)
+def test_reports_full_disk_and_recovers_when_space_is_available(tmpfs_project, reference_build, limit, percent):
+    """The exit code is 1 if the disk fills up during a package's build, and 2 if it fills up at another time."""
+    required_capacity = int(reference_build.run("du -sB1" if limit == "size" else "find . | wc -l").split()[0])
+    tmpfs_project.run(f"mount -o remount,{limit}={required_capacity * percent // 100} {tmpfs_project}")
+    assert re.search("(?i)no space left|disk is full", build_and_check_invariants(tmpfs_project, reference_build, code=(1, 2)))
+    tmpfs_project.run(f"mount -o remount,size=2g,nr_inodes=1000000 {tmpfs_project}")
+    build_and_check_invariants(tmpfs_project, reference_build)
 
 
 @pytest.mark.root
-def test_a_disk_that_became_read_only_is_told(disk, clean):
-    disk.run(f"cp -a {clean}/. .; mount -o remount,ro {disk}")
-    build(disk, clean, code=2)
+def test_reports_read_only_file_system(tmpfs_project, reference_build):
+    tmpfs_project.run(f"cp -a {reference_build}/. .; mount -o remount,ro {tmpfs_project}")
+    build_and_check_invariants(tmpfs_project, reference_build, code=2)
 
 
 @pytest.mark.parametrize(("limit", "code"), [("-n 60", (1, 2)), ("-f 200", 1)], ids=["open-files", "file-size"])
-def test_a_low_limit_is_told(project, clean, limit, code):
-    """Open files may run out at the start (2), or during the build (1)."""
-    build(project, clean, f"ulimit {limit}; asaman", code)
+def test_reports_low_open_file_or_file_size_limit(project, reference_build, limit, code):
+    """The exit code is 2 if file descriptors run out at startup, and 1 if they run out during the build."""
+    build_and_check_invariants(project, reference_build, f"ulimit {limit}; asaman", code)
 
 
-def test_the_lack_of_a_sandbox_is_told_and_not_remembered(project, clean):
-    build(project, clean, f"{DENY} landlock {DENY} namespaces asaman", code=1)
-    build(project, clean)
+def test_reports_unavailable_sandbox_without_caching_the_failure(project, reference_build):
+    build_and_check_invariants(project, reference_build, f"{DENY_FEATURE} landlock {DENY_FEATURE} namespaces asaman", code=1)
+    build_and_check_invariants(project, reference_build)
 
 
 @pytest.mark.faketime
-def test_the_clock_may_step_back_a_week_during_a_run(project, clean):
+def test_build_succeeds_when_clock_jumps_back_a_week(project, reference_build):
     project.write({"clock": "+2d\n", "earlier": "-5d\n"})
-    (project / "rustc").symlink_to("/bin/false")  # the real one hangs with libfaketime
-    faked = project.at(LD_PRELOAD=next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")), PATH=f"{project}:{project.env['PATH']}",
+    (project / "rustc").symlink_to("/bin/false")  # The real rustc hangs under libfaketime.
+    fake_clock_project = project.at(LD_PRELOAD=next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")), PATH=f"{project}:{project.env['PATH']}",
                        FAKETIME_TIMESTAMP_FILE=project / "clock", FAKETIME_CACHE_DURATION=1, FAKETIME_DONT_FAKE_MONOTONIC=1,
                        FAKETIME_FORCE_MONOTONIC_FIX=0)
     with project.start("until compgen -G 'store/cas/*/*'; do sleep 0.1; done; mv earlier clock"):
-        build(faked, clean)
+        build_and_check_invariants(fake_clock_project, reference_build)
     assert project.read("clock") == "-5d\n"
-    build(project, clean)
+    build_and_check_invariants(project, reference_build)
 
 
 @pytest.fixture(scope="module")
-def own_uv(workspace):
-    """The uv of a copy of the program."""
-    copy = workspace.at("program")
-    copy.run(f"""cd "$CHECKOUT"
-        cp -a --parents asaman pom.xml .mvn src/main src/python tools .tools/current $(sed -n '1,2s|^|.tools/|p' .tools/current) {copy}""")
-    # A class archive is named after its folder. Without one, a start that misses uv would first take long to make it.
-    name = "import sys; from asaman import launcher; print(launcher.class_archive(sys.argv[1]), end='')"
-    archive = copy.find_one(".tools/app-*/*.jsa")
-    archive.rename(copy.at("src/python").run(["python3", "-c", name, archive.parent]))
-    return copy.find_one(".tools/uv-*/uv")
+def replaceable_uv(workspace):
+    """Copies the asaman checkout, and returns the path of the copy's uv binary, which tests may replace."""
+    checkout_copy = workspace.at("program")
+    checkout_copy.run(f"""cd "$CHECKOUT"
+        cp -a --parents asaman pom.xml .mvn src/main src/python tools .tools/current $(sed -n '1,2s|^|.tools/|p' .tools/current) {checkout_copy}""")
+    # The name of the JVM class archive depends on its directory. Renaming it saves a slow regeneration when uv is missing.
+    print_archive_path = "import sys; from asaman import launcher; print(launcher.class_archive(sys.argv[1]), end='')"
+    archive = checkout_copy.find_one(".tools/app-*/*.jsa")
+    archive.rename(checkout_copy.at("src/python").run(["python3", "-c", print_archive_path, archive.parent]))
+    return checkout_copy.find_one(".tools/uv-*/uv")
 
 
 @pytest.mark.parametrize(("script", "code"), [("exit 3", 1), ("kill -9 $$", 1), (None, 2)], ids=["ends", "killed", "missing"])
-def test_a_broken_uv_is_told(workspace, project, clean, own_uv, script, code):
-    """tomlkit permits a pre-release of its backend, so uv must resolve that."""
-    own_uv.unlink(missing_ok=True)
+def test_reports_failing_killed_or_missing_uv(workspace, project, reference_build, replaceable_uv, script, code):
+    """tomlkit allows a pre-release of its build backend, which forces asaman to call uv to resolve it."""
+    replaceable_uv.unlink(missing_ok=True)
     if script:
-        own_uv.write_text(f"#!/bin/sh\n{script}\n")
-        own_uv.chmod(0o755)
+        replaceable_uv.write_text(f"#!/bin/sh\n{script}\n")
+        replaceable_uv.chmod(0o755)
     project.write({"more.txt": packages.example_pins("idna", "tomlkit")})
-    build(project.at(REQUIREMENTS="more.txt"), clean, workspace / "program/asaman", code)
+    build_and_check_invariants(project.at(REQUIREMENTS="more.txt"), reference_build, workspace / "program/asaman", code)
 
 
-def damage(store, count, chance):
+def corrupt_cache_files(store, count, rng):
     files = sorted([*store.glob("cas/*/*"), *store.glob("ac/*/*")])
     assert files
-    for file in chance.sample(files, min(count, len(files))):
+    for file in rng.sample(files, min(count, len(files))):
         content = bytearray(file.read_bytes())
         file.unlink()
-        how = chance.choice(("cut", "changed", "deleted"))
-        if how == "cut":
+        corruption = rng.choice(("cut", "changed", "deleted"))
+        if corruption == "cut":
             content = content[: len(content) // 2]
         elif content:
-            content[chance.randrange(len(content))] ^= 1
-        if how != "deleted":
+            content[rng.randrange(len(content))] ^= 1
+        if corruption != "deleted":
             file.write_bytes(content)
 
 
 @pytest.mark.heavy
-def test_a_damaged_cache_gives_no_wrong_wheel_and_can_be_repaired(project, clean):
-    """Chance decides whether a run needs a damaged file, and so its exit code."""
+def test_corrupted_cache_never_yields_wrong_wheel_and_can_be_repaired(project, reference_build):
+    """The corrupted files are chosen at random and a run may not need any of them, so the exit code varies."""
     print(f"E2E_SEED={seed()}")
-    chance = random.Random(seed())
-    project.run(f"cp -a {clean}/store .")
+    rng = random.Random(seed())
+    project.run(f"cp -a {reference_build}/store .")
     for _ in range(2):
-        damage(project / "store", 20, chance)
+        corrupt_cache_files(project / "store", 20, rng)
         project.run("rm -rf wheels store/trees")
-        build(project, clean, code=(0, 1, 2))
-    damage(project / "store", 100, chance)
+        build_and_check_invariants(project, reference_build, code=(0, 1, 2))
+    corrupt_cache_files(project / "store", 100, rng)
     project.run("asaman cache --repair --cache-dir store; rm -rf wheels")
-    build(project, clean)
+    build_and_check_invariants(project, reference_build)

@@ -1,4 +1,4 @@
-"""Runs that are killed, and runs that share a cache.
+"""Tests interrupted runs and concurrent runs that share a cache.
 
 With --long, 200 runs are interrupted.
 """
@@ -17,34 +17,35 @@ from harness.project import wait_for
 
 pytestmark = pytest.mark.heavy
 
-PROJECTS = ("six", "idna", "zipp", "markupsafe")
-PINS = packages.example_pins(*PROJECTS)
-BUILD = "-r requirements.txt -o wheels"
+PACKAGE_NAMES = ("six", "idna", "zipp", "markupsafe")
+PINS = packages.example_pins(*PACKAGE_NAMES)
+BUILD_ARGUMENTS = "-r requirements.txt -o wheels"
 SIGNALS = ("SIGKILL", "SIGINT", "SIGTERM")
 
 
 def pytest_generate_tests(metafunc):
-    if "how" in metafunc.fixturenames:
-        metafunc.parametrize("how", [SIGNALS[number % 3] for number in range(200 if metafunc.config.option.long else 3)])
+    if "signal_name" in metafunc.fixturenames:
+        metafunc.parametrize("signal_name", [SIGNALS[number % 3] for number in range(200 if metafunc.config.option.long else 3)])
 
 
-def start(place, line):
-    """A job in the background of a script would ignore SIGINT."""
-    return place.start(f"exec env --default-signal asaman {line} --store {place}/store")
+def start_asaman(directory, command):
+    """Starts asaman in the background with default signal handlers, because a script's background jobs would ignore SIGINT."""
+    return directory.start(f"exec env --default-signal asaman {command} --store {directory}/store")
 
 
-def finish(place):
-    place.run(f"asaman {BUILD} --store store")
-    return packages.built_wheel_hashes(place)
+def build_to_completion(directory):
+    """Runs an uninterrupted build, and returns the hashes of the wheels."""
+    directory.run(f"asaman {BUILD_ARGUMENTS} --store store")
+    return packages.built_wheel_hashes(directory)
 
 
-def living(place):
-    """The mounts of a folder, and the processes that work in it or were started for it."""
-    found = Path("/proc/mounts").read_bytes().splitlines()
+def find_leftover_mounts_and_processes(directory):
+    """Returns the mounts and the processes that refer to the directory in their path, command line, environment or working directory."""
+    entries = Path("/proc/mounts").read_bytes().splitlines()
     for process in Path("/proc").glob("[0-9]*"):
-        with contextlib.suppress(OSError):  # it has ended
-            found.append((process / "cmdline").read_bytes() + (process / "environ").read_bytes() + bytes((process / "cwd").readlink()))
-    return [words[:200] for words in found if os.fsencode(place) in words]
+        with contextlib.suppress(OSError):  # The process may have exited.
+            entries.append((process / "cmdline").read_bytes() + (process / "environ").read_bytes() + bytes((process / "cwd").readlink()))
+    return [entry[:200] for entry in entries if os.fsencode(directory) in entry]
 
 
 @pytest.fixture
@@ -53,50 +54,50 @@ def project(project):
 
 
 @pytest.fixture(scope="module")
-def undisturbed(workspace):
-    """The wheels of a run, and its seconds."""
-    place, begun = workspace.at("undisturbed").write({"requirements.txt": PINS}), time.monotonic()
-    made = finish(place)
-    assert len(made) == len(PROJECTS)
-    for name in made:
-        with zipfile.ZipFile(place / "wheels" / name) as archive:
+def reference_run(workspace):
+    """Returns the wheel hashes of an uninterrupted build, and its duration in seconds."""
+    directory, start_time = workspace.at("undisturbed").write({"requirements.txt": PINS}), time.monotonic()
+    wheel_hashes = build_to_completion(directory)
+    assert len(wheel_hashes) == len(PACKAGE_NAMES)
+    for name in wheel_hashes:
+        with zipfile.ZipFile(directory / "wheels" / name) as archive:
             assert archive.testzip() is None
-    return made, time.monotonic() - begun
+    return wheel_hashes, time.monotonic() - start_time
 
 
-def test_an_interrupted_run_leaves_only_whole_wheels_and_the_next_one_completes(project, undisturbed, how, request):
-    """kill -9 hits the program alone. The other signals go to its whole group, as from a terminal."""
-    expected, seconds = undisturbed
-    moment = random.Random(seed() + request.node.name).uniform(0.1, 1) * seconds
-    print(f"E2E_SEED={seed()}: after {moment:.1f} of {seconds:.1f} seconds")
-    with start(project, BUILD) as process:
-        time.sleep(moment)
-        (os.kill if how == "SIGKILL" else os.killpg)(process.pid, signal.Signals[how])
+def test_interrupted_build_leaves_no_partial_wheel_and_next_build_succeeds(project, reference_run, signal_name, request):
+    """SIGKILL goes only to the asaman process. The other signals go to its whole process group, as they do from a terminal."""
+    expected, seconds = reference_run
+    delay = random.Random(seed() + request.node.name).uniform(0.1, 1) * seconds
+    print(f"E2E_SEED={seed()}: after {delay:.1f} of {seconds:.1f} seconds")
+    with start_asaman(project, BUILD_ARGUMENTS) as process:
+        time.sleep(delay)
+        (os.kill if signal_name == "SIGKILL" else os.killpg)(process.pid, signal.Signals[signal_name])
         process.wait()
         assert packages.built_wheel_hashes(project).items() <= expected.items()
-        with contextlib.suppress(AssertionError):  # the next assertion names them
-            wait_for(lambda: not living(project), 10)
-        assert living(project) == []
-    assert finish(project) == expected
+        with contextlib.suppress(AssertionError):  # On a timeout, the next assertion lists the leftovers.
+            wait_for(lambda: not find_leftover_mounts_and_processes(project), 10)
+        assert find_leftover_mounts_and_processes(project) == []
+    assert build_to_completion(project) == expected
     assert list((project / "store/tmp").iterdir()) == []
     project.run("rm -rf store")
 
 
-def test_two_runs_at_once_share_a_cache_and_an_output_folder(project, undisturbed):
-    expected, _ = undisturbed
-    with start(project, BUILD) as first, start(project, BUILD) as second:
+def test_concurrent_builds_can_share_cache_and_output_directory(project, reference_run):
+    expected, _ = reference_run
+    with start_asaman(project, BUILD_ARGUMENTS) as first, start_asaman(project, BUILD_ARGUMENTS) as second:
         assert (first.wait(), second.wait()) == (0, 0)
     assert packages.built_wheel_hashes(project) == expected
 
 
 @pytest.mark.faketime
-def test_commands_of_every_kind_run_at_once_on_one_cache(project):
+def test_different_commands_can_run_concurrently_on_one_cache(project):
     project.write({"1.in": PINS, "2.in": PINS})
-    lines = ["verify six==1.16.0 zipp==3.21.0 --recipes recipes", "lock 1.in", "stress -r 1.in", BUILD, "lock 2.in", "verify idna==3.10",
-             "cache --unused 0", BUILD, "cache --repair"]
+    commands = ["verify six==1.16.0 zipp==3.21.0 --recipes recipes", "lock 1.in", "stress -r 1.in", BUILD_ARGUMENTS, "lock 2.in", "verify idna==3.10",
+             "cache --unused 0", BUILD_ARGUMENTS, "cache --repair"]
     with contextlib.ExitStack() as stack:
         running = []
-        for line in lines:
-            running.append((line, stack.enter_context(start(project, line))))
-            time.sleep(1)  # so that each meets the earlier ones at their work
-        assert [(line, process.returncode) for line, process in running if process.wait() != 0] == []
+        for command in commands:
+            running.append((command, stack.enter_context(start_asaman(project, command))))
+            time.sleep(1)  # Stagger the starts, so that each command begins while the earlier ones are busy.
+        assert [(command, process.returncode) for command, process in running if process.wait() != 0] == []

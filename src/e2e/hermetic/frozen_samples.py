@@ -1,8 +1,8 @@
-"""Each kind of system keeps its locks, build records and action digests.
+"""Compares build locks, build records and action digests with the frozen samples for each kind of build system.
 
     RECORD=1 ./check -k frozen    writes src/test/frozen/KIND.*; -k "frozen and KIND" writes one kind
 
-Only a hermetic action has one digest on every machine. ./check all compares the others with those of a released version.
+Only hermetic actions have the same digest on every machine. For the other kinds, ./check all compares digests with a released asaman.
 """
 
 import json
@@ -13,29 +13,30 @@ import shutil
 from harness import CHECKOUT
 from harness.packages import sha256
 
-RELEASED, FROZEN = CHECKOUT / "src/test/released", CHECKOUT / "src/test/frozen"
-SDISTS = [RELEASED / "index/tiny-1.0.tar.gz", RELEASED / "58ef1363/hermetic/release/asaman_speedy-1.0.tar.gz"]
-LOCK = "requirements.build.toml"
+RELEASED_DIR, FROZEN_DIR = CHECKOUT / "src/test/released", CHECKOUT / "src/test/frozen"
+SAMPLE_SDISTS = [RELEASED_DIR / "index/tiny-1.0.tar.gz", RELEASED_DIR / "58ef1363/hermetic/release/asaman_speedy-1.0.tar.gz"]
+BUILD_LOCK = "requirements.build.toml"
 
 
-def build(project, kind, options):
-    project.write({f"index/{file.name}": file.read_bytes() for file in [*SDISTS, RELEASED / "index/maker-1.0-py3-none-any.whl"]})
-    project.write({"requirements.txt": "".join(f"./index/{file.name} --hash=sha256:{sha256(file)}\n" for file in SDISTS)})
+def build_sample_packages(project, kind, options):
+    """Locks and builds the sample sdists, and returns their build records."""
+    project.write({f"index/{file.name}": file.read_bytes() for file in [*SAMPLE_SDISTS, RELEASED_DIR / "index/maker-1.0-py3-none-any.whl"]})
+    project.write({"requirements.txt": "".join(f"./index/{file.name} --hash=sha256:{sha256(file)}\n" for file in SAMPLE_SDISTS)})
     project.write({"uv.toml": 'build-constraint-dependencies = ["maker==1.0"]\nextra-build-variables = { tiny = { MODE = "small" } }\n'})
-    if kind in ("hermetic", "compilers") and (FROZEN / f"{kind}.toml").exists():
-        shutil.copy(FROZEN / f"{kind}.toml", project / LOCK)  # conda-forge's newest packages change
+    if kind in ("hermetic", "compilers") and (FROZEN_DIR / f"{kind}.toml").exists():
+        shutil.copy(FROZEN_DIR / f"{kind}.toml", project / BUILD_LOCK)  # A new lock would change with each conda-forge update.
     for command in ("lock --upgrade tiny --exclude-newer 2024-01-01", "build"):
         project.run(f"asaman {command} -q --find-links index {options}")
     return [json.loads(file.read_text()) for file in sorted(project.path.glob("wheels/*.json"))]
 
 
-def portable(kind, records):
-    """Takes out what describes the machine, and what follows from that."""
+def strip_machine_specific_fields(kind, records):
+    """Removes the fields of build records that describe the machine or depend on it, and returns the records."""
     for record in records:
         run, inputs = record["run"], record["inputs"]
         del run["program"], run["sandbox"]
         if not record["wheel"]["pure"]:
-            del run["raw-sha256"], run["changes"]  # its backend writes the time
+            del run["raw-sha256"], run["changes"]  # The native package's backend writes a timestamp into the raw wheel.
         if kind != "hermetic":
             del run["interpreter"], run["path"], run["action"], inputs["python"]
             inputs.update(toolchain=bool(inputs["toolchain"]), root="root" in inputs)
@@ -44,16 +45,18 @@ def portable(kind, records):
     return records
 
 
-def digests(project, kind, options):
-    return [(record["run"]["action"], record["wheel"]) for record in build(project, kind, options)]
+def build_and_read_digests(project, kind, options):
+    """Builds the sample sdists, and returns the action digest and the wheel description from each build record."""
+    return [(record["run"]["action"], record["wheel"]) for record in build_sample_packages(project, kind, options)]
 
 
-def assert_frozen(project, kind, options):
-    found = {"records": portable(kind, build(project, kind, options))}
-    lock = re.sub(r'(?m)^version = "3\..*', 'version = "3.11"', project.read(LOCK))
+def assert_matches_frozen_sample(project, kind, options):
+    """Builds the sample sdists and compares the lock and the records with src/test/frozen. RECORD=1 rewrites those files first."""
+    actual = {"records": strip_machine_specific_fields(kind, build_sample_packages(project, kind, options))}
+    lock = re.sub(r'(?m)^version = "3\..*', 'version = "3.11"', project.read(BUILD_LOCK))
     if os.environ.get("RECORD"):
-        (FROZEN / f"{kind}.json").write_text(json.dumps(found, indent=1) + "\n")
-        (FROZEN / f"{kind}.toml").write_text(lock)
-    sample = json.loads((FROZEN / f"{kind}.json").read_text())
-    assert lock == (FROZEN / f"{kind}.toml").read_text(), lock
-    assert found == sample, json.dumps(found, indent=1)
+        (FROZEN_DIR / f"{kind}.json").write_text(json.dumps(actual, indent=1) + "\n")
+        (FROZEN_DIR / f"{kind}.toml").write_text(lock)
+    expected = json.loads((FROZEN_DIR / f"{kind}.json").read_text())
+    assert lock == (FROZEN_DIR / f"{kind}.toml").read_text(), lock
+    assert actual == expected, json.dumps(actual, indent=1)

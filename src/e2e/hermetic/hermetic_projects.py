@@ -1,10 +1,10 @@
-"""The projects that several files of hermetic tests copy. Each is built once in a run."""
+"""Provides the sample projects that the hermetic tests copy. Each project is built once per test run."""
 
 from harness.packages import IN_TREE_BACKEND, example_pins, make_sdist
 
-HERMETIC = "--hermetic --python 3.11"
-# The module links OpenSSL and libyaml, and its build writes down what it sees of the system.
-PYPROJECT = """[build-system]
+HERMETIC_OPTIONS = "--hermetic --python 3.11"
+# The demo project's extension module links OpenSSL and libyaml. Its setup.py records details of the build system in the wheel.
+DEMO_PYPROJECT = """[build-system]
 requires = ["setuptools==80.9.0"]
 [project]
 name = "asaman-demo"
@@ -12,7 +12,7 @@ version = "1.0"
 [external]
 host-requires = ["dep:generic/libyaml", "dep:generic/openssl"]
 """
-SETUP = r"""import ctypes, os, platform, subprocess, sys, tempfile
+DEMO_SETUP_PY = r"""import ctypes, os, platform, subprocess, sys, tempfile
 from setuptools import Extension, setup
 with tempfile.NamedTemporaryFile() as file:  # CMake sets times with these calls
     assert ctypes.CDLL(None).utime(file.name.encode(), (ctypes.c_long * 2)(1, 2)) == 0 and os.stat(file.name).st_mtime == 2
@@ -23,7 +23,7 @@ open("asaman_demo/__init__.py", "w").write(f"SEEN = {seen!r}\n" if os.path.exist
 module = Extension("asaman_demo.fast", ["fast.cpp"], libraries=["yaml", "crypto"], runtime_library_dirs=[os.getcwd()])
 setup(packages=["asaman_demo"], ext_modules=[module])
 """
-MODULE = """#include <Python.h>
+DEMO_CPP_SOURCE = """#include <Python.h>
 #include <iostream>
 #include <openssl/provider.h>
 #include <openssl/x509.h>
@@ -38,7 +38,8 @@ PyMODINIT_FUNC PyInit_fast() {
   return made;
 }
 """
-DEMO = {"pyproject.toml": PYPROJECT, "setup.py": SETUP, "fast.cpp": MODULE, "asaman_demo/__init__.py": ""}
+DEMO_FILES = {"pyproject.toml": DEMO_PYPROJECT, "setup.py": DEMO_SETUP_PY, "fast.cpp": DEMO_CPP_SOURCE, "asaman_demo/__init__.py": ""}
+# This build backend runs build.sh and packs the directory `out` into a wheel.
 BACKEND = """
 import base64, hashlib, pathlib, subprocess, zipfile
 def build_wheel(folder, config_settings=None, metadata_directory=None):
@@ -55,30 +56,33 @@ def build_wheel(folder, config_settings=None, metadata_directory=None):
         wheel.writestr(f"{name}-1.0.dist-info/RECORD", record)
     return f"{name}-1.0-py3-none-any.whl"
 """
-LOAD = "import ctypes; library = ctypes.CDLL({})"
+LOAD_LIBRARY = "import ctypes; library = ctypes.CDLL({})"
 
 
-def shell_sdist(name, script, files):
-    """An sdist whose wheel has what the folder `out` holds after the script."""
+def make_shell_sdist(name, script, files):
+    """Returns an sdist whose build runs the shell script and packs the directory `out` into the wheel."""
     return make_sdist(name, "1.0", files | {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": IN_TREE_BACKEND})
 
 
-def locked_pure_project(shared):
-    """`app` has a hermetic lock for six, and `pure` has its wheel. The build needs no option."""
+def create_locked_pure_project(shared):
+    """Returns a shared directory with a hermetic build lock for six in `app`, and the wheel built from that lock in `pure`.
 
-    def make(folder):
+    The lock records the hermetic options, so later builds do not need them.
+    """
+
+    def populate(folder):
         folder.env["XDG_CACHE_HOME"] = shared.conda_cache
         folder.write({"app/requirements.txt": example_pins("six")})
-        folder.run(f"asaman lock app/requirements.txt {HERMETIC}; asaman build app/requirements.txt -o pure")
+        folder.run(f"asaman lock app/requirements.txt {HERMETIC_OPTIONS}; asaman build app/requirements.txt -o pure")
 
-    return shared.create_once("hermetic-app", make)
+    return shared.create_once("hermetic-app", populate)
 
 
-def demo_release(shared):
-    """`demo` is the project with its new lock, and `dist` has its release."""
+def create_demo_release(shared):
+    """Returns a shared directory with the demo project and its build lock in `demo`, and its hermetic release in `dist`."""
 
-    def make(folder):
-        folder.at("demo").write(DEMO).commit()
-        folder.at(XDG_CACHE_HOME=shared.conda_cache).run(f"asaman build demo --release {HERMETIC} -o dist")
+    def populate(folder):
+        folder.at("demo").write(DEMO_FILES).commit()
+        folder.at(XDG_CACHE_HOME=shared.conda_cache).run(f"asaman build demo --release {HERMETIC_OPTIONS} -o dist")
 
-    return shared.create_once("hermetic-release", make)
+    return shared.create_once("hermetic-release", populate)

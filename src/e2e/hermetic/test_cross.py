@@ -1,4 +1,4 @@
-"""Hermetic wheels for Arm are built and proved on x86-64."""
+"""Tests that hermetic wheels for Arm can be cross-built and verified on x86-64."""
 
 import json
 import re
@@ -12,11 +12,11 @@ ARM_WHEEL = "wheels/fast-*aarch64.whl"
 
 
 @pytest.fixture
-def synced(project, shared):
+def synced_cross_project(project, shared):
     project.run(f"cp -r {cross_built_project(shared)}/. .")
 
 
-def test_each_platform_gets_its_machine_code_and_a_pure_wheel_is_built_once(synced, project, asaman):
+def test_sync_builds_native_wheel_per_platform_and_pure_wheel_once(synced_cross_project, project, asaman):
     assert "4 wheels for Python 3.11 on linux-x86_64 and linux-aarch64: 4 built" in project.read("said")
     assert 'platform = ["linux-x86_64", "linux-aarch64"]' in project.read("asaman.toml")
     assert "platform=linux-aarch64,builder=linux-x86_64" in project.read("requirements.build.toml")
@@ -24,59 +24,59 @@ def test_each_platform_gets_its_machine_code_and_a_pure_wheel_is_built_once(sync
     project.run(".venv/bin/python -c 'import fast, plain; print(fast.text); import armonly'", "x86_64 x86_64 linux-x86_64 1 1,", "armonly", code=1)
 
 
-def test_wheels_for_arm_alone_are_not_installed_here_and_nothing_changes(synced, project, asaman):
-    before = project.read("asaman.toml"), file_hashes(project / "wheels")
+def test_sync_rejects_arm_only_install_and_unknown_platform_without_changing_files(synced_cross_project, project, asaman):
+    original_state = project.read("asaman.toml"), file_hashes(project / "wheels")
     asaman("sync --platform linux-aarch64", "pass `--no-install`", "asaman sync --platform linux-x86_64 --platform linux-aarch64", code=2)
     asaman("sync --only-binary plain:linux-arm64", "unsupported platform 'linux-arm64'", code=2)
-    assert (project.read("asaman.toml"), file_hashes(project / "wheels")) == before
+    assert (project.read("asaman.toml"), file_hashes(project / "wheels")) == original_state
 
 
-def test_the_arm_wheel_is_repaired_and_hardened_and_its_build_saw_arm(synced, project):
+def test_arm_wheel_is_built_for_aarch64_repaired_and_hardened(synced_cross_project, project):
     installed = project.at("../installed").write(read_archive(project.find_one(ARM_WHEEL)))
     assert b"aarch64 aarch64 linux-aarch64 0 0\0" in installed.find_one("fast.cpython-311-aarch64-linux-gnu.so").read_bytes()
     assert installed.find_one("fast-1.0.dist-info/licenses/bundled/yaml/*").stat().st_size
     installed.run("readelf -W --dyn-syms fast.*.so", "__stack_chk_fail", "__sprintf_chk")
-    # Some Arm kernels have pages of 64 KiB.
+    # Segments must be aligned to 64 KiB, which is the page size of some Arm kernels.
     assert set(re.findall(r"LOAD .* (0x\w+)\n", installed.run("readelf -hlW fast.*.so fast.libs/libyaml*", "AArch64"))) == {"0x10000"}
 
 
 @pytest.mark.heavy
-def test_the_x86_64_wheel_is_that_of_a_lock_without_arm(synced, project, asaman):
-    before = file_hashes(project / "wheels", "fast*x86_64.whl")
+def test_x86_64_wheel_is_identical_with_and_without_arm_in_lock(synced_cross_project, project, asaman):
+    original_hashes = file_hashes(project / "wheels", "fast*x86_64.whl")
     project.run("rm -r wheels requirements.build.toml verified-requirements.txt")
     asaman("sync --platform linux-x86_64 --no-install", "2 wheels for Python 3.11: ")
-    assert file_hashes(project / "wheels", "fast*.whl") == before
+    assert file_hashes(project / "wheels", "fast*.whl") == original_hashes
     asaman(f"sync {BOTH_PLATFORMS} --no-install", "platform linux-x86_64 -> linux-x86_64, linux-aarch64", "2 kept")
 
 
 @pytest.mark.heavy
-def test_a_changed_arm_wheel_fails_though_its_hash_is_listed(synced, project, asaman):
+def test_verify_rejects_tampered_arm_wheel_with_updated_hashes(synced_cross_project, project, asaman):
     asaman("verify wheels", "4 of 4 wheels match")
-    file = project.find_one(ARM_WHEEL)
-    old, content = sha256(file), read_archive(file)
-    file.write_bytes(pack_wheel(content | {"marker.py": "print('marker')\n"}))
-    for name in "verified-requirements.txt", f"wheels/{file.name}.build.json":
-        project.write({name: project.read(name).replace(old, sha256(file))})
+    wheel = project.find_one(ARM_WHEEL)
+    original_hash, members = sha256(wheel), read_archive(wheel)
+    wheel.write_bytes(pack_wheel(members | {"marker.py": "print('marker')\n"}))
+    for name in "verified-requirements.txt", f"wheels/{wheel.name}.build.json":
+        project.write({name: project.read(name).replace(original_hash, sha256(wheel))})
     asaman("verify wheels", "marker.py", code=1)
 
 
 @pytest.mark.heavy
-def test_a_tool_of_the_builder_explains_no_library_for_arm(synced, project, asaman):
+def test_build_rejects_arm_pin_of_library_that_only_build_tools_need(synced_cross_project, project, asaman):
     lock = project.read("requirements.build.toml")
     start, _, end = lock.rpartition('    "linux-aarch64/yaml-')
-    extra = re.search(r'    "linux-64/gmp-.*\n', lock)[0].replace("linux-64", "linux-aarch64")
-    project.write({"requirements.build.toml": f'{start}{extra}    "linux-aarch64/yaml-{end}'})
+    gmp_pin = re.search(r'    "linux-64/gmp-.*\n', lock)[0].replace("linux-64", "linux-aarch64")
+    project.write({"requirements.build.toml": f'{start}{gmp_pin}    "linux-aarch64/yaml-{end}'})
     asaman("build --platform linux-aarch64 -o other", "no requirement or setting needs conda-forge's gmp:linux-aarch64", code=1)
 
 
 @pytest.mark.heavy
-def test_a_program_of_the_builder_cannot_be_included(synced, project, asaman):
+def test_sync_rejects_x86_program_included_in_arm_wheel(synced_cross_project, project, asaman):
     project.write({"asaman.toml": project.read("asaman.toml") + '[packages.fast]\ninclude = { "bin/bzip2" = "fast_tools/bzip2" }\n'})
     asaman("sync --platform linux-aarch64 --no-install", "fast_tools/bzip2 was compiled for x86", code=1)
 
 
 @pytest.mark.heavy
-def test_landlock_and_an_offline_bundle_give_the_same_arm_wheel(synced, project, asaman):
+def test_offline_landlock_build_from_bundle_reproduces_arm_wheel(synced_cross_project, project, asaman):
     asaman("bundle --platform linux-aarch64")
     asaman("build --platform linux-aarch64 --bundle bundle.tar --sandbox landlock --cache-dir ../empty -o other --json report.json")
     assert file_hashes(project / "other", "fast*.whl") == file_hashes(project / "wheels", "fast*aarch64.whl")
@@ -90,7 +90,7 @@ def test_landlock_and_an_offline_bundle_give_the_same_arm_wheel(synced, project,
     ("open('fast.c', 'w').write('int absent(void); int PyInit_fast(void) { return absent(); }')", "has the undefined symbol absent"),
     ("open('fast.c', 'a').write('#include <immintrin.h>')", "the build failed"),
 ], ids=["x86-code", "no-load", "x86-source"])
-def test_a_package_that_cannot_be_cross_built_gives_no_wheel(project, asaman, setup, cause):
+def test_failed_cross_build_reports_cause_and_writes_no_wheel(project, asaman, setup, cause):
     setup += "\nfrom setuptools import Extension, setup\nsetup(ext_modules=[Extension('fast', ['fast.c'], define_macros=[('SEEN', '0')])])"
     source = make_sdist("fast", "1.0", project_files("fast", setup))
     project.write(source | {"requirements.txt": format_requirements(source)})
@@ -99,13 +99,13 @@ def test_a_package_that_cannot_be_cross_built_gives_no_wheel(project, asaman, se
 
 
 @pytest.mark.heavy
-def test_the_printed_command_takes_a_published_wheel_for_arm_alone(project, asaman):
+def test_suggested_command_uses_published_wheel_only_for_arm(project, asaman):
     setup = "import platform, setuptools, subprocess\nassert 'x86_64' in (platform.machine(), subprocess.getoutput('uname -m'))\n"
     setup += "setuptools.setup(py_modules=['picky'], has_ext_modules=lambda: True)"
     links = project.at("links").write(make_sdist("picky", "1.0", project_files("picky", setup) | {"picky.py": ""}))
-    plain = project.at("../plain").write(make_wheel("picky", "1.0", {"picky.py": ""})).find_one("*.whl")
-    tagged = {path: text.replace(b"none-any", b"none-manylinux_2_17_aarch64") for path, text in read_archive(plain).items()}
-    links.write({"picky-1.0-py3-none-manylinux_2_17_aarch64.whl": pack_wheel(tagged)})
+    pure_wheel = project.at("../plain").write(make_wheel("picky", "1.0", {"picky.py": ""})).find_one("*.whl")
+    arm_members = {path: text.replace(b"none-any", b"none-manylinux_2_17_aarch64") for path, text in read_archive(pure_wheel).items()}
+    links.write({"picky-1.0-py3-none-manylinux_2_17_aarch64.whl": pack_wheel(arm_members)})
     project.write({"requirements.txt": "-f links\npicky==1.0" + "".join(f" --hash=sha256:{digest}" for digest in file_hashes(links, "*").values())})
 
     output = asaman(f"sync {BOTH_PLATFORMS} --python 3.11", code=1)
@@ -118,7 +118,7 @@ def test_the_printed_command_takes_a_published_wheel_for_arm_alone(project, asam
 
 
 @pytest.mark.heavy
-def test_a_release_for_both_platforms_matches_without_its_records(project, asaman):
+def test_verify_matches_two_platform_release_with_and_without_build_records(project, asaman):
     project.at("fast").write(project_files("asaman-cross-demo") | {"MANIFEST.in": "include fast.c\n"}).commit()
     asaman(f"build fast --release {BOTH_PLATFORMS} --python 3.11 -o dist")
     project.run("mkdir published; cp dist/*.whl dist/*.tar.gz published")

@@ -1,27 +1,27 @@
-"""A maintainer's hermetic release works, and matches its source elsewhere."""
+"""Tests that a hermetic release runs on the host system and that others can verify it against its sdist."""
 
 import re
 
 import pytest
 from harness.packages import pack_wheel, read_archive
 from harness.project import wrapped_text
-from hermetic.hermetic_projects import demo_release
+from hermetic.hermetic_projects import create_demo_release
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy]
 
 
 @pytest.fixture
 def project(project, shared):
-    """`published` has the files of `dist` without their records."""
-    project.run(f"cp -r {demo_release(shared)}/. .; mkdir published; cp dist/*.whl dist/*.tar.gz published")
+    """Copies the demo release into the project. The directory `published` gets the wheel and the sdist, but no build records."""
+    project.run(f"cp -r {create_demo_release(shared)}/. .; mkdir published; cp dist/*.whl dist/*.tar.gz published")
     return project.at(XDG_CACHE_HOME=shared.conda_cache)
 
 
-def test_its_source_has_the_pins(project):
+def test_release_sdist_contains_build_lock(project):
     assert b"/yaml-" in read_archive(project.find_one("dist/*.tar.gz"))["asaman_demo-1.0/pyproject.build.toml"]
 
 
-def test_its_wheel_works_in_debians_python_with_that_systems_libstdcxx_and_certificates(project):
+def test_release_wheel_runs_on_debian_with_system_libstdcxx_and_certificates(project):
     wheel = project.find_one("dist/*.whl")
     assert re.search("manylinux_2_(17|2[4-8])_x86_64.whl", wheel.name)
     installed = project.at("installed").write(read_archive(wheel))
@@ -30,15 +30,15 @@ def test_its_wheel_works_in_debians_python_with_that_systems_libstdcxx_and_certi
     assert "/tmp" not in installed.run("readelf -d asaman_demo/*.so"), "it looks for libraries in the folder of its build"
 
 
-def test_affected_lists_it_for_openssl(asaman):
+def test_affected_reports_openssl_bundled_in_release_wheel(asaman):
     asaman("affected openssl dist", "bundled library openssl 3", code=1)
 
 
-def test_its_record_is_enough_to_rebuild_it(asaman):
+def test_verify_rebuilds_release_wheel_from_build_record(asaman):
     asaman("verify dist --require match")
 
 
-def test_it_matches_without_its_record_and_its_recipe_holds_only_with_the_pins_of_the_source(project, asaman):
+def test_verify_matches_release_without_record_and_rejects_recipe_with_other_pins(project, asaman):
     asaman("verify published/*.whl --find-links published --require match --strict -v --recipes recipes > report")
     assert wrapped_text("yaml 0.").search(project.read("report"))
     asaman("verify recipes/*.json --find-links published --require match")
@@ -46,14 +46,14 @@ def test_it_matches_without_its_record_and_its_recipe_holds_only_with_the_pins_o
     asaman("verify other.recipe.json --find-links published", wrapped_text("differ from those locked in the sdist"), code=1)
 
 
-def test_its_evidence_names_bundled_libraries_and_their_licences(project, asaman):
+def test_evidence_lists_bundled_libraries_and_licences(project, asaman):
     asaman("evidence published/*.whl --find-links published -o evidence.zip")
     evidence = b"\n".join(read_archive(project / "evidence.zip").values())
     assert b"pkg:conda/yaml@0." in evidence
     assert b'"name" : "Apache-2.0"' in evidence
 
 
-def test_a_changed_module_fails_also_when_the_wheel_loses_its_canonical_form(project, asaman):
+def test_verify_rejects_repacked_release_wheel_with_changed_module(project, asaman):
     wheel = project.find_one("published/*.whl")
     files = read_archive(wheel)
     module = next(name for name in files if "/fast." in name)

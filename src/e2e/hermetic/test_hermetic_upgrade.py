@@ -1,4 +1,4 @@
-"""The three kinds of security fix, as docs/guides/patch.md describes them."""
+"""Tests the three kinds of security fix in docs/guides/patch.md: Python code, Rust crates and bundled libraries."""
 
 import json
 import random
@@ -13,129 +13,141 @@ from reading.test_pages import faults, steps
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
 SYNC = "sync --no-install"
-LOCK, VERIFIED = "requirements.build.toml", "verified-requirements.txt"
+BUILD_LOCK, VERIFIED_REQUIREMENTS = "requirements.build.toml", "verified-requirements.txt"
 
 
-def follow(section, folder, name, setup="true"):
-    """Runs the commands of one section of the page. The first creates the project `name`, which this returns. `setup` runs in the new project."""
+def run_guide_section(section, folder, name, setup="true"):
+    """Runs the commands in one section of docs/guides/patch.md, and returns the project that they create.
+
+    The section's first step creates the directory `name`. The shell command `setup` runs there before the remaining steps.
+    """
     page = (CHECKOUT / "docs/guides/patch.md").read_text(encoding="utf-8")
     creation, *later_steps = steps(page.split(f"\n## {section}\n")[1].split("\n## ")[0])
-    run_step(creation, folder)
+    run_guide_step(creation, folder)
     project = folder.at(name)
     project.run(setup)
     for step in later_steps:
-        run_step(step, project)
+        run_guide_step(step, project)
     return project
 
 
-def run_step(step, place):
-    output = place.run(step.command, code=step.code)
+def run_guide_step(step, project):
+    """Runs one command from the guide, and asserts that its output matches what the guide shows."""
+    output = project.run(step.command, code=step.code)
     assert not faults(step, output, step.code), output
 
 
-def test_an_upstream_commit_fixes_python_code(project, repository):
-    """No code host is reachable, so the commit is made from the releases before and after it."""
+def test_patch_from_upstream_commit_fixes_python_code_in_wheel(project, repository):
+    """Tests cannot reach GitHub, so the upstream commit is recreated from the werkzeug releases before and after it."""
     upstream = repository("werkzeug")
     project.run(f"git config --global --add url.file://{upstream.path.parent}/.insteadOf https://github.com/pallets/")
     for version, tag in [("3.0.2", None), ("3.0.3", "71b69dfb")]:
         upstream.run(f"uv pip install -q --python python3 --no-deps --target ../{version} werkzeug=={version}; mkdir -p src/werkzeug/debug")
         upstream.run(f"cp ../{version}/werkzeug/debug/__init__.py src/werkzeug/debug; echo {version} > CHANGES.rst")
         upstream.commit(tag)
-    site = follow("Fix Python code", project, "site")
+    site = run_guide_section("Fix Python code", project, "site")
     assert b"trusted_hosts" in read_archive(site.find_one("wheels/werkzeug-*.whl"))["werkzeug/debug/__init__.py"]
 
 
-def test_a_crate_gets_its_newest_release(project):
-    api = follow("Update a Rust crate", project, "api")
-    assert "pyo3 0.27.1" not in api.read(LOCK)
+def test_upgrade_replaces_locked_rust_crate_with_newer_release(project):
+    api = run_guide_section("Update a Rust crate", project, "api")
+    assert "pyo3 0.27.1" not in api.read(BUILD_LOCK)
 
 
 @pytest.fixture(scope="module")
-def shop(workspace):
-    """The project after the update of its library. It commits its build records, so that the tests can forge them."""
-    place = follow("Update a bundled library", workspace, "shop", setup="rm wheels/.gitignore; git add -A; git commit -qm records")
-    place.run("git tag old; git add -A; git commit -qm upgrade; git tag new")
-    return place
+def upgraded_project(workspace):
+    """Returns the guide's project after its library upgrade, with the git tags `old` and `new`.
 
-
-@pytest.fixture
-def checkout(shop, project):
-    project.run(f"git clone -q {shop} .")
+    The build records are committed, so that tests can tamper with them.
+    """
+    project = run_guide_section("Update a bundled library", workspace, "shop", setup="rm wheels/.gitignore; git add -A; git commit -qm records")
+    project.run("git tag old; git add -A; git commit -qm upgrade; git tag new")
     return project
 
 
-def test_only_the_wheel_that_bundles_a_library_is_rebuilt(checkout, asaman):
-    assert "markupsafe" not in checkout.run("git diff --name-only old new")
-    checkout.run("git checkout -q old")
-    kept = sha256(checkout.find_one("wheels/markupsafe*.whl"))
+@pytest.fixture
+def upgraded_clone(upgraded_project, project):
+    project.run(f"git clone -q {upgraded_project} .")
+    return project
+
+
+def test_library_upgrade_rebuilds_only_wheel_that_bundles_it(upgraded_clone, asaman):
+    assert "markupsafe" not in upgraded_clone.run("git diff --name-only old new")
+    upgraded_clone.run("git checkout -q old")
+    markupsafe_hash = sha256(upgraded_clone.find_one("wheels/markupsafe*.whl"))
 
     asaman(f"{SYNC} --upgrade zlib", "no wheel bundles it", "2 kept")
-    held_back = "it is locked at 3.6.2\n  cause: that version is too recent for your cooldown or `--exclude-newer`"
-    asaman(f"{SYNC} --upgrade openssl --exclude-newer 2026-06-01 --dry-run", held_back)
+    cooldown_message = "it is locked at 3.6.2\n  cause: that version is too recent for your cooldown or `--exclude-newer`"
+    asaman(f"{SYNC} --upgrade openssl --exclude-newer 2026-06-01 --dry-run", cooldown_message)
     asaman(f"{SYNC} --upgrade --dry-run", "\n   openssl 3.6.2 -> ", "\n   build tools in all builds: ", " + markupsafe==3.0.2")
-    assert not checkout.run("git status --porcelain").strip()
+    assert not upgraded_clone.run("git status --porcelain").strip()
 
-    checkout.run("rm wheels/psycopg2*")
+    upgraded_clone.run("rm wheels/psycopg2*")
     assert "\n   build tools" not in asaman(f"{SYNC} --upgrade libssl", "cannot upgrade the library openssl to", "1 kept")
-    assert sha256(checkout.find_one("wheels/markupsafe*.whl")) == kept
-    checkout.run("git add -A; git diff --exit-code new -- '*.toml' '*.txt' '*.whl'")
+    assert sha256(upgraded_clone.find_one("wheels/markupsafe*.whl")) == markupsafe_hash
+    upgraded_clone.run("git add -A; git diff --exit-code new -- '*.toml' '*.txt' '*.whl'")
 
 
-def test_affected_finds_a_library_whatever_the_record_says_and_without_the_wheel(checkout, asaman):
-    checkout.run("sed -i s/openssl/other/g wheels/*.json")
+def test_affected_detects_library_despite_tampered_record_or_missing_wheel(upgraded_clone, asaman):
+    upgraded_clone.run("sed -i s/openssl/other/g wheels/*.json")
     assert "markupsafe" not in asaman("affected openssl", "built with the bundled library openssl 3", code=1)
     asaman("affected 'openssl<3'", "none of 2 wheels")
-    checkout.run("rm -r wheels")
+    upgraded_clone.run("rm -r wheels")
     asaman("affected openssl", re.compile("psycopg2-.* may bundle openssl 3"), code=1)
     asaman("affected 'openssl<3'", "their build dependencies are unknown", "asaman sync --locked", code=1)
 
 
-def test_a_pin_must_meet_the_setting_libraries(checkout, asaman):
-    checkout.write({"asaman.toml": checkout.read("asaman.toml") + '[packages.psycopg2]\nlibraries = ["libpq>=17"]\n'})
+def test_verify_rejects_pin_that_violates_libraries_setting(upgraded_clone, asaman):
+    upgraded_clone.write({"asaman.toml": upgraded_clone.read("asaman.toml") + '[packages.psycopg2]\nlibraries = ["libpq>=17"]\n'})
     asaman(SYNC)
-    checkout.run(f"sed -i 's/libpq>=17/libpq>=99/' asaman.toml {LOCK} wheels/*.json")
+    upgraded_clone.run(f"sed -i 's/libpq>=17/libpq>=99/' asaman.toml {BUILD_LOCK} wheels/*.json")
     asaman("verify wheels", wrapped_text("requires libpq>=99, which no locked package satisfies"), code=(1, 2))
 
 
-def test_after_any_mix_of_the_old_and_the_new_files_verify_fails_or_the_wheel_has_the_locked_library(checkout, pytestconfig):
-    """This is the part of VerifyWheelsPropertyTest that needs a partly upgraded lock."""
+def test_verify_rejects_inconsistent_mix_of_pre_and_post_upgrade_files(upgraded_clone, pytestconfig):
+    """Complements VerifyWheelsPropertyTest with the cases that need a partly upgraded lock."""
     print(f"E2E_SEED={seed()}")
-    chance = random.Random(seed())
-    honest = {checkout.run(f"git ls-tree -r {tag} {LOCK} {VERIFIED} wheels | grep -v json") for tag in ("old", "new")}
-    changes = [f"git checkout -q old -- {files}" for files in (LOCK, VERIFIED, "'wheels/*.whl'", "'wheels/*.json'", f"wheels {VERIFIED}")]
-    changes += ["sed -i '/openssl-3.6.2/d' " + LOCK, "sed -i '/openssl-/{/3.6.2/!d}' " + LOCK]
+    rng = random.Random(seed())
+    consistent_trees = {
+        upgraded_clone.run(f"git ls-tree -r {tag} {BUILD_LOCK} {VERIFIED_REQUIREMENTS} wheels | grep -v json") for tag in ("old", "new")
+    }
+    changes = [f"git checkout -q old -- {files}"
+               for files in (BUILD_LOCK, VERIFIED_REQUIREMENTS, "'wheels/*.whl'", "'wheels/*.json'", f"wheels {VERIFIED_REQUIREMENTS}")]
+    changes += ["sed -i '/openssl-3.6.2/d' " + BUILD_LOCK, "sed -i '/openssl-/{/3.6.2/!d}' " + BUILD_LOCK]
     for case in range(30 if pytestconfig.option.long else 5):
-        # The first case changes nothing, and must pass.
-        script = chance.sample(changes, min(case, chance.randint(1, 3)))
-        since = chance.choice(["", "--since old", "--since new"])
-        if "PASSED" in checkout.run("; ".join([*script, f"asaman verify wheels {since} && echo PASSED || test $? -le 2"])):
-            tree = checkout.run(f"git add -A; git ls-tree -r $(git write-tree) {LOCK} {VERIFIED} wheels | grep -v json")
-            assert tree in honest, script
+        # Case 0 applies no change, so verification must pass.
+        script = rng.sample(changes, min(case, rng.randint(1, 3)))
+        since = rng.choice(["", "--since old", "--since new"])
+        if "PASSED" in upgraded_clone.run("; ".join([*script, f"asaman verify wheels {since} && echo PASSED || test $? -le 2"])):
+            tree = upgraded_clone.run(f"git add -A; git ls-tree -r $(git write-tree) {BUILD_LOCK} {VERIFIED_REQUIREMENTS} wheels | grep -v json")
+            assert tree in consistent_trees, script
         else:
             assert script
-        checkout.run("git reset -q --hard new")
+        upgraded_clone.run("git reset -q --hard new")
 
 
 @pytest.mark.micromamba
-def test_the_schema_accepts_the_sbom_and_scanners_read_it_back(checkout, asaman, shared):
-    checkout.run("echo orjson==3.13.0 >> requirements.txt")
+def test_sbom_matches_cyclonedx_schema_and_is_readable_by_syft_and_trivy(upgraded_clone, asaman, shared):
+    upgraded_clone.run("echo orjson==3.13.0 >> requirements.txt")
     asaman(f"{SYNC} --only-binary orjson")
     asaman("sbom -o sbom.json; asaman sbom | cmp - sbom.json")
-    components = json.loads(checkout.read("sbom.json"))["components"]
-    urls = {re.sub(r"\?.*", "", component["purl"]) for component in components}
-    assert {url.partition("/")[0] for url in urls} == {"pkg:pypi", "pkg:conda", "pkg:cargo"}
+    components = json.loads(upgraded_clone.read("sbom.json"))["components"]
+    purls = {re.sub(r"\?.*", "", component["purl"]) for component in components}
+    assert {url.partition("/")[0] for url in purls} == {"pkg:pypi", "pkg:conda", "pkg:cargo"}
 
-    schema = "from cyclonedx.schema import SchemaVersion as V; from cyclonedx.validation.json import JsonStrictValidator as Validator"
-    check = f"{schema}; assert not Validator(V.V1_6).validate_str(open('sbom.json').read())"
-    checkout.run([judges(shared), "-c", check])
+    imports = "from cyclonedx.schema import SchemaVersion as V; from cyclonedx.validation.json import JsonStrictValidator as Validator"
+    validation_script = f"{imports}; assert not Validator(V.V1_6).validate_str(open('sbom.json').read())"
+    upgraded_clone.run([judges(shared), "-c", validation_script])
 
-    scanner = checkout.at(SYFT_CHECK_FOR_APP_UPDATE="false")
+    scanner = upgraded_clone.at(SYFT_CHECK_FOR_APP_UPDATE="false")
     scanner.run(f"{shared.install_program('syft', '1.44.0', go_package=None)} convert sbom.json -o syft-json=syft.json")
-    artifacts = json.loads(checkout.read("syft.json"))["artifacts"]
-    assert urls <= {re.sub(r"\?.*", "", artifact["purl"]) for artifact in artifacts}
+    artifacts = json.loads(upgraded_clone.read("syft.json"))["artifacts"]
+    assert purls <= {re.sub(r"\?.*", "", artifact["purl"]) for artifact in artifacts}
     assert {component["cpe"] for component in components if "cpe" in component} <= {cpe["cpe"] for entry in artifacts for cpe in entry["cpes"]}
 
-    offline = "--scanners license --offline-scan --skip-db-update --skip-version-check --disable-telemetry"
-    scanner.run(f"{shared.install_program('trivy', '0.70.0', go_package=None)} sbom {offline} --list-all-pkgs -q -f json -o trivy.json sbom.json")
-    packages = [package for result in json.loads(checkout.read("trivy.json"))["Results"] for package in result.get("Packages", [])]
-    assert urls <= {re.sub(r"\?.*", "", package["Identifier"]["PURL"]) for package in packages}
+    offline_options = "--scanners license --offline-scan --skip-db-update --skip-version-check --disable-telemetry"
+    scanner.run(
+        f"{shared.install_program('trivy', '0.70.0', go_package=None)} sbom {offline_options} --list-all-pkgs -q -f json -o trivy.json sbom.json"
+    )
+    packages = [package for result in json.loads(upgraded_clone.read("trivy.json"))["Results"] for package in result.get("Packages", [])]
+    assert purls <= {re.sub(r"\?.*", "", package["Identifier"]["PURL"]) for package in packages}

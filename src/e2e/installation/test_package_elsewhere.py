@@ -1,4 +1,4 @@
-"""./package gives the same bytes in another place."""
+"""Tests that ./package builds identical distributions in a different directory and environment."""
 
 import pytest
 from harness.checkouts import copy_checkout
@@ -8,9 +8,9 @@ from installation.installations import PYTHON
 pytestmark = [pytest.mark.slow, pytest.mark.heavy]
 
 
-def test_the_packages_are_the_same_with_another_folder_umask_time_zone_and_a_python_without_pip(project, shared):
+def test_package_script_is_reproducible_across_path_umask_time_zone_and_python(project, shared):
     project.run(f"uv venv -q --python {PYTHON} bare")
-    copy = copy_checkout(project.at("another pläce"), built=True)
-    copy.at(TZ="Asia/Kathmandu", PATH=f"{project}/bare/bin:{project.env['PATH']}").run("umask 077; ./package")
+    checkout_copy = copy_checkout(project.at("another pläce"), built=True)
+    checkout_copy.at(TZ="Asia/Kathmandu", PATH=f"{project}/bare/bin:{project.env['PATH']}").run("umask 077; ./package")
     for pattern in ("*.tar.gz", "*.whl"):
-        assert file_hashes(copy / "dist", pattern) == file_hashes(shared.dist(), pattern)
+        assert file_hashes(checkout_copy / "dist", pattern) == file_hashes(shared.dist(), pattern)

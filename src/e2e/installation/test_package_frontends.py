@@ -1,4 +1,4 @@
-"""asaman.backend under pip, build and uv."""
+"""Tests the build backend asaman.backend with the front ends pip, build and uv."""
 
 import functools
 import json
@@ -6,14 +6,14 @@ import os
 
 import pytest
 from harness.packages import file_hashes
-from installation.installations import PYTHON, url_with_hash, with_front_ends
+from installation.installations import PYTHON, add_front_ends_to_path, format_url_with_hash
 
 pytestmark = pytest.mark.heavy
 
-PROJECT = '[project]\nname = "demo"\nversion = "1.0"\ndescription = "A demonstration"\n'
-FILES = {"pyproject.toml": PROJECT, "demo/__init__.py": "answer = 42\n", "demo/data.txt": "data\n", "README.md": "Demo\n"}
-EXTENSION = {
-    "pyproject.toml": PROJECT.replace('version = "1.0"', 'dynamic = ["version"]')
+PROJECT_TABLE = '[project]\nname = "demo"\nversion = "1.0"\ndescription = "A demonstration"\n'
+PROJECT_FILES = {"pyproject.toml": PROJECT_TABLE, "demo/__init__.py": "answer = 42\n", "demo/data.txt": "data\n", "README.md": "Demo\n"}
+EXTENSION_FILES = {
+    "pyproject.toml": PROJECT_TABLE.replace('version = "1.0"', 'dynamic = ["version"]')
     + '[tool.setuptools]\npackages = ["demo"]\next-modules = [{name = "demo.native", sources = ["native.c"]}]\n'
     + '[tool.setuptools.dynamic]\nversion = {file = "version.txt"}\n',
     "native.c": """
@@ -31,65 +31,67 @@ BACKENDS = {
     "poetry": ("poetry-core==2.1.3", "poetry.core.masonry.api", {}),
     "pdm": ("pdm-backend==2.4.5", "pdm.backend", {}),
     "setuptools": ("setuptools==80.9.0", "setuptools.build_meta", {}),
-    "extension": ("setuptools==80.9.0", "setuptools.build_meta", EXTENSION),
+    "extension": ("setuptools==80.9.0", "setuptools.build_meta", EXTENSION_FILES),
 }
 FRONT_ENDS = {
     "pip": "umask 077; TZ=Asia/Kathmandu python3 -m pip wheel -q --no-deps --no-cache-dir -w ../out .",
     "build": "umask 022; TZ=UTC python3 -m build --installer uv -o ../out .",
-    # Without an sdist between, only the backend itself knows the version.
+    # With -w there is no intermediate sdist, so only the wrapped backend knows a dynamic version.
     "build -w": "umask 027; TZ=America/Caracas python3 -m build -w --installer uv -o ../out .",
     "uv": f"umask 002; TZ=Pacific/Honolulu uv build -q --python {PYTHON} -o ../out .",
 }
 
 
-def write_source(folder, backend, shared):
-    """The age of the files depends on the folder."""
-    requirement, module, more = BACKENDS[backend]
-    files = FILES | more
-    files["pyproject.toml"] += f'[build-system]\nrequires = ["asaman @ {url_with_hash(shared.wheel_with_java())}", "{requirement}"]\n'
+def write_demo_project(folder, backend, shared):
+    """Writes a project in which asaman.backend wraps the given backend. File modification times vary with the directory's path."""
+    requirement, module, extra_files = BACKENDS[backend]
+    files = PROJECT_FILES | extra_files
+    files["pyproject.toml"] += f'[build-system]\nrequires = ["asaman @ {format_url_with_hash(shared.wheel_with_java())}", "{requirement}"]\n'
     files["pyproject.toml"] += f'build-backend = "asaman.backend"\n[tool.asaman]\nbackend = "{module}"\n'
     folder.write(files)
-    moment = 1_600_000_000 + len(str(folder))
+    mtime = 1_600_000_000 + len(str(folder))
     for name in files:
-        os.utime(folder / name, (moment, moment))
+        os.utime(folder / name, (mtime, mtime))
     return folder
 
 
 @pytest.fixture(scope="module")
-def built(workspace, shared):
-    """built(BACKEND, FRONT_END) is the folder with what that front end made."""
+def front_end_output(workspace, shared):
+    """Returns a cached function that builds the demo project with a backend and a front end, and returns the output directory."""
 
     @functools.cache
     def build(backend, front_end):
-        folder = with_front_ends(shared, workspace).at(f"{front_end}/{backend}/{'deeper/folder' if front_end == 'build' else 'a folder'}")
-        write_source(folder, backend, shared).run(FRONT_ENDS[front_end])
+        folder = add_front_ends_to_path(shared, workspace).at(f"{front_end}/{backend}/{'deeper/folder' if front_end == 'build' else 'a folder'}")
+        write_demo_project(folder, backend, shared).run(FRONT_ENDS[front_end])
         return folder.at(folder.path.with_name("out"))
 
     return build
 
 
 @pytest.mark.parametrize("backend", BACKENDS)
-def test_build_uv_and_asaman_give_the_same_bytes(built, project, shared, backend):
-    by_uv, by_build = built(backend, "uv"), built(backend, "build")
-    with_front_ends(shared, project).run(f"asaman -s {by_uv.find_one('*.tar.gz')} -o out --python {PYTHON}")
-    assert file_hashes(by_uv) == file_hashes(by_build) == file_hashes(project / "out")
-    assert file_hashes(by_uv, "*.tar.gz") == file_hashes(by_build, "*.tar.gz")
+def test_uv_build_pypa_build_and_asaman_produce_identical_distributions(front_end_output, project, shared, backend):
+    uv_output, build_output = front_end_output(backend, "uv"), front_end_output(backend, "build")
+    add_front_ends_to_path(shared, project).run(f"asaman -s {uv_output.find_one('*.tar.gz')} -o out --python {PYTHON}")
+    assert file_hashes(uv_output) == file_hashes(build_output) == file_hashes(project / "out")
+    assert file_hashes(uv_output, "*.tar.gz") == file_hashes(build_output, "*.tar.gz")
 
 
-# pip takes long, as it unpacks asaman again for each project.
+# Only two backends are tested with pip, which is slow because it unpacks asaman again for each project.
 @pytest.mark.parametrize("backend, front_end", [("hatchling", "pip"), ("extension", "pip"), ("extension", "build -w")])
-def test_a_wheel_straight_from_the_folder_has_these_bytes_too(built, backend, front_end):
-    assert file_hashes(built(backend, front_end)) == file_hashes(built(backend, "uv"))
+def test_wheel_built_from_source_tree_matches_wheel_built_from_sdist(front_end_output, backend, front_end):
+    assert file_hashes(front_end_output(backend, front_end)) == file_hashes(front_end_output(backend, "uv"))
 
 
 @pytest.mark.parametrize("backend", ["hatchling", "setuptools"])
-def test_the_wheel_matches_at_the_first_try(built, project, shared, backend):
-    with_front_ends(shared, project).run(f"asaman verify demo==1.0 --find-links {built(backend, 'uv')} --python {PYTHON} --json report.json")
+def test_verify_matches_asaman_backend_wheel_on_first_rebuild(front_end_output, project, shared, backend):
+    add_front_ends_to_path(shared, project).run(
+        f"asaman verify demo==1.0 --find-links {front_end_output(backend, 'uv')} --python {PYTHON} --json report.json"
+    )
     (wheel,) = json.loads(project.read("report.json"))["wheels"]
     assert (wheel["result"], wheel["tries"], wheel["times-copied"]) == ("match", 1, False)
 
 
-def test_an_editable_install_is_the_source_itself(project, shared):
-    source = write_source(project.at("source"), "hatchling", shared)
-    with_front_ends(shared, project).run(f"uv venv -q --python {PYTHON} venv; pip --python venv install -q -e source")
+def test_editable_install_imports_from_source_directory(project, shared):
+    source = write_demo_project(project.at("source"), "hatchling", shared)
+    add_front_ends_to_path(shared, project).run(f"uv venv -q --python {PYTHON} venv; pip --python venv install -q -e source")
     assert project.run("venv/bin/python -c 'import demo; print(demo.__file__)'").strip() == str(source / "demo/__init__.py")
