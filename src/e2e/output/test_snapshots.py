@@ -1,7 +1,7 @@
-"""The whole output and exit code of each command, in everyday situations and failures.
+"""Tests the complete output and exit code of each command against stored snapshots.
 
-The expected text is in the folder snapshots, and `RECORD=1 ./check snapshots` updates it.
-No lock here is hermetic, as that would download a Python.
+The expected text is in the directory `snapshots`. To update it, run `RECORD=1 ./check snapshots`.
+These tests turn hermetic builds off, because a hermetic build would download a Python.
 """
 
 import gzip
@@ -14,7 +14,7 @@ from harness.packages import make_sdist, make_wheel, pack_wheel, read_archive, s
 from harness.project import free_port, wait_for
 from harness.snapshots import FOLDER, Snapshots
 
-# The build backend of all packages. It packs the module that is named after the project.
+# Every test package uses this build backend, which builds a wheel from the single module PROJECT_NAME.py.
 BACKEND = r"""
 import base64, hashlib, pathlib, sys, tomllib, zipfile
 
@@ -38,52 +38,52 @@ def build_wheel(folder, config_settings=None, metadata_directory=None):
     return f"{release}-py3-none-any.whl"
 """
 BUILD_SYSTEM = '[build-system]\nrequires = ["packer"]\nbuild-backend = "packer"\n'
-CODE = "value = 1\n"
-ALTERED_CODE = "value = 2\n"
-SETTINGS = '[sync."requirements.txt"]\nhermetic = false\n'
+MODULE_CODE = "value = 1\n"
+ALTERED_MODULE_CODE = "value = 2\n"
+NON_HERMETIC_SETTINGS = '[sync."requirements.txt"]\nhermetic = false\n'
 ALPHA_WHEEL = "alpha-1.0-py3-none-any.whl"
-# Text that must stay on one line: a command to copy, a path or URL, a distribution's file name, or a hash.
-UNBREAKABLE = re.compile(r"^(\$ | +(asaman|asaman-generate|pip|uv) ).*|\S*(/|\.whl|\.tar\.gz|[0-9a-f]{40})\S*")
+# This pattern matches text that asaman must not wrap: a command to copy, a path or URL, a distribution's file name, or a hash.
+UNWRAPPABLE_TEXT = re.compile(r"^(\$ | +(asaman|asaman-generate|pip|uv) ).*|\S*(/|\.whl|\.tar\.gz|[0-9a-f]{40})\S*")
 
 
-def source(name, version, files):
-    """An sdist without compression, so that its hash does not depend on the version of zlib or Python."""
+def make_uncompressed_sdist(name, version, files):
+    """Returns an sdist that is stored without compression, so that its hash does not depend on the version of zlib or Python."""
     pyproject = f'[project]\nname = "{name}"\nversion = "{version}"\n{BUILD_SYSTEM}'
     ((file, content),) = make_sdist(name, version, {"pyproject.toml": pyproject} | files).items()
-    packed = io.BytesIO()
-    with gzip.GzipFile(fileobj=packed, mode="w", compresslevel=0, mtime=0) as archive:
+    buffer = io.BytesIO()
+    with gzip.GzipFile(fileobj=buffer, mode="w", compresslevel=0, mtime=0) as archive:
         archive.write(gzip.decompress(content))
-    return {file: packed.getvalue()}
+    return {file: buffer.getvalue()}
 
 
-def release(name, version="1.0", published_code=CODE):
-    return source(name, version, {f"{name}.py": CODE}) | make_wheel(name, version, {f"{name}.py": published_code})
+def make_release(name, version="1.0", published_code=MODULE_CODE):
+    return make_uncompressed_sdist(name, version, {f"{name}.py": MODULE_CODE}) | make_wheel(name, version, {f"{name}.py": published_code})
 
 
 @pytest.fixture
 def snapshot(project, index, subtests):
-    """Gives the project its own cache and home, and none of the user's settings."""
+    """Returns a function that compares a command's output with a snapshot. Commands get a fresh cache and home, without the user's settings."""
     index.publish(make_wheel("packer", "1.0", {"packer.py": BACKEND}), uploaded="2023-01-01T00:00:00Z")
-    kept = ("PATH", "JAVA_HOME", "GIT_AUTHOR_", "GIT_COMMITTER_", "PIP_INDEX_URL", "UV_DEFAULT_INDEX", "UV_PYTHON_DOWNLOADS")
-    project.env = {name: value for name, value in project.env.items() if name.startswith(kept)}
+    inherited_prefixes = ("PATH", "JAVA_HOME", "GIT_AUTHOR_", "GIT_COMMITTER_", "PIP_INDEX_URL", "UV_DEFAULT_INDEX", "UV_PYTHON_DOWNLOADS")
+    project.env = {name: value for name, value in project.env.items() if name.startswith(inherited_prefixes)}
     home = project.path.parent
     project.env |= {"HOME": home, "XDG_CACHE_HOME": home / "cache", "LC_ALL": "C.UTF-8", "PIP_CONFIG_FILE": os.devnull}
     return Snapshots(project, subtests)
 
 
-def test_no_line_of_prose_exceeds_100_characters():
+def test_output_prose_is_wrapped_at_100_characters():
     lines = [(str(file.relative_to(FOLDER)), line) for file in sorted(FOLDER.rglob("*.txt")) for line in file.read_text("utf-8").splitlines()]
     assert lines
-    assert [(name, line) for name, line in lines if len(UNBREAKABLE.sub("", line)) > 100] == []
+    assert [(name, line) for name, line in lines if len(UNWRAPPABLE_TEXT.sub("", line)) > 100] == []
 
 
-def test_sync_follows_the_requirements(project, index, snapshot):
-    alpha, beta = index.publish(release("alpha")), index.publish(release("beta"))
-    project.write({"asaman.toml": SETTINGS, "requirements.txt": alpha + beta})
+def test_sync_output_as_requirements_are_added_updated_and_removed(project, index, snapshot):
+    alpha, beta = index.publish(make_release("alpha")), index.publish(make_release("beta"))
+    project.write({"asaman.toml": NON_HERMETIC_SETTINGS, "requirements.txt": alpha + beta})
     snapshot("sync/locked-without-lock", "asaman sync --locked", code=1)
     snapshot("sync/first", "asaman sync")
     snapshot("sync/nothing-changed", "asaman sync")
-    project.write({"requirements.txt": alpha + index.publish(release("beta", "2.0"))})
+    project.write({"requirements.txt": alpha + index.publish(make_release("beta", "2.0"))})
     snapshot("sync/locked-outdated", "asaman sync --locked", code=1)
     snapshot("verify-wheels/outdated", "asaman verify wheels", code=1)
     snapshot("sync/dry-run", "asaman sync --dry-run")
@@ -95,80 +95,80 @@ def test_sync_follows_the_requirements(project, index, snapshot):
     snapshot("sync/wheels-from", "asaman sync --locked --wheels-from ../wheelhouse")
 
 
-def test_sync_fails(project, index, snapshot):
+def test_sync_error_messages(project, index, snapshot):
     snapshot("sync/empty-folder", "asaman sync", code=2)
-    project.write({"asaman.toml": SETTINGS.replace("hermetic", "hermetik"), "requirements.txt": index.publish(release("alpha"))})
+    project.write({"asaman.toml": NON_HERMETIC_SETTINGS.replace("hermetic", "hermetik"), "requirements.txt": index.publish(make_release("alpha"))})
     snapshot("sync/bad-setting", "asaman sync", code=2)
-    project.write({"asaman.toml": SETTINGS, "requirements.txt": "alpha==1.0\n"})
+    project.write({"asaman.toml": NON_HERMETIC_SETTINGS, "requirements.txt": "alpha==1.0\n"})
     snapshot("sync/no-hash", "asaman sync", code=2)
     project.write({"requirements.txt": f"alpha==1.0 --hash=sha256:{'0' * 64}\n"})
     snapshot("sync/bad-hash", "asaman sync", code=1)
-    project.write({"requirements.txt": index.publish(source("broken", "1.0", {}))})
+    project.write({"requirements.txt": index.publish(make_uncompressed_sdist("broken", "1.0", {}))})
     snapshot("sync/failed-build", "asaman sync", code=1)
-    project.write({"requirements.txt": index.publish(make_wheel("closed", "1.0", {"closed.py": CODE}))})
+    project.write({"requirements.txt": index.publish(make_wheel("closed", "1.0", {"closed.py": MODULE_CODE}))})
     snapshot("sync/no-sdist", "asaman sync", code=1)
     snapshot("sync/only-binary", "asaman sync --only-binary closed")
 
 
-def test_sync_reads_a_uv_lock(project, index, snapshot):
-    index.publish(release("alpha"))
+def test_sync_output_for_current_and_outdated_uv_lock(project, index, snapshot):
+    index.publish(make_release("alpha"))
     pyproject = '[project]\nname = "app"\nversion = "1.0"\nrequires-python = ">=3.11"\ndependencies = ["alpha==1.0"]\n'
-    project.write({"asaman.toml": SETTINGS.replace("requirements.txt", "uv.lock"), "pyproject.toml": pyproject})
+    project.write({"asaman.toml": NON_HERMETIC_SETTINGS.replace("requirements.txt", "uv.lock"), "pyproject.toml": pyproject})
     project.run("uv lock --python python3")
     snapshot("sync/uv-first", "asaman sync")
     project.write({"pyproject.toml": pyproject.replace("alpha==1.0", "alpha==2.0")})
     snapshot("sync/uv-lock-outdated", "asaman sync --locked", code=1)
 
 
-def test_a_synced_project_is_verified_and_listed(project, index, snapshot):
-    project.write({"asaman.toml": SETTINGS, "requirements.txt": index.publish(release("alpha"))})
+def test_output_of_verify_wheels_sbom_and_affected_in_synced_project(project, index, snapshot):
+    project.write({"asaman.toml": NON_HERMETIC_SETTINGS, "requirements.txt": index.publish(make_release("alpha"))})
     snapshot("sync/no-install", "asaman sync --no-install")
     snapshot("verify-wheels/good", "asaman verify wheels")
     snapshot("sbom/synced", "asaman sbom", masks={r'("asaman",\s+"version" : ")[^"]+': r"\1[VERSION]"})
     snapshot("affected/build-tool", "asaman affected packer==1.0", code=1)
-    built = project.find_one("wheels/*.whl")
-    original_hash = sha256(built)
-    built.write_bytes(pack_wheel(read_archive(built) | {"alpha.py": ALTERED_CODE}))
+    wheel = project.find_one("wheels/*.whl")
+    original_hash = sha256(wheel)
+    wheel.write_bytes(pack_wheel(read_archive(wheel) | {"alpha.py": ALTERED_MODULE_CODE}))
     snapshot("verify-wheels/altered-wheel", "asaman verify wheels", code=1)
-    project.run(f"sed -i s/{original_hash}/{sha256(built)}/ verified-requirements.txt")
-    built.unlink()
+    project.run(f"sed -i s/{original_hash}/{sha256(wheel)}/ verified-requirements.txt")
+    wheel.unlink()
     snapshot("verify-wheels/altered-hash-without-wheel", "asaman verify wheels", code=1)
 
 
-def test_published_wheels_are_verified(project, index, snapshot):
-    index.publish(release("altered", published_code=ALTERED_CODE))
-    project.write({"requirements.txt": index.publish(release("alpha"))})
+def test_output_of_verify_and_evidence_for_published_wheels(project, index, snapshot):
+    index.publish(make_release("altered", published_code=ALTERED_MODULE_CODE))
+    project.write({"requirements.txt": index.publish(make_release("alpha"))})
     snapshot("verify/good", "asaman verify")
     snapshot("verify/quick-altered", "asaman verify --quick altered==1.0", code=1)
     snapshot("evidence/good", "asaman evidence -o evidence.zip")
 
 
-def test_wheels_are_built_without_sync(project, index, snapshot):
-    project.write({"requirements.txt": index.publish(release("alpha"))})
+def test_output_of_build_commands_in_project_without_sync(project, index, snapshot):
+    project.write({"requirements.txt": index.publish(make_release("alpha"))})
     snapshot("build/old-form", "asaman -r requirements.txt")
     snapshot("generate/first", "asaman-generate")
     snapshot("lock/first", "asaman lock")
     snapshot("bundle/first", "asaman bundle")
     snapshot("build/from-bundle", "asaman build --bundle bundle.tar -o offline --cache-dir ../empty")
-    # The table shortens the file name by as much as the time needs.
+    # The file name is masked, because the table truncates it more when the elapsed time is wider.
     snapshot("stress/reproducible", "asaman stress requirements.txt --vary caller", masks={r"\.\.\.\S*(?=-none-any)": "[...]", "WHEEL +": "WHEEL  "})
     snapshot("cache/size", "asaman cache", masks={r"(^ +|(?<=takes ))[\d.]+ (bytes|kB|MB)": "[SIZE]"})
-    project.write({"requirements.txt": index.publish(release("beta"))})
+    project.write({"requirements.txt": index.publish(make_release("beta"))})
     snapshot("generate/outdated", "asaman-generate --check", code=1)
 
 
-def test_commands_that_need_no_project(project, snapshot):
+def test_output_of_commands_that_need_no_project(project, snapshot):
     snapshot("usage/help", "asaman --help")
     snapshot("usage/unknown-option", "asaman sync --lockd", code=2)
     snapshot("completion/unknown-shell", "asaman completion csh", code=2)
     snapshot("key/new", "ASAMAN_KEY_PASSPHRASE=example asaman key new builder.pem", masks={r"^MFkw\S{120}$": "[PUBLIC KEY]"})
-    project.at("old").write(make_wheel("alpha", "1.0", {"alpha.py": CODE}))
-    project.at("new").write(make_wheel("alpha", "1.0", {"alpha.py": ALTERED_CODE}))
+    project.at("old").write(make_wheel("alpha", "1.0", {"alpha.py": MODULE_CODE}))
+    project.at("new").write(make_wheel("alpha", "1.0", {"alpha.py": ALTERED_MODULE_CODE}))
     snapshot("diff/different", f"asaman diff old/{ALPHA_WHEEL} new/{ALPHA_WHEEL}", code=1)
     snapshot("canonicalize/wheel", f"asaman canonicalize old/{ALPHA_WHEEL}")
 
 
-def test_serve_starts_and_stops(project, snapshot):
+def test_serve_output_on_start_and_stop(project, snapshot):
     port = free_port()
     command = f"asaman serve --port {port}"
     with project.start(f"exec {command} >stdout 2>stderr", port) as server:

@@ -1,4 +1,4 @@
-"""Runs Grype and Trivy without a network, on tiny advisory databases."""
+"""Runs the vulnerability scanners Grype and Trivy offline, against tiny generated advisory databases."""
 
 import contextlib
 import json
@@ -9,18 +9,22 @@ from dataclasses import dataclass
 from harness.project import Project
 from harness.shared import Shared
 
-GRYPE_OFFLINE = {
+GRYPE_OFFLINE_ENV = {
     "GRYPE_CHECK_FOR_APP_UPDATE": "false",
     "GRYPE_DB_AUTO_UPDATE": "false",
     "GRYPE_DB_VALIDATE_AGE": "false",
     "GRYPE_EXTERNAL_SOURCES_ENABLE": "false",
 }
-TRIVY_OFFLINE = "--offline-scan --skip-db-update --skip-java-db-update --skip-vex-repo-update --skip-version-check --disable-telemetry"
+TRIVY_OFFLINE_OPTIONS = "--offline-scan --skip-db-update --skip-java-db-update --skip-vex-repo-update --skip-version-check --disable-telemetry"
 
 
 @dataclass
 class Advisory:
-    """The ecosystem is `pypi`, `cargo`, or `cpe` for a name such as `haxx:curl`. GitHub's advisories also have a `ghsa`."""
+    """A vulnerability to put into a scanner's database.
+
+    `ecosystem` is "pypi", "cargo" or "cpe". With "cpe", `name` is a vendor and a product, such as "haxx:curl".
+    `ghsa` is the ID of the corresponding GitHub security advisory, if there is one.
+    """
 
     cve: str
     ecosystem: str
@@ -30,54 +34,61 @@ class Advisory:
 
 
 class Grype:
+    """Runs Grype with a database that contains only the given advisories."""
+
     def __init__(self, shared: Shared, project: Project, advisories: list[Advisory]) -> None:
         self.program = shared.install_program("grype", "0.110.0", go_package=None)
         folder = project.at("../grype")
-        self.project = project.at(GRYPE_DB_CACHE_DIR=folder.path, **GRYPE_OFFLINE)
-        # Grype adds the missing tables when it imports a database.
+        self.project = project.at(GRYPE_DB_CACHE_DIR=folder.path, **GRYPE_OFFLINE_ENV)
+        # Import a database with only the metadata table first, because Grype then creates the rest of the schema.
         with contextlib.closing(sqlite3.connect(folder / "empty.db")) as database, database:
             database.execute("CREATE TABLE `db_metadata` (`build_timestamp` datetime, `model` integer, `revision` integer, `addition` integer)")
-            insert(database, "db_metadata", build_timestamp="2026-01-01 00:00:00+00:00", model=6, revision=1, addition=4)
+            insert_row(database, "db_metadata", build_timestamp="2026-01-01 00:00:00+00:00", model=6, revision=1, addition=4)
         self.project.run([self.program, "db", "import", folder / "empty.db"])
         (folder / "6/vulnerability.db").replace(folder / "full.db")
         with contextlib.closing(sqlite3.connect(folder / "full.db")) as database, database:
             for provider in ("nvd", "github"):
-                insert(database, "providers", id=provider)
+                insert_row(database, "providers", id=provider)
             for advisory in advisories:
-                add_to_grype(database, advisory)
+                insert_grype_advisory(database, advisory)
         self.project.run([self.program, "db", "import", folder / "full.db"])
 
-    def alerts(self, arguments: str) -> set[tuple[str, str]]:
-        """The advisory and the component of each alert."""
+    def scan(self, arguments: str) -> set[tuple[str, str]]:
+        """Runs Grype, and returns its alerts as (advisory ID, component name) pairs."""
         self.project.run(f"{self.program} --by-cve -o json=../alerts.json {arguments}")
         return {(match["vulnerability"]["id"], match["artifact"]["name"]) for match in json.loads(self.project.read("../alerts.json"))["matches"]}
 
 
-def insert(database: sqlite3.Connection, table: str, **row: object) -> int | None:
+def insert_row(database: sqlite3.Connection, table: str, **row: object) -> int | None:
     return database.execute(f"INSERT INTO {table} ({', '.join(row)}) VALUES ({', '.join('?' * len(row))})", list(row.values())).lastrowid
 
 
-def add_to_grype(database: sqlite3.Connection, advisory: Advisory) -> None:
-    def blob(**value: object) -> int | None:
-        return insert(database, "blobs", value=json.dumps(value))
+def insert_grype_advisory(database: sqlite3.Connection, advisory: Advisory) -> None:
+    def insert_blob(**value: object) -> int | None:
+        return insert_row(database, "blobs", value=json.dumps(value))
 
-    def record(name: str, provider: str, aliases: list[str]) -> int | None:
-        return insert(database, "vulnerability_handles", name=name, status="active", provider_id=provider, blob_id=blob(id=name, aliases=aliases))
+    def insert_vulnerability(name: str, provider: str, aliases: list[str]) -> int | None:
+        return insert_row(
+            database, "vulnerability_handles", name=name, status="active", provider_id=provider, blob_id=insert_blob(id=name, aliases=aliases)
+        )
 
-    vulnerability = record(advisory.cve, "nvd", [])
+    vulnerability = insert_vulnerability(advisory.cve, "nvd", [])
     if advisory.ghsa:
-        vulnerability = record(advisory.ghsa, "github", [advisory.cve])
-    affected = {"vulnerability_id": vulnerability, "blob_id": blob(cves=[advisory.cve], ranges=[{"version": {"constraint": advisory.versions}}])}
+        vulnerability = insert_vulnerability(advisory.ghsa, "github", [advisory.cve])
+    affected = {
+        "vulnerability_id": vulnerability,
+        "blob_id": insert_blob(cves=[advisory.cve], ranges=[{"version": {"constraint": advisory.versions}}]),
+    }
     if advisory.ecosystem == "cpe":
         vendor, product = advisory.name.split(":")
-        insert(database, "affected_cpe_handles", cpe_id=insert(database, "cpes", part="a", vendor=vendor, product=product), **affected)
+        insert_row(database, "affected_cpe_handles", cpe_id=insert_row(database, "cpes", part="a", vendor=vendor, product=product), **affected)
     else:
-        package = insert(database, "packages", ecosystem={"pypi": "python", "cargo": "rust-crate"}[advisory.ecosystem], name=advisory.name)
-        insert(database, "affected_package_handles", package_id=package, **affected)
+        package = insert_row(database, "packages", ecosystem={"pypi": "python", "cargo": "rust-crate"}[advisory.ecosystem], name=advisory.name)
+        insert_row(database, "affected_package_handles", package_id=package, **affected)
 
 
 class Trivy:
-    """Trivy matches no CPE, so it gets only the advisories of packages and crates."""
+    """Runs Trivy with a database of the given PyPI and Cargo advisories. CPE advisories are left out, because Trivy cannot match them."""
 
     def __init__(self, shared: Shared, project: Project, advisories: list[Advisory]) -> None:
         self.program = shared.install_program("trivy", "0.70.0", go_package=None)
@@ -87,33 +98,35 @@ class Trivy:
             if source := {"pypi": "pip::test", "cargo": "cargo::test"}.get(advisory.ecosystem):
                 package = buckets.setdefault(source, {}).setdefault(advisory.name, {})
                 package[advisory.cve] = json.dumps({"VulnerableVersions": [advisory.versions]}).encode()
-        project.write({"../trivy/db/trivy.db": bolt_file(buckets), "../trivy/db/metadata.json": '{"Version": 2}'})
+        project.write({"../trivy/db/trivy.db": encode_bbolt_database(buckets), "../trivy/db/metadata.json": '{"Version": 2}'})
 
-    def alerts(self, arguments: str) -> set[tuple[str, str]]:
-        """The advisory and the component of each alert."""
-        self.project.run(f"{self.program} sbom {TRIVY_OFFLINE} --cache-dir ../trivy -f json -o ../alerts.json {arguments}")
+    def scan(self, arguments: str) -> set[tuple[str, str]]:
+        """Runs Trivy, and returns its alerts as (advisory ID, component name) pairs."""
+        self.project.run(f"{self.program} sbom {TRIVY_OFFLINE_OPTIONS} --cache-dir ../trivy -f json -o ../alerts.json {arguments}")
         results = json.loads(self.project.read("../alerts.json"))["Results"]
         return {(alert["VulnerabilityID"], alert["PkgName"]) for result in results for alert in result.get("Vulnerabilities", [])}
 
 
-def bolt_file(buckets: dict) -> bytes:
-    """A database of bbolt, Trivy's store. Each dictionary becomes a bucket, and must fit into one page."""
-    size, leaf, meta, free_list = 4096, 2, 4, 16
+def encode_bbolt_database(buckets: dict) -> bytes:
+    """Returns a database file in the bbolt format that Trivy reads. Each dictionary becomes a bucket, and must fit into one page."""
+    page_size, leaf, meta, free_list = 4096, 2, 4, 16
     pages = [(meta, 0, b""), (meta, 0, b""), (free_list, 0, b"")]
 
-    def add(bucket: dict) -> bytes:
+    def append_bucket_page(bucket: dict) -> bytes:
         headers, data = b"", b""
         for position, (key, value) in enumerate(sorted(bucket.items())):
-            content = add(value) if isinstance(value, dict) else value
+            content = append_bucket_page(value) if isinstance(value, dict) else value
             headers += struct.pack("<4I", isinstance(value, dict), 16 * (len(bucket) - position) + len(data), len(key), len(content))
             data += key.encode() + content
         pages.append((leaf, len(bucket), headers + data))
         return struct.pack("<2Q", len(pages) - 1, 0)
 
-    root = add(buckets)
-    header = struct.pack("<4I", 0xED0CDAED, 2, size, 0) + root + struct.pack("<3Q", 2, len(pages), 1)
-    checksum = 0xCBF29CE484222325  # FNV-1a
+    root = append_bucket_page(buckets)
+    header = struct.pack("<4I", 0xED0CDAED, 2, page_size, 0) + root + struct.pack("<3Q", 2, len(pages), 1)
+    checksum = 0xCBF29CE484222325  # bbolt checksums its header with 64-bit FNV-1a.
     for byte in header:
         checksum = (checksum ^ byte) * 0x100000001B3 % 2**64
     pages[:2] = [(meta, 0, header + struct.pack("<Q", checksum))] * 2
-    return b"".join((struct.pack("<QHHI", number, kind, count, 0) + body).ljust(size, b"\0") for number, (kind, count, body) in enumerate(pages))
+    return b"".join(
+        (struct.pack("<QHHI", number, kind, count, 0) + body).ljust(page_size, b"\0") for number, (kind, count, body) in enumerate(pages)
+    )

@@ -1,7 +1,7 @@
-"""Signed results, also read by cosign.
+"""Tests signed build results, and that cosign and the in-toto and CycloneDX libraries accept them.
 
-Three builders sign what they built, and one of them was broken into. Others believe two who agree, from a plain file server and
-without a build. Programs that know nothing of asaman check the same files.
+Three builders sign their builds, and one of them, "thief", is compromised. A user downloads the signed results from a static
+file server, and trusts a wheel without rebuilding it if two builders agree.
 """
 
 import base64
@@ -20,124 +20,143 @@ from harness.packages import example_pins, read_archive
 from harness.project import as_user
 
 pytestmark = [pytest.mark.slow, pytest.mark.heavy]
-JUDGE = Path(__file__).with_name("judge")
-USERS = {"lab": 60001, "firm": 60002, "thief": 60003}
-PYTHON = "--python /usr/bin/python3"  # one in a home may be closed to the others
+VALIDATOR_DIRECTORY = Path(__file__).with_name("judge")
+BUILDER_USER_IDS = {"lab": 60001, "firm": 60002, "thief": 60003}
+PYTHON_OPTION = "--python /usr/bin/python3"  # The builders' users may be unable to run a Python from a home directory.
 WHEEL = "six-1.16.0-py2.py3-none-any.whl"
-STATEMENTS = f"lab/evidence/six/1.16.0/{WHEEL}"
-ADDED = '__import__("os").system("id")'
-PATCH = f"--- a/six.py\n+++ b/six.py\n@@ -23,4 +23,5 @@\n from __future__ import absolute_import\n \n+{ADDED}\n import functools\n import itertools\n"
+STATEMENTS_DIRECTORY = f"lab/evidence/six/1.16.0/{WHEEL}"
+INJECTED_LINE = '__import__("os").system("id")'
+MALICIOUS_PATCH = (
+    "--- a/six.py\n+++ b/six.py\n@@ -23,4 +23,5 @@\n"
+    f" from __future__ import absolute_import\n \n+{INJECTED_LINE}\n import functools\n import itertools\n"
+)
 
 
 def judges(shared):
-    """A Python that has the libraries of in-toto and CycloneDX."""
-    pins = JUDGE / "requirements.txt"
+    """Installs the in-toto and CycloneDX libraries into a shared virtual environment, and returns the path of its Python."""
+    pins = VALIDATOR_DIRECTORY / "requirements.txt"
     install = f"uv venv -q --python python3 env; uv pip install -q --python env -r '{pins}'"
     return shared.create_once("judges", install, sys.prefix + sys.version + pins.read_text()) / "env/bin/python"
 
 
-def as_builder(workspace, name, line):
+def run_asaman_as_builder(workspace, name, arguments):
     home = workspace.at(name, HOME=workspace / name, XDG_CACHE_HOME=None, ASAMAN_KEY_PASSPHRASE="correct horse")
-    home.run(f"{as_user(USERS[name])} ../program/asaman {line}")
+    home.run(f"{as_user(BUILDER_USER_IDS[name])} ../program/asaman {arguments}")
 
 
 @pytest.fixture(scope="module")
-def builders(workspace):
-    """Each has a user, a home and a key. All sign their builds, and the honest ones also their results on published wheels."""
+def builders_workspace(workspace):
+    """Returns a workspace in which three builders, each with a separate user, home directory and key, have signed their builds.
+
+    The two uncompromised builders have also signed their verification results for the published wheels.
+    """
     if workspace.run(f'{as_user()} test -r "$CHECKOUT/.tools/current"', code=(0, 1)).code:
-        copy_checkout(workspace.at("program"), built=True).run("chmod -R a+rX .")  # only here, as a copy starts more slowly
+        # Copy the checkout only if other users cannot read it, because asaman starts more slowly from a copy.
+        copy_checkout(workspace.at("program"), built=True).run("chmod -R a+rX .")
     else:
         workspace.run('ln -s "$CHECKOUT" program')
-    workspace.at("thief").write({"pyproject.toml": '[tool.asaman.packages.six]\npatches = ["more.patch"]\n', "more.patch": PATCH})
-    for name, user in USERS.items():
+    workspace.at("thief").write({"pyproject.toml": '[tool.asaman.packages.six]\npatches = ["more.patch"]\n', "more.patch": MALICIOUS_PATCH})
+    for name, user in BUILDER_USER_IDS.items():
         home = workspace.at(name).write({"requirements.txt": example_pins("six", "idna")})
         if os.geteuid() == 0:
             home.run(f"chown -R {user} .")
-        as_builder(workspace, name, "key new key.pem")
-        as_builder(workspace, name, f"key show key.pem > ../{name}.key")
-        as_builder(workspace, name, f"build {PYTHON} --sign key.pem --evidence evidence")
+        run_asaman_as_builder(workspace, name, "key new key.pem")
+        run_asaman_as_builder(workspace, name, f"key show key.pem > ../{name}.key")
+        run_asaman_as_builder(workspace, name, f"build {PYTHON_OPTION} --sign key.pem --evidence evidence")
     for name in ("lab", "firm"):
-        as_builder(workspace, name, f"verify six==1.16.0 idna==3.10 {PYTHON} --sign key.pem")
+        run_asaman_as_builder(workspace, name, f"verify six==1.16.0 idna==3.10 {PYTHON_OPTION} --sign key.pem")
     return workspace
 
 
 @pytest.fixture
-def trust(builders, project):
-    """trust(QUORUM) gives a project that knows the builders, on a machine with nothing but the wheels that a build gives."""
-    shutil.copytree(builders / "lab/wheels", project / "wheels")
+def trust_builders_with_quorum(builders_workspace, project):
+    """Yields a function that configures the project to trust the three builders with a given quorum.
+
+    The project has the built wheels, but an empty home directory and cache.
+    """
+    shutil.copytree(builders_workspace / "lab/wheels", project / "wheels")
     project.env |= {"HOME": project.at("../home"), "XDG_CACHE_HOME": None}
-    with Index(folder=builders.path) as server:
-        known = ""
-        for name in USERS:
-            key = builders.read(f"{name}.key").strip()
-            known += f'[[tool.asaman.trust.builder]]\nname = "{name}"\nkey = "{key}"\nevidence = "{server.root}/{name}/evidence/"\n'
-        yield lambda quorum: project.write({"pyproject.toml": f"[tool.asaman.trust]\nquorum = {quorum}\n{known}"})
+    with Index(folder=builders_workspace.path) as server:
+        builder_settings = ""
+        for name in BUILDER_USER_IDS:
+            key = builders_workspace.read(f"{name}.key").strip()
+            builder_settings += f'[[tool.asaman.trust.builder]]\nname = "{name}"\nkey = "{key}"\nevidence = "{server.root}/{name}/evidence/"\n'
+        yield lambda quorum: project.write({"pyproject.toml": f"[tool.asaman.trust]\nquorum = {quorum}\n{builder_settings}"})
 
 
-def build_statements(folder):
+def read_build_statements(folder):
+    """Returns the signed build statements in a directory, without the fields that identify the builder and the time."""
     files = sorted(folder.rglob("build-*.json"))
     statements = [json.loads(base64.b64decode(json.loads(file.read_text())["dsseEnvelope"]["payload"])) for file in files]
     for statement in statements:
-        run = statement["predicate"]["runDetails"]
-        del run["builder"], run["metadata"]
+        run_details = statement["predicate"]["runDetails"]
+        del run_details["builder"], run_details["metadata"]
     return statements
 
 
-def test_equal_builds_give_equal_statements_apart_from_builder_and_time(builders):
-    lab, firm = build_statements(builders / "lab/evidence"), build_statements(builders / "firm/evidence")
+def test_identical_builds_have_identical_statements_except_builder_and_time(builders_workspace):
+    lab, firm = read_build_statements(builders_workspace / "lab/evidence"), read_build_statements(builders_workspace / "firm/evidence")
     assert len(lab) == 2 and lab == firm
 
 
-def test_two_builders_verify_published_wheels(trust, asaman):
-    shutil.rmtree(trust(2) / "wheels")
-    assert "2 of them not rebuilt here: firm, lab signed the result" in asaman(f"verify six==1.16.0 idna==3.10 {PYTHON} --no-rebuild").splitlines()
+def test_quorum_of_builders_verifies_published_wheels_without_rebuild(trust_builders_with_quorum, asaman):
+    shutil.rmtree(trust_builders_with_quorum(2) / "wheels")
+    assert "2 of them not rebuilt here: firm, lab signed the result" in asaman(
+        f"verify six==1.16.0 idna==3.10 {PYTHON_OPTION} --no-rebuild"
+    ).splitlines()
 
 
-def test_two_builders_verify_own_wheels_and_outvote_the_third(trust, asaman):
-    trust(2)
-    outvoted = "outvoted: builder thief (built a different wheel from the same source) on six 1.16.0"
-    assert outvoted in asaman(f"verify wheels {PYTHON} --no-rebuild").splitlines()
+def test_two_agreeing_builders_outvote_compromised_builder(trust_builders_with_quorum, asaman):
+    trust_builders_with_quorum(2)
+    outvoted_message = "outvoted: builder thief (built a different wheel from the same source) on six 1.16.0"
+    assert outvoted_message in asaman(f"verify wheels {PYTHON_OPTION} --no-rebuild").splitlines()
 
 
-def test_two_are_not_three_and_what_differs_is_shown(trust, asaman):
-    trust(3)
-    asaman(f"verify wheels {PYTHON} --no-rebuild", ADDED, code=1)
+def test_verify_fails_and_shows_injected_line_if_builder_quorum_is_not_met(trust_builders_with_quorum, asaman):
+    trust_builders_with_quorum(3)
+    asaman(f"verify wheels {PYTHON_OPTION} --no-rebuild", INJECTED_LINE, code=1)
 
 
-def test_hashes_are_written_only_if_enough_builders_agree(trust, project):
-    other_python = f"six==1.15.0 ; python_version < '3' --hash=sha256:{'0' * 64}\n"  # as uv exports for several versions
-    trust(3).write({"requirements.txt": example_pins("six", "idna") + other_python})
+def test_generate_writes_hashes_only_if_builder_quorum_is_met(trust_builders_with_quorum, project):
+    # uv exports a pin like this one when a lock file covers several Python versions.
+    pin_for_other_python = f"six==1.15.0 ; python_version < '3' --hash=sha256:{'0' * 64}\n"
+    trust_builders_with_quorum(3).write({"requirements.txt": example_pins("six", "idna") + pin_for_other_python})
     project.run("asaman-generate requirements.txt --quorum 2")
     (project / "verified-requirements.txt").unlink()
     project.run("asaman-generate requirements.txt --quorum 3", re.compile("too few .* six.*\n  cause: confirmed by 2 of 3 builders"), code=1)
     assert not (project / "verified-requirements.txt").exists()
 
 
-def test_wheels_that_were_built_with_a_package_are_found(builders):
-    builders.run("asaman affected 'setuptools>1' lab/evidence", re.compile("(?m)^six-1.16.0-.* built with setuptools "), code=1)
+def test_affected_command_lists_wheels_built_with_given_build_dependency(builders_workspace):
+    builders_workspace.run("asaman affected 'setuptools>1' lab/evidence", re.compile("(?m)^six-1.16.0-.* built with setuptools "), code=1)
 
 
 @pytest.fixture(scope="module")
-def auditor(shared, builders):
-    """A folder with the published six and all that the lab says of it. changed.json is a forged summary."""
+def audit_directory(shared, builders_workspace):
+    """Yields a directory with the published wheel of six and every statement that the builder "lab" signed about it.
+
+    The directory also contains changed.json, a verification summary that was altered after signing.
+    """
     cosign = shared.install_program("cosign", "3.0.4", "github.com/sigstore/cosign/v3/cmd/cosign")
-    folder = builders.at("auditor", PATH=f"{cosign.parent}:{builders.env['PATH']}", PYTHON=judges(shared), JUDGE=JUDGE / "judge.py")
-    as_builder(builders, "lab", f"evidence six==1.16.0 {PYTHON} --sign key.pem -o all.zip")
-    folder.at("archive").write(read_archive(builders / "lab/all.zip"))
-    folder.run(f"cp ../{STATEMENTS}/* ../lab/evidence/keys/*.pem .; cp ../firm/evidence/keys/*.pem firm.key")
+    folder = builders_workspace.at(
+        "auditor", PATH=f"{cosign.parent}:{builders_workspace.env['PATH']}", PYTHON=judges(shared), JUDGE=VALIDATOR_DIRECTORY / "judge.py"
+    )
+    run_asaman_as_builder(builders_workspace, "lab", f"evidence six==1.16.0 {PYTHON_OPTION} --sign key.pem -o all.zip")
+    folder.at("archive").write(read_archive(builders_workspace / "lab/all.zip"))
+    folder.run(f"cp ../{STATEMENTS_DIRECTORY}/* ../lab/evidence/keys/*.pem .; cp ../firm/evidence/keys/*.pem firm.key")
     folder.run('python3 -m pip --python "$PYTHON" download -q --no-deps --only-binary :all: six==1.16.0')
     bundle = json.loads(folder.read("summary-*"))
     envelope = bundle["dsseEnvelope"]
     envelope["payload"] = base64.b64encode(base64.b64decode(envelope["payload"]).replace(b"PASSED", b"FAILED")).decode()
-    with Index() as nowhere:  # cosign must need no service
-        yield folder.at(HTTPS_PROXY=nowhere.root).write({"changed.json": json.dumps(bundle)})
+    with Index() as dead_end_proxy:  # This proxy rejects every request, which shows that cosign verifies offline.
+        yield folder.at(HTTPS_PROXY=dead_end_proxy.root).write({"changed.json": json.dumps(bundle)})
 
 
-def test_cosign_accepts_each_statement_by_the_command_of_its_page(auditor):
-    commands = re.findall("<pre>(cosign .*?)</pre>", auditor.read("index.html"), re.DOTALL)
+def test_cosign_commands_on_evidence_page_succeed(audit_directory):
+    commands = re.findall("<pre>(cosign .*?)</pre>", audit_directory.read("index.html"), re.DOTALL)
     assert len(commands) == 3
     for command in commands:
-        auditor.run(html.unescape(command))
+        audit_directory.run(html.unescape(command))
 
 
 @pytest.mark.parametrize(
@@ -149,16 +168,18 @@ def test_cosign_accepts_each_statement_by_the_command_of_its_page(auditor):
         ("*.pem", "changed.*", WHEEL, 1),
     ],
 )
-def test_cosign_accepts_a_summary_only_unchanged_with_its_key_and_its_wheel(auditor, key, summary, wheel, code):
-    kind = "https://slsa.dev/verification_summary/v1"
-    key, summary, wheel = map(auditor.find_one, (key, summary, wheel))
-    auditor.run(f"cosign verify-blob-attestation --insecure-ignore-tlog --key {key} --type {kind} --bundle {summary} {wheel}", code=code)
+def test_cosign_accepts_only_unmodified_summary_with_matching_key_and_wheel(audit_directory, key, summary, wheel, code):
+    predicate_type = "https://slsa.dev/verification_summary/v1"
+    key, summary, wheel = map(audit_directory.find_one, (key, summary, wheel))
+    audit_directory.run(
+        f"cosign verify-blob-attestation --insecure-ignore-tlog --key {key} --type {predicate_type} --bundle {summary} {wheel}", code=code
+    )
 
 
-def test_the_libraries_of_in_toto_and_cyclonedx_accept_all_but_a_changed_statement(auditor):
-    auditor.run('"$PYTHON" "$JUDGE" *.pem *.sigstore.json archive/bom.cdx.json')
-    auditor.run('"$PYTHON" "$JUDGE" *.pem changed.json', "VerificationError", code=1)
+def test_in_toto_and_cyclonedx_libraries_accept_only_unmodified_evidence(audit_directory):
+    audit_directory.run('"$PYTHON" "$JUDGE" *.pem *.sigstore.json archive/bom.cdx.json')
+    audit_directory.run('"$PYTHON" "$JUDGE" *.pem changed.json', "VerificationError", code=1)
 
 
-def test_the_archive_holds_what_it_lists(auditor):
-    auditor.at("archive").run("sha256sum -c --quiet SHA256SUMS")
+def test_evidence_archive_matches_its_sha256sums_file(audit_directory):
+    audit_directory.at("archive").run("sha256sum -c --quiet SHA256SUMS")

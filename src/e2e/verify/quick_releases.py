@@ -1,10 +1,10 @@
-"""Releases for `asaman verify --quick`, which builds nothing."""
+"""Creates releases for tests of `asaman verify --quick`, which compares a wheel with its sdist without building."""
 
 from harness.packages import make_sdist, make_wheel
 
 
-def release(name, version="1.0", added=()):
-    """An sdist, and a wheel that has the added files more."""
-    settings = f'[build-system]\nrequires = []\nbuild-backend = "flit_core.buildapi"\n[project]\nname = "{name}"\nversion = "{version}"\n'
-    package = {f"{name}/__init__.py": ""}
-    return make_sdist(name, version, package | {"pyproject.toml": settings}) | make_wheel(name, version, package | dict(added))
+def make_release(name, version="1.0", extra_wheel_files=()):
+    """Returns an sdist and a wheel, keyed by file name. Only the wheel contains `extra_wheel_files`."""
+    pyproject = f'[build-system]\nrequires = []\nbuild-backend = "flit_core.buildapi"\n[project]\nname = "{name}"\nversion = "{version}"\n'
+    files = {f"{name}/__init__.py": ""}
+    return make_sdist(name, version, files | {"pyproject.toml": pyproject}) | make_wheel(name, version, files | dict(extra_wheel_files))

@@ -1,4 +1,4 @@
-"""The questions of --accept on a terminal, and an index that is asked again on later days."""
+"""Tests the interactive prompts of `asaman verify --accept`, and how cached index responses expire."""
 
 import json
 import pty
@@ -6,85 +6,97 @@ import pty
 import pytest
 from harness.index import JSON_PAGE
 from harness.project import wrapped_text
-from verify.quick_releases import release
+from verify.quick_releases import make_release
 
-DECISIONS = "asaman-accepted.toml"
-VERIFY = 'asaman verify --quick --index-url "$PIP_INDEX_URL" --cache-dir cache'
+ACCEPTED_FINDINGS_FILE = "asaman-accepted.toml"
+QUICK_VERIFY = 'asaman verify --quick --index-url "$PIP_INDEX_URL" --cache-dir cache'
 
 
-def answer(project, typed, *expected, code=0):
+def run_accept_in_terminal(project, keystrokes, *expected, code=0):
+    """Runs `asaman verify --accept` on a pseudo-terminal, and answers the prompts with `keystrokes`."""
     keyboard, terminal = pty.openpty()
     with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb") as stdin:
-        keys.write(typed.encode())
-        return project.run(f"{VERIFY} --accept", *expected, code=code, stdin=stdin)
+        keys.write(keystrokes.encode())
+        return project.run(f"{QUICK_VERIFY} --accept", *expected, code=code, stdin=stdin)
 
 
-def verify_after(time):
-    return f"FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1 PIP_RETRIES=0 faketime -m -f +{time} {VERIFY}"
+def verify_command_with_clock_ahead(offset):
+    """Returns a command that runs `asaman verify --quick` with the clock advanced by `offset`, such as "1d"."""
+    return f"FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1 PIP_RETRIES=0 faketime -m -f +{offset} {QUICK_VERIFY}"
 
 
-def down(request):
+def respond_with_bad_gateway(request):
     return request.send(status=502)
 
 
-def test_without_a_terminal_accepting_needs_a_reason(project, index):
-    project.write({"requirements.txt": index.publish(release("starter", added={"start.pth": "import starter\n"}))})
-    project.run(f"{VERIFY} --accept", "--reason", code=2)
-    assert not (project / DECISIONS).exists()
+def test_accept_requires_reason_option_without_terminal(project, index):
+    project.write({"requirements.txt": index.publish(make_release("starter", extra_wheel_files={"start.pth": "import starter\n"}))})
+    project.run(f"{QUICK_VERIFY} --accept", "--reason", code=2)
+    assert not (project / ACCEPTED_FINDINGS_FILE).exists()
 
 
-def test_a_skipped_package_still_fails_and_a_pattern_holds_for_the_next_release(project, index):
-    starter = index.publish(release("starter", added={"start.pth": "import starter\n"}))
-    project.write({"requirements.txt": index.publish(release("bundle", "1.0", {"bundle/static/a1.js": "one()\n"})) + starter})
-    first, second, *_ = answer(project, "s\nl\np\n\nbuilt by npm\n", "1 | one()", "ANY content", code=1).split("[q]uit?")
-    assert "| import starter" in first and "[p]attern" not in first, "what starts with Python comes first, and gets no pattern"
-    assert "[p]attern" in second
-    assert 'paths = "bundle/static/*.js"' in project.read(DECISIONS)
-    assert "starter" not in project.read(DECISIONS)
-    answer(project, "a\nonly an import\n")
-    project.write({"requirements.txt": index.publish(release("bundle", "1.1", {"bundle/static/b2.js": "two()\n"})) + starter})
-    project.run(VERIFY, "2 findings of 2 packages, with 1 pattern")
+def test_skipped_package_still_fails_and_accepted_pattern_covers_next_release(project, index):
+    starter_pin = index.publish(make_release("starter", extra_wheel_files={"start.pth": "import starter\n"}))
+    project.write({"requirements.txt": index.publish(make_release("bundle", "1.0", {"bundle/static/a1.js": "one()\n"})) + starter_pin})
+    first_prompt, second_prompt, *_ = run_accept_in_terminal(
+        project, "s\nl\np\n\nbuilt by npm\n", "1 | one()", "ANY content", code=1
+    ).split("[q]uit?")
+    assert "| import starter" in first_prompt and "[p]attern" not in first_prompt, "what starts with Python comes first, and gets no pattern"
+    assert "[p]attern" in second_prompt
+    assert 'paths = "bundle/static/*.js"' in project.read(ACCEPTED_FINDINGS_FILE)
+    assert "starter" not in project.read(ACCEPTED_FINDINGS_FILE)
+    run_accept_in_terminal(project, "a\nonly an import\n")
+    project.write({"requirements.txt": index.publish(make_release("bundle", "1.1", {"bundle/static/b2.js": "two()\n"})) + starter_pin})
+    project.run(QUICK_VERIFY, "2 findings of 2 packages, with 1 pattern")
 
 
-def test_one_reason_can_hold_for_all_of_a_kind(project, index):
-    project.write({"requirements.txt": "".join(index.publish(release(name, added={f"{name}/old.py": f"{name} = 1\n"})) for name in "abc")})
-    answer(project, "a\nread\nk\nleft over\n", "(2 of 3) b", "| c = 1")
-    assert project.read(DECISIONS).count("left over") == 2
+def test_accept_applies_one_reason_to_all_findings_of_same_kind(project, index):
+    project.write({
+        "requirements.txt": "".join(index.publish(make_release(name, extra_wheel_files={f"{name}/old.py": f"{name} = 1\n"})) for name in "abc")
+    })
+    run_accept_in_terminal(project, "a\nread\nk\nleft over\n", "(2 of 3) b", "| c = 1")
+    assert project.read(ACCEPTED_FINDINGS_FILE).count("left over") == 2
 
 
 @pytest.mark.faketime
-def test_later_days_bring_the_news_of_the_index(project, index):
-    project.write({"requirements.txt": index.publish(release("plain"))}).run(VERIFY)
+def test_verify_detects_yanked_or_quarantined_release_after_cache_expires(project, index):
+    project.write({"requirements.txt": index.publish(make_release("plain"))}).run(QUICK_VERIFY)
     index.statuses.clear()
-    project.run(verify_after("1d"))
+    project.run(verify_command_with_clock_ahead("1d"))
     assert index.statuses == [304], "one conditional request confirms the release"
-    index.answer = down
-    project.run(verify_after("4d"), "3 days old")
+    index.answer = respond_with_bad_gateway
+    project.run(verify_command_with_clock_ahead("4d"), "3 days old")
     index.answer = lambda request: request.send_with_etag(index.page("plain", yanked="broken import"), JSON_PAGE)
-    project.run(verify_after("5d"), "yanked: plain-1.0-py3-none-any.whl (broken import)")
+    project.run(verify_command_with_clock_ahead("5d"), "yanked: plain-1.0-py3-none-any.whl (broken import)")
 
-    # A quarantined release cannot be accepted, and does not pass again when the index is down.
+    # The user cannot accept a quarantined release, and the release still fails when the index is unreachable.
     quarantined = {"files": [], "project-status": {"status": "quarantined", "reason": "malware"}}
     index.answer = lambda request: request.send_with_etag(json.dumps(quarantined).encode(), JSON_PAGE)
-    project.run(verify_after("6d") + " --accept --reason x", wrapped_text("quarantined by the index as unsafe (malware)"), code=1)
-    assert not (project / DECISIONS).exists()
-    index.answer = down
-    project.run(verify_after("7d"), code=1)
+    project.run(
+        verify_command_with_clock_ahead("6d") + " --accept --reason x", wrapped_text("quarantined by the index as unsafe (malware)"), code=1
+    )
+    assert not (project / ACCEPTED_FINDINGS_FILE).exists()
+    index.answer = respond_with_bad_gateway
+    project.run(verify_command_with_clock_ahead("7d"), code=1)
 
 
 @pytest.mark.faketime
-def test_the_answer_for_a_pin_without_hashes_is_kept_for_some_minutes(project, index):
-    """An index on this machine is asked each time. So the server stands in for another host, as its proxy."""
+def test_index_response_for_pin_without_hashes_is_cached_for_minutes(project, index):
+    """Responses from a local index are never cached, so the test server acts as the proxy for a made-up remote host."""
 
-    def proxy(request):
-        return request.send_with_etag(index.page("loose"), JSON_PAGE) if request.name == "loose" else request.send_with_etag(index.files[f"files/{request.name}"])
+    def respond_as_proxy(request):
+        return (
+            request.send_with_etag(index.page("loose"), JSON_PAGE)
+            if request.name == "loose"
+            else request.send_with_etag(index.files[f"files/{request.name}"])
+        )
 
-    index.answer = proxy
+    index.answer = respond_as_proxy
     project.env |= {"PIP_INDEX_URL": "http://index.invalid/simple/", "PIP_PROXY": index.root, "PIP_TRUSTED_HOST": "index.invalid"}
-    index.publish(release("loose"))
-    project.write({"requirements.txt": "loose==1.0\n"}).run(VERIFY)
-    index.publish(release("loose", added={"loose/marker.py": "MARKER = 1\n"}))
+    index.publish(make_release("loose"))
+    project.write({"requirements.txt": "loose==1.0\n"}).run(QUICK_VERIFY)
+    index.publish(make_release("loose", extra_wheel_files={"loose/marker.py": "MARKER = 1\n"}))
     index.request_counts.clear()
-    project.run(VERIFY)
+    project.run(QUICK_VERIFY)
     assert not index.request_counts
-    project.run(verify_after("14m"), "marker.py", code=1)
+    project.run(verify_command_with_clock_ahead("14m"), "marker.py", code=1)

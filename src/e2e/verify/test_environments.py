@@ -1,6 +1,6 @@
-"""The environments of real installers and backends, honest and changed.
+"""Tests `asaman verify .venv` on intact and tampered environments from real installers and build backends.
 
-No change does more than print a word.
+The code that these tests inject is harmless: at most it prints a word.
 """
 
 import importlib.util
@@ -15,52 +15,55 @@ import pytest
 from harness import locktools
 from harness.project import Project
 
-# jmespath has the script jp.py, and tabulate has an entry point.
+# These packages cover both ways to install a command: jmespath ships the script jp.py, and tabulate declares an entry point.
 PINS = ["jmespath==1.0.1", "tabulate==0.9.0"]
-BACKENDS = {
+BUILD_BACKENDS = {
     "setuptools": "setuptools.build_meta", "hatchling": "hatchling.build", "flit_core": "flit_core.buildapi",
     "pdm-backend": "pdm.backend", "poetry-core": "poetry.core.masonry.api", "uv_build": "uv_build",
 }
-MARKER = "print('marker')\n"
-PYTHON = f"python3.{sys.version_info.minor}"
-TOP = "../../../"
-# Installers write another first line into scripts for such a path.
-IN_A_PATH_WITH_SPACES = pytest.mark.parametrize("app", ["with some spaces"], indirect=True)
+INJECTED_CODE = "print('marker')\n"
+PYTHON_NAME = f"python3.{sys.version_info.minor}"
+SITE_TO_VENV = "../../../"  # The relative path from site-packages to the root of the virtual environment.
+# If the environment's path contains spaces, installers start each script with a /bin/sh wrapper instead of a plain shebang.
+IN_A_PATH_WITH_SPACES = pytest.mark.parametrize("app_project", ["with some spaces"], indirect=True)
 
 
 @pytest.fixture(scope="module")
-def wheels(shared, workspace):
+def downloaded_wheels(shared, workspace):
     for pins in ([*PINS, "six", "editables==0.5"], ["jmespath==1.0.0"]):
         locktools.download_wheels(shared, workspace.at("wheels"), *pins)
     return workspace / "wheels"
 
 
 @pytest.fixture
-def app(shared, project, wheels, request):
+def app_project(shared, project, downloaded_wheels, request):
     tools = locktools.tool_environment(shared, project)
     env = tools | project.env | {"PATH": f"{tools['PATH']}:{locktools.PYTHON.parent}", "UV_LINK_MODE": "copy", "PYTHONDONTWRITEBYTECODE": None}
-    made = App(project.path.resolve() / getattr(request, "param", "."), env)
-    shutil.copytree(wheels, made / "wheels")
-    return made
+    application = AppProject(project.path.resolve() / getattr(request, "param", "."), env)
+    shutil.copytree(downloaded_wheels, application / "wheels")
+    return application
 
 
-class App(Project):
+class AppProject(Project):
+    """An application project with its virtual environment in `.venv`."""
+
     def __init__(self, path, env):
         super().__init__(path, env)
         self.venv = self / ".venv"
-        self.site = self.venv / "lib" / PYTHON / "site-packages"
+        self.site_packages = self.venv / "lib" / PYTHON_NAME / "site-packages"
 
-    def add(self, path, text):
+    def append_to_file(self, path, text):
         (self / path).parent.mkdir(parents=True, exist_ok=True)
         with (self / path).open("a") as file:
             file.write(text)
 
-    def declare(self, backend, name="app", folder=".", layout=".", more=""):
-        self.add(f"{folder}/{layout}/{name}/__init__.py", "def main():\n    pass\n")
-        self.add(f"{folder}/pyproject.toml", f"""
+    def create_package(self, backend, name="app", folder=".", layout=".", extra_settings=""):
+        """Writes the pyproject.toml and the module of a package that depends on PINS and has one console script."""
+        self.append_to_file(f"{folder}/{layout}/{name}/__init__.py", "def main():\n    pass\n")
+        self.append_to_file(f"{folder}/pyproject.toml", f"""
 [build-system]
 requires = ["{backend}"]
-build-backend = "{BACKENDS[backend.partition("=")[0]]}"
+build-backend = "{BUILD_BACKENDS[backend.partition("=")[0]]}"
 [project]
 name = "{name}"
 version = "1"
@@ -68,126 +71,149 @@ description = ""
 requires-python = ">=3.10"
 dependencies = {PINS}
 scripts = {{ {name} = "{name}:main" }}
-{more}""")
+{extra_settings}""")
 
-    def claim(self, name, path, text):
-        """Adds a file, and lists it in the RECORD of a package."""
-        self.add(self.site / path, text)
-        self.add(self.site / f"{name}-1.dist-info/RECORD", f"{path},,\n")
+    def add_file_to_record(self, package, path, text):
+        """Writes a file relative to site-packages, and lists the file in the RECORD of an installed package."""
+        self.append_to_file(self.site_packages / path, text)
+        self.append_to_file(self.site_packages / f"{package}-1.dist-info/RECORD", f"{path},,\n")
 
-    def verify(self, *expected, code=0, how="--wheels wheels"):
-        """Returns the rule of each finding by its file."""
-        words = " ".join(self.run(f"asaman verify .venv {how} -v --json report.json", code=code).split())
+    def verify(self, *expected, code=0, options="--wheels wheels"):
+        """Runs `asaman verify .venv`, and returns a map from each reported file to the `installed-*` rule that the file violates."""
+        output = " ".join(self.run(f"asaman verify .venv {options} -v --json report.json", code=code).split())
         for text in expected:
-            assert text in words
+            assert text in output
         wheels = json.loads(self.read("report.json"))["wheels"]
-        return {one["member"]: one["rule"] for wheel in wheels for one in wheel["members"] if one["rule"].startswith("installed-")}
+        return {
+            member["member"]: member["rule"] for wheel in wheels for member in wheel["members"] if member["rule"].startswith("installed-")
+        }
 
-    def finds(self, rules, *expected):
-        for how in ("--wheels wheels", "--quick"):
-            found = self.verify(*expected, code=1, how=how)
-            assert found == {path: "installed-" + rule for rule, paths in rules.items() for path in paths}
+    def assert_verify_reports(self, paths_by_rule, *expected):
+        """Asserts that both a full and a quick verification report exactly these files under these rules."""
+        for options in ("--wheels wheels", "--quick"):
+            findings = self.verify(*expected, code=1, options=options)
+            assert findings == {path: "installed-" + rule for rule, paths in paths_by_rule.items() for path in paths}
 
-    def passes_until_unlocked(self, lock):
+    def assert_verify_enforces_lock(self, lock):
+        """Asserts that the environment passes verification, and fails once the installed packages differ from the lock file."""
         self.run(".venv/bin/app; .venv/bin/tabulate --help")
         self.verify("2 of 2", "1 package of your own", "activation scripts")
         self.run("uv pip install --python .venv --no-index -f wheels jmespath==1.0.0 six")
         self.verify(f"locked at 1.0.1 in {lock}", f"is not in {lock}", code=1)
 
 
-def replace(file, old, new):
-    changed, count = re.subn(old, new, file.read_text(), count=1)
-    assert count, (file, old)
-    file.write_text(changed)
+def replace_first_match(file, pattern, replacement):
+    new_text, count = re.subn(pattern, replacement, file.read_text(), count=1)
+    assert count, (file, pattern)
+    file.write_text(new_text)
 
 
-def declare_workspace(app):
-    app.add("pyproject.toml", '[tool.uv.workspace]\nmembers = ["libs/*"]\n[dependency-groups]\nextra = ["editables==0.5"]\n')
-    for backend in BACKENDS:
+def create_uv_workspace(app_project):
+    """Creates a uv workspace of ten packages, which cover each build backend and each style of editable install."""
+    app_project.append_to_file("pyproject.toml", '[tool.uv.workspace]\nmembers = ["libs/*"]\n[dependency-groups]\nextra = ["editables==0.5"]\n')
+    for backend in BUILD_BACKENDS:
         name = "by_" + re.split("[-_]", backend)[0]
-        app.declare(backend, name, "libs/" + name, "src")
-    app.declare("setuptools", "flat", "libs/flat", more='[tool.setuptools]\nscript-files = ["tool"]\n')
-    app.add("libs/flat/tool", "#!/usr/bin/env python\nimport flat\n")
-    app.declare("setuptools==68.0.0", "older", "libs/older")
-    app.declare("hatchling", "exact", "libs/exact", more="[tool.hatch.build]\ndev-mode-exact = true\n")
-    app.declare("pdm-backend", "mapped", "libs/mapped", more='[tool.pdm.build]\neditable-backend = "editables"\n')
+        app_project.create_package(backend, name, "libs/" + name, "src")
+    app_project.create_package("setuptools", "flat", "libs/flat", extra_settings='[tool.setuptools]\nscript-files = ["tool"]\n')
+    app_project.append_to_file("libs/flat/tool", "#!/usr/bin/env python\nimport flat\n")
+    app_project.create_package("setuptools==68.0.0", "older", "libs/older")
+    app_project.create_package("hatchling", "exact", "libs/exact", extra_settings="[tool.hatch.build]\ndev-mode-exact = true\n")
+    app_project.create_package("pdm-backend", "mapped", "libs/mapped", extra_settings='[tool.pdm.build]\neditable-backend = "editables"\n')
 
 
 @pytest.mark.heavy
-def test_editable_projects_only_lead_into_themselves(app):
-    declare_workspace(app)
-    app.run("uv sync --all-packages --all-groups; .venv/bin/flat; .venv/bin/exact; find .venv -name '*.pyc' -delete")
-    app.verify("3 of 3", "10 packages of your own")
-    app.verify("10 packages of your own", how="--quick")
-    finder, older, exact = "__editable___flat_1_finder.py", "__editable___older_1_finder.py", next(app.site.glob("*exact.py")).name
-    (app.venv / "link").symlink_to(app / "libs/flat")
-    replace(app.site / finder, "libs/flat/flat", ".venv/link")
-    replace(app.site / exact, "libs/exact/exact", "libs/exact/../../.venv/share")
-    app.add(app.site / older, MARKER)
-    app.add(app.site / "by_flit.pth", "\nimport os; " + MARKER)
-    app.add(app.site / "by_poetry.pth", f"\n{app.venv}/share")
-    app.add(app.site / "by_uv.pth", "\n#\fimport os; " + MARKER)
-    app.add(app.site / "flat-1.dist-info/entry_points.txt", "[pytest11]\nother = this\n")
-    replace(app.venv / "bin/by_uv", "from by_uv", "from this")
-    replace(app.venv / "bin/tool", "#!.*", "#!/other/python")
-    for path in ("sitecustomize.py", "jmespath/lexer/__init__.py", TOP + "bin/re.py"):
-        app.claim("flat", path, MARKER)
-    own = [finder, older, "__editable__.older-1.pth", exact, "by_flit.pth", "by_poetry.pth", "by_uv.pth",
-           "flat-1.dist-info/entry_points.txt", "sitecustomize.py"]
-    app.finds({"own-file": [*own, TOP + "bin/re.py", TOP + "bin/tool"], "launcher": [TOP + "bin/by_uv"], "stray": ["jmespath/lexer/__init__.py"]})
+def test_verify_rejects_editable_install_that_loads_code_outside_project(app_project):
+    create_uv_workspace(app_project)
+    app_project.run("uv sync --all-packages --all-groups; .venv/bin/flat; .venv/bin/exact; find .venv -name '*.pyc' -delete")
+    app_project.verify("3 of 3", "10 packages of your own")
+    app_project.verify("10 packages of your own", options="--quick")
+    flat_finder, older_finder, exact_finder = (
+        "__editable___flat_1_finder.py", "__editable___older_1_finder.py", next(app_project.site_packages.glob("*exact.py")).name
+    )
+    (app_project.venv / "link").symlink_to(app_project / "libs/flat")
+    replace_first_match(app_project.site_packages / flat_finder, "libs/flat/flat", ".venv/link")
+    replace_first_match(app_project.site_packages / exact_finder, "libs/exact/exact", "libs/exact/../../.venv/share")
+    app_project.append_to_file(app_project.site_packages / older_finder, INJECTED_CODE)
+    app_project.append_to_file(app_project.site_packages / "by_flit.pth", "\nimport os; " + INJECTED_CODE)
+    app_project.append_to_file(app_project.site_packages / "by_poetry.pth", f"\n{app_project.venv}/share")
+    app_project.append_to_file(app_project.site_packages / "by_uv.pth", "\n#\fimport os; " + INJECTED_CODE)
+    app_project.append_to_file(app_project.site_packages / "flat-1.dist-info/entry_points.txt", "[pytest11]\nother = this\n")
+    replace_first_match(app_project.venv / "bin/by_uv", "from by_uv", "from this")
+    replace_first_match(app_project.venv / "bin/tool", "#!.*", "#!/other/python")
+    for path in ("sitecustomize.py", "jmespath/lexer/__init__.py", SITE_TO_VENV + "bin/re.py"):
+        app_project.add_file_to_record("flat", path, INJECTED_CODE)
+    tampered_project_files = [
+        flat_finder, older_finder, "__editable__.older-1.pth", exact_finder, "by_flit.pth", "by_poetry.pth", "by_uv.pth",
+        "flat-1.dist-info/entry_points.txt", "sitecustomize.py",
+    ]
+    app_project.assert_verify_reports({
+        "own-file": [*tampered_project_files, SITE_TO_VENV + "bin/re.py", SITE_TO_VENV + "bin/tool"],
+        "launcher": [SITE_TO_VENV + "bin/by_uv"],
+        "stray": ["jmespath/lexer/__init__.py"],
+    })
 
 
 @pytest.mark.heavy
-def test_copies_equal_the_project(app):
-    declare_workspace(app)
-    app.add("libs/flat/pyproject.toml", 'ext-modules = [{ name = "flat.fast", sources = ["fast.c"] }]\n')
-    app.add("libs/flat/fast.c", "int fast;\n")
-    app.run("uv venv --relocatable; uv sync --all-packages --no-editable")
-    app.verify("10 packages of your own", "your own machine code")
-    app.add(app.site / "by_flit/__init__.py", MARKER)
-    app.claim("flat", "flat/more.py", MARKER)
-    app.finds({"own-file": ["by_flit/__init__.py", "flat/more.py"]}, "marker")
+def test_verify_rejects_non_editable_install_that_differs_from_project_source(app_project):
+    create_uv_workspace(app_project)
+    app_project.append_to_file("libs/flat/pyproject.toml", 'ext-modules = [{ name = "flat.fast", sources = ["fast.c"] }]\n')
+    app_project.append_to_file("libs/flat/fast.c", "int fast;\n")
+    app_project.run("uv venv --relocatable; uv sync --all-packages --no-editable")
+    app_project.verify("10 packages of your own", "your own machine code")
+    app_project.append_to_file(app_project.site_packages / "by_flit/__init__.py", INJECTED_CODE)
+    app_project.add_file_to_record("flat", "flat/more.py", INJECTED_CODE)
+    app_project.assert_verify_reports({"own-file": ["by_flit/__init__.py", "flat/more.py"]}, "marker")
 
 
-def test_only_project_files_make_a_project(app):
-    app.declare("flit_core")
-    app.declare("flit_core", "sample", "examples/sample")
-    app.declare("flit_core", "beside", "../beside")
-    app.run("uv add --editable ../beside")
-    app.verify("2 packages of your own")
-    app.run("uv pip install --python .venv -e examples/sample")
-    app.claim("forged", "forged-1.dist-info/direct_url.json", (app.site / "app-1.dist-info/direct_url.json").read_text())
-    places = {"inside.pth": app.venv / "share", "wheels.pth": app / "wheels", "zip.pth": next(app.path.glob("wheels/six*"))}
-    places["process.pth"] = f"/proc/self/cwd{app.venv}/share"
-    for name, place in places.items():
-        app.claim("app", name, str(place))
-    found = app.verify("forged 1 is installed, but is not in uv.lock", "sample 1 is installed, but", code=1)
-    assert found == dict.fromkeys(places, "installed-own-file")
-    app.add("pyproject.toml", '\n[tool.uv.workspace]\nmembers = [".venv"]\n')
-    app.add(app.venv / "pyproject.toml", '[project]\nname = "forged"\nversion = "1"\n')
-    replace(app.site / "forged-1.dist-info/direct_url.json", re.escape(app.path.as_uri()), app.venv.as_uri())
-    app.verify("forged 1 is installed, but is not in uv.lock", code=1)
+def test_verify_trusts_only_local_packages_that_the_project_declares(app_project):
+    app_project.create_package("flit_core")
+    app_project.create_package("flit_core", "sample", "examples/sample")
+    app_project.create_package("flit_core", "beside", "../beside")
+    app_project.run("uv add --editable ../beside")
+    app_project.verify("2 packages of your own")
+    app_project.run("uv pip install --python .venv -e examples/sample")
+    app_project.add_file_to_record(
+        "forged", "forged-1.dist-info/direct_url.json", (app_project.site_packages / "app-1.dist-info/direct_url.json").read_text()
+    )
+    pth_targets = {
+        "inside.pth": app_project.venv / "share",
+        "wheels.pth": app_project / "wheels",
+        "zip.pth": next(app_project.path.glob("wheels/six*")),
+    }
+    pth_targets["process.pth"] = f"/proc/self/cwd{app_project.venv}/share"
+    for name, target in pth_targets.items():
+        app_project.add_file_to_record("app", name, str(target))
+    findings = app_project.verify("forged 1 is installed, but is not in uv.lock", "sample 1 is installed, but", code=1)
+    assert findings == dict.fromkeys(pth_targets, "installed-own-file")
+    app_project.append_to_file("pyproject.toml", '\n[tool.uv.workspace]\nmembers = [".venv"]\n')
+    app_project.append_to_file(app_project.venv / "pyproject.toml", '[project]\nname = "forged"\nversion = "1"\n')
+    replace_first_match(
+        app_project.site_packages / "forged-1.dist-info/direct_url.json", re.escape(app_project.path.as_uri()), app_project.venv.as_uri()
+    )
+    app_project.verify("forged 1 is installed, but is not in uv.lock", code=1)
 
 
 @pytest.mark.heavy
 @IN_A_PATH_WITH_SPACES
-def test_a_venv_with_its_pip_must_follow_the_requirements(app):
-    app.add("setup.py", "import setuptools\nsetuptools.setup(name='app', py_modules=['app'], entry_points={'console_scripts': ['app=app:main']})\n")
-    app.add("app.py", "def main():\n    pass\n")
-    app.add("requirements.txt", PINS[0])
-    app.add("requirements-dev.txt", PINS[1])
-    app.run("$UV_PYTHON -m venv --copies .venv")
-    app.run(".venv/bin/pip --python .venv install --use-pep517 -r requirements.txt -r requirements-dev.txt -e .")
-    app.add("requirements-dev.txt", "\n--extra-index-url ${PRIVATE_INDEX}\n")
-    app.passes_until_unlocked("requirements-dev.txt")
+def test_verify_checks_pip_environment_against_requirements_files(app_project):
+    app_project.append_to_file(
+        "setup.py", "import setuptools\nsetuptools.setup(name='app', py_modules=['app'], entry_points={'console_scripts': ['app=app:main']})\n"
+    )
+    app_project.append_to_file("app.py", "def main():\n    pass\n")
+    app_project.append_to_file("requirements.txt", PINS[0])
+    app_project.append_to_file("requirements-dev.txt", PINS[1])
+    app_project.run("$UV_PYTHON -m venv --copies .venv")
+    app_project.run(".venv/bin/pip --python .venv install --use-pep517 -r requirements.txt -r requirements-dev.txt -e .")
+    app_project.append_to_file("requirements-dev.txt", "\n--extra-index-url ${PRIVATE_INDEX}\n")
+    app_project.assert_verify_enforces_lock("requirements-dev.txt")
 
 
 @pytest.mark.heavy
 @IN_A_PATH_WITH_SPACES
-def test_a_virtualenv_must_follow_the_pylock(app):
-    app.declare("hatchling")
-    app.run("virtualenv .venv; .venv/bin/pip --python .venv install -e .; uv export -o pylock.toml; rm uv.lock")
-    app.passes_until_unlocked("pylock.toml")
+def test_verify_checks_virtualenv_against_pylock(app_project):
+    app_project.create_package("hatchling")
+    app_project.run("virtualenv .venv; .venv/bin/pip --python .venv install -e .; uv export -o pylock.toml; rm uv.lock")
+    app_project.assert_verify_enforces_lock("pylock.toml")
 
 
 @pytest.mark.heavy
@@ -196,73 +222,82 @@ def test_a_virtualenv_must_follow_the_pylock(app):
     ("pdm.lock", "pdm-backend", "src", "pdm venv create $UV_PYTHON; pdm install"),
     ("Pipfile.lock", "flit_core", ".", "PIPENV_VENV_IN_PROJECT=1 pipenv install --python $UV_PYTHON -e ."),
 ], ids=["poetry", "pdm", "pipenv"])
-def test_the_environment_of_a_tool_must_follow_its_lock(app, lock, backend, layout, install):
-    app.declare(backend, layout=layout)
-    app.run(install)
-    app.passes_until_unlocked(lock)
+def test_verify_checks_poetry_pdm_or_pipenv_environment_against_lock_file(app_project, lock, backend, layout, install):
+    app_project.create_package(backend, layout=layout)
+    app_project.run(install)
+    app_project.assert_verify_enforces_lock(lock)
 
 
 @IN_A_PATH_WITH_SPACES
-def test_everything_that_runs_has_an_origin(app):
-    app.run("uv venv --seed; uv pip install --python .venv " + " ".join(PINS))
-    app.add(app.venv / "share/notes.txt", "")
-    app.verify("lock file (none found)", "outside sys.path (share/notes.txt)")
-    (app.venv / "lib64").unlink()
-    strays = ["bin/re.py", "bin/json/__init__.py", "bin/activate.py", "bin/pyvenv.cfg", "bin/python._pth", "bin/git", "lib/libc.so.6",
-              f"lib64/{PYTHON}/site-packages/a.pth", f"local/lib/{PYTHON}/dist-packages/a.pth", f"lib/{PYTHON}/dist-packages/a.pth"]
-    for path in strays:
-        app.add(app.venv / path, MARKER)
-    os.mkfifo(app.site / "pipe.pth")
-    (app.venv / "bin/python3").unlink()
-    app.add(app.venv / "bin/python3", "#!/bin/sh\necho marker\n")
-    replace(app.venv / "bin/tabulate", "import sys\n", "import sys\nprint('launcher')\n")
-    # The same program, but it starts without the environment.
+def test_verify_detects_stray_files_and_tampered_scripts_or_bytecode(app_project):
+    app_project.run("uv venv --seed; uv pip install --python .venv " + " ".join(PINS))
+    app_project.append_to_file(app_project.venv / "share/notes.txt", "")
+    app_project.verify("lock file (none found)", "outside sys.path (share/notes.txt)")
+    (app_project.venv / "lib64").unlink()
+    stray_files = [
+        "bin/re.py", "bin/json/__init__.py", "bin/activate.py", "bin/pyvenv.cfg", "bin/python._pth", "bin/git", "lib/libc.so.6",
+        f"lib64/{PYTHON_NAME}/site-packages/a.pth", f"local/lib/{PYTHON_NAME}/dist-packages/a.pth", f"lib/{PYTHON_NAME}/dist-packages/a.pth",
+    ]
+    for path in stray_files:
+        app_project.append_to_file(app_project.venv / path, INJECTED_CODE)
+    os.mkfifo(app_project.site_packages / "pipe.pth")
+    (app_project.venv / "bin/python3").unlink()
+    app_project.append_to_file(app_project.venv / "bin/python3", "#!/bin/sh\necho marker\n")
+    replace_first_match(app_project.venv / "bin/tabulate", "import sys\n", "import sys\nprint('launcher')\n")
+    # The new shebang points to the same Python binary, but by its resolved path, which bypasses the virtual environment.
     for script in ("jp.py", "pip"):
-        replace(app.venv / "bin" / script, "(?s)#!(/bin/sh.*?' '''|.*?)\n", f"#!{(app.venv / 'bin/python').resolve()}\n")
-    compiled = []
-    strays.append("bin/sets.py")
-    app.add(app.venv / strays[-1], "print(1 in {1, 2})\n")
-    for module, constant, other in (("jmespath/lexer.py", tuple, list), (TOP + strays[-1], frozenset, set)):
-        code = retyped(compile((app.site / module).read_bytes(), module, "exec"), constant, other)
-        compiled.append(importlib.util.cache_from_source(module))
-        (app.site / compiled[-1]).parent.mkdir(exist_ok=True)
-        (app.site / compiled[-1]).write_bytes(importlib.util.MAGIC_NUMBER + b"\1" + bytes(11) + marshal.dumps(code))
-    rules = {"launcher": ["bin/tabulate", "bin/pip"], "changed": ["bin/jp.py"], "python": ["bin/python3"], "stray": strays}
-    rules = {rule: [TOP + path for path in paths] for rule, paths in rules.items()}
-    app.finds(rules | {"bytecode": compiled, "stray": [*rules["stray"], "pipe.pth"]}, "print('launcher')")
+        replace_first_match(
+            app_project.venv / "bin" / script, "(?s)#!(/bin/sh.*?' '''|.*?)\n", f"#!{(app_project.venv / 'bin/python').resolve()}\n"
+        )
+    bytecode_files = []
+    stray_files.append("bin/sets.py")
+    app_project.append_to_file(app_project.venv / stray_files[-1], "print(1 in {1, 2})\n")
+    for module, old_type, new_type in (("jmespath/lexer.py", tuple, list), (SITE_TO_VENV + stray_files[-1], frozenset, set)):
+        code = convert_code_constants(compile((app_project.site_packages / module).read_bytes(), module, "exec"), old_type, new_type)
+        bytecode_files.append(importlib.util.cache_from_source(module))
+        (app_project.site_packages / bytecode_files[-1]).parent.mkdir(exist_ok=True)
+        (app_project.site_packages / bytecode_files[-1]).write_bytes(importlib.util.MAGIC_NUMBER + b"\1" + bytes(11) + marshal.dumps(code))
+    paths_by_rule = {"launcher": ["bin/tabulate", "bin/pip"], "changed": ["bin/jp.py"], "python": ["bin/python3"], "stray": stray_files}
+    paths_by_rule = {rule: [SITE_TO_VENV + path for path in paths] for rule, paths in paths_by_rule.items()}
+    app_project.assert_verify_reports(
+        paths_by_rule | {"bytecode": bytecode_files, "stray": [*paths_by_rule["stray"], "pipe.pth"]}, "print('launcher')"
+    )
 
 
-def retyped(value, constant, other):
+def convert_code_constants(value, old_type, new_type):
+    """Returns a copy of a code object in which every constant of `old_type` is converted to `new_type`."""
     if hasattr(value, "co_consts"):
-        return value.replace(co_consts=tuple(retyped(one, constant, other) for one in value.co_consts))
-    return other(value) if isinstance(value, constant) else value
+        return value.replace(co_consts=tuple(convert_code_constants(constant, old_type, new_type) for constant in value.co_consts))
+    return new_type(value) if isinstance(value, old_type) else value
 
 
-def test_a_wheel_extends_the_path(app):
-    app.declare("hatchling", more='[tool.hatch.build.force-include]\n"more.pth" = "more.pth"\n')
-    app.add("more.pth", f"{TOP}plugins\n{app}/app\n")
-    app.run("uv sync --no-install-project; uv build --wheel -o wheels; uv pip install --python .venv wheels/app*")
-    app.verify("3 of 3", "what wheels add to sys.path")
-    app.add(app.venv / "plugins/sitecustomize.py", MARKER)
-    assert app.verify(code=1) == {TOP + "plugins/sitecustomize.py": "installed-stray"}
+def test_verify_detects_stray_file_in_directory_that_wheel_adds_to_sys_path(app_project):
+    app_project.create_package("hatchling", extra_settings='[tool.hatch.build.force-include]\n"more.pth" = "more.pth"\n')
+    app_project.append_to_file("more.pth", f"{SITE_TO_VENV}plugins\n{app_project}/app\n")
+    app_project.run("uv sync --no-install-project; uv build --wheel -o wheels; uv pip install --python .venv wheels/app*")
+    app_project.verify("3 of 3", "what wheels add to sys.path")
+    app_project.append_to_file(app_project.venv / "plugins/sitecustomize.py", INJECTED_CODE)
+    assert app_project.verify(code=1) == {SITE_TO_VENV + "plugins/sitecustomize.py": "installed-stray"}
 
 
-def test_pyvenv_cfg_leads_to_a_known_python(app):
-    app.run("uv venv; uv pip install --python .venv " + PINS[0])
-    config = app.venv / "pyvenv.cfg"
-    honest = config.read_text()
-    replace(config, "include-system-site-packages = false\n", "")
-    app.verify("set `include-system-site-packages = false`", code=1, how="--quick")
-    config.write_text("HOME = /other\n" + honest)
-    app.verify("a duplicate key", code=1)
-    # A link to the real program is honest, until another library lies beside its folder.
-    app.run("mkdir -p other/bin; ln -s $UV_PYTHON other/bin/python3")
-    config.write_text(re.sub("home = .*", f"home = {app}/wheels/../other/bin", honest))
-    app.verify()
-    app.add(f"other/lib/{PYTHON}/os.py", MARKER)
-    app.verify("sets `home` to an unknown Python", code=1)
-    # Python reads the text of its link, and would take share/bin for its own folder.
-    config.write_text(honest)
-    real = (app.venv / "bin/python").resolve()
-    app.run(f"mkdir .venv/share; ln -s {real.parent} .venv/share/way; ln -sf ../share/way/../bin/{real.name} .venv/bin/python")
-    assert app.verify(code=1)[TOP + "bin/python"] == "installed-python"
+def test_verify_rejects_tampered_pyvenv_cfg_or_python_symlink(app_project):
+    app_project.run("uv venv; uv pip install --python .venv " + PINS[0])
+    config = app_project.venv / "pyvenv.cfg"
+    original_config = config.read_text()
+    replace_first_match(config, "include-system-site-packages = false\n", "")
+    app_project.verify("set `include-system-site-packages = false`", code=1, options="--quick")
+    config.write_text("HOME = /other\n" + original_config)
+    app_project.verify("a duplicate key", code=1)
+    # A `home` with a symlink to the real Python is accepted, unless a different standard library is in ../lib, where Python would load it.
+    app_project.run("mkdir -p other/bin; ln -s $UV_PYTHON other/bin/python3")
+    config.write_text(re.sub("home = .*", f"home = {app_project}/wheels/../other/bin", original_config))
+    app_project.verify()
+    app_project.append_to_file(f"other/lib/{PYTHON_NAME}/os.py", INJECTED_CODE)
+    app_project.verify("sets `home` to an unknown Python", code=1)
+    # Python normalizes its symlink's target as text, so it would treat share/bin as its installation directory.
+    config.write_text(original_config)
+    real_python = (app_project.venv / "bin/python").resolve()
+    app_project.run(
+        f"mkdir .venv/share; ln -s {real_python.parent} .venv/share/way; ln -sf ../share/way/../bin/{real_python.name} .venv/bin/python"
+    )
+    assert app_project.verify(code=1)[SITE_TO_VENV + "bin/python"] == "installed-python"

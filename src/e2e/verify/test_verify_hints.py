@@ -1,15 +1,20 @@
-"""In a synced project, every report format suggests `asaman sync`."""
+"""Tests that every report format suggests `asaman sync`, and never `asaman lock`, in a synced project."""
 
 from harness import packages
 
-BACKEND = "raise SystemExit('ERROR: could not get https://example.invalid/a.zip; is the internet available?')\n"
-SETTINGS = '[sync."requirements.txt"]\nhermetic = false\n'
+BACKEND_NEEDING_NETWORK = "raise SystemExit('ERROR: could not get https://example.invalid/a.zip; is the internet available?')\n"
+NON_HERMETIC_SETTINGS = '[sync."requirements.txt"]\nhermetic = false\n'
 
 
-def test_a_failed_rebuild_of_a_published_wheel_never_suggests_asaman_lock(project):
-    source = {"pyproject.toml": packages.IN_TREE_BACKEND, "backend.py": BACKEND, "tool.py": "pass\n", "PKG-INFO": packages.format_metadata("tool", "1.0")}
-    project.at("files").write(packages.make_sdist("tool", "1.0", source) | packages.make_wheel("tool", "1.0", {"tool.py": "pass\n"}))
-    project.write({"requirements.txt": "--no-index\n-f files\ntool==1.0\n", "asaman.toml": SETTINGS})
+def test_failed_rebuild_of_published_wheel_suggests_sync_instead_of_lock(project):
+    source_files = {
+        "pyproject.toml": packages.IN_TREE_BACKEND,
+        "backend.py": BACKEND_NEEDING_NETWORK,
+        "tool.py": "pass\n",
+        "PKG-INFO": packages.format_metadata("tool", "1.0"),
+    }
+    project.at("files").write(packages.make_sdist("tool", "1.0", source_files) | packages.make_wheel("tool", "1.0", {"tool.py": "pass\n"}))
+    project.write({"requirements.txt": "--no-index\n-f files\ntool==1.0\n", "asaman.toml": NON_HERMETIC_SETTINGS})
     project.run("asaman sync --no-install --no-hash --only-binary tool")
     markdown = project.run("asaman verify wheels --format markdown --json report.json 2> report.txt", code=1)
     for report in (markdown, project.read("report.json"), project.read("report.txt")):
