@@ -24,7 +24,7 @@ import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncOutputFolder;
 import org.asaman.sync.read.SyncRequest;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,7 +80,7 @@ final class SyncPlanTest {
             BuildRequest.of(project.input(), project.output())
                 .withPackages(project.storedChoice()));
     try (WheelBuildService service =
-        new WheelBuildService(cacheDirectory, "asaman", Needed.uv(), System.getenv())) {
+        new WheelBuildService(cacheDirectory, "asaman", TestPrerequisites.findUv(), System.getenv())) {
       ProgressListener listener = WheelBuildService.deduplicateMessages(events::add);
       SyncRequest options =
           SyncRequest.of(

@@ -9,31 +9,31 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// An HTTP proxy for secure connections: answers CONNECT, wants credentials, and passes bytes on to
-/// this machine.
+/// An HTTP CONNECT proxy for HTTPS tests. It requires a given `Proxy-Authorization` header, and
+/// tunnels each connection to the requested port on the loopback interface.
 public final class ConnectProxy implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-  private final String authorization;
-  private final int refusal;
-  private final Queue<String> requests = new ConcurrentLinkedQueue<>();
+  private final String requiredAuthorization;
+  private final int rejectionStatus;
+  private final Queue<String> requestLines = new ConcurrentLinkedQueue<>();
 
-  public ConnectProxy(String authorization) throws IOException {
-    this(authorization, 407);
+  public ConnectProxy(String requiredAuthorization) throws IOException {
+    this(requiredAuthorization, 407);
   }
 
-  public ConnectProxy(String authorization, int refusal) throws IOException {
-    this.refusal = refusal;
-    this.authorization = authorization;
-    Thread.ofVirtual().start(this::accept);
+  public ConnectProxy(String requiredAuthorization, int rejectionStatus) throws IOException {
+    this.rejectionStatus = rejectionStatus;
+    this.requiredAuthorization = requiredAuthorization;
+    Thread.ofVirtual().start(this::acceptConnections);
   }
 
   public String authority() {
     return "127.0.0.1:" + server.getLocalPort();
   }
 
-  /// The first lines of the requests.
-  public List<String> requests() {
-    return List.copyOf(requests);
+  /// Returns the request line of each request received, such as `CONNECT host:443 HTTP/1.1`.
+  public List<String> requestLines() {
+    return List.copyOf(requestLines);
   }
 
   @Override
@@ -41,61 +41,62 @@ public final class ConnectProxy implements AutoCloseable {
     server.close();
   }
 
-  private void accept() {
+  private void acceptConnections() {
     try {
       while (true) {
         Socket client = server.accept();
-        Thread.ofVirtual().start(() -> serve(client));
+        Thread.ofVirtual().start(() -> handleConnection(client));
       }
     } catch (IOException _) {
-      // closed
+      // The server socket was closed, so the proxy is shutting down.
     }
   }
 
-  private void serve(Socket client) {
+  private void handleConnection(Socket client) {
     try (client) {
-      List<String> lines = head(client);
-      requests.add(lines.getFirst());
-      if (!lines.contains("Proxy-Authorization: " + authorization)) {
-        write(client, "HTTP/1.1 " + refusal + " No\r\nContent-Length: 0\r\n\r\n");
+      List<String> lines = readRequestHead(client);
+      requestLines.add(lines.getFirst());
+      if (!lines.contains("Proxy-Authorization: " + requiredAuthorization)) {
+        writeAscii(client, "HTTP/1.1 " + rejectionStatus + " No\r\nContent-Length: 0\r\n\r\n");
         return;
       }
       String target = lines.getFirst().split(" ")[1];
       int port = Integer.parseInt(target.substring(target.lastIndexOf(':') + 1));
       try (Socket upstream = new Socket(InetAddress.getLoopbackAddress(), port)) {
-        write(client, "HTTP/1.1 200 Yes\r\n\r\n");
-        Thread back = Thread.ofVirtual().start(() -> copy(upstream, client));
-        copy(client, upstream);
-        back.join();
+        writeAscii(client, "HTTP/1.1 200 Yes\r\n\r\n");
+        Thread responseCopier = Thread.ofVirtual().start(() -> forwardBytes(upstream, client));
+        forwardBytes(client, upstream);
+        responseCopier.join();
       }
     } catch (IOException | InterruptedException _) {
-      // the client notices
+      // The client detects the failure when its connection is closed.
     }
   }
 
-  /// Unbuffered, so that nothing after the head is taken.
-  private static List<String> head(Socket client) throws IOException {
+  /// Reads the request line and headers. Reads without buffering, so that no tunneled bytes are
+  /// consumed.
+  private static List<String> readRequestHead(Socket client) throws IOException {
     StringBuilder text = new StringBuilder();
     while (!text.toString().endsWith("\r\n\r\n")) {
-      int c = client.getInputStream().read();
-      if (c < 0) {
+      int nextByte = client.getInputStream().read();
+      if (nextByte < 0) {
         throw new IOException("no request");
       }
-      text.append((char) c);
+      text.append((char) nextByte);
     }
     return List.of(text.toString().strip().split("\r\n"));
   }
 
-  private static void write(Socket client, String text) throws IOException {
+  private static void writeAscii(Socket client, String text) throws IOException {
     client.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  private static void copy(Socket from, Socket to) {
+  private static void forwardBytes(Socket source, Socket destination) {
     try {
-      from.getInputStream().transferTo(to.getOutputStream());
-      to.shutdownOutput();
+      source.getInputStream().transferTo(destination.getOutputStream());
+      destination.shutdownOutput();
     } catch (IOException _) {
-      // the other side notices
+      // The peer detects the failure when its connection is closed.
     }
   }
 }

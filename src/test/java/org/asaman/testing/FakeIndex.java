@@ -34,82 +34,85 @@ import javax.net.ssl.SSLContext;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.requirements.ProjectName;
 
-/// A package index on this machine: a real HTTP(S) server on the loopback address, which serves
-/// projects in both forms of the simple repository API, fails on demand, and remembers what it was
-/// asked.
+/// A package index for tests, served over HTTP or HTTPS on the loopback interface. It serves the
+/// JSON and HTML formats of the simple repository API, records requests, and can inject faults.
 ///
-/// A fault concerns one path and one request; several for a path are used up in turn.
+/// Each fault affects one request for one path. Several faults for a path are applied in order.
 public final class FakeIndex implements AutoCloseable {
 
-  /// What goes wrong with a request.
+  /// A failure that the index simulates for one request.
   public sealed interface Fault {
-    /// An answer without a body that can be used.
+    /// The index responds with the given HTTP status and headers, and an empty body.
     record Status(int status, Map<String, String> headers) implements Fault {}
 
-    /// The connection is closed without an answer.
+    /// The index closes the connection without sending a response.
     record Reset() implements Fault {}
 
-    /// The body ends after so many bytes, though more were announced.
-    record ShortBody(int bytes) implements Fault {}
+    /// The index sends only the first `bytes` bytes of the body, although `Content-Length`
+    /// announces more.
+    record TruncatedBody(int bytes) implements Fault {}
 
-    /// So many bytes of an older file, which is replaced before the next request.
-    record Replaced(byte[] old, int bytes) implements Fault {}
+    /// The index sends the first `bytes` bytes of an older version of the file. This simulates a
+    /// file that is replaced before the client resumes the download.
+    record ReplacedFile(byte[] oldContent, int bytes) implements Fault {}
 
-    /// Other content than was announced in the page.
-    record Other(byte[] content) implements Fault {}
+    /// The index sends `content` instead of the file whose hash the project page lists.
+    record WrongContent(byte[] content) implements Fault {}
 
-    /// The headers arrive and then nothing more, until the index is closed.
+    /// The index sends the headers and one byte of the body, and then hangs until it is closed.
     record Stall() implements Fault {}
 
-    /// The right answer comes late.
+    /// The index sends the correct response body after a delay.
     record Delay(Duration duration) implements Fault {}
   }
 
-  /// A request as it arrived; header names are in lower case.
+  /// An HTTP request that the index received. Header names are in lower case.
   public record Request(String path, String query, Map<String, String> headers) {
     public Optional<String> header(String name) {
       return Optional.ofNullable(headers.get(name));
     }
   }
 
-  /// Which forms of the API are served; `HTML` is what old servers know.
-  public enum Form {
+  /// The formats of the simple repository API that the index serves. `HTML` simulates an old
+  /// server.
+  public enum PageFormat {
     JSON_AND_HTML,
     HTML
   }
 
-  /// Those of closed indexes: at the same address, pip's configuration is the same again.
-  private static final Queue<Integer> PORTS = new ConcurrentLinkedQueue<>();
+  /// The ports of closed indexes, which new indexes reuse. A reused port gives the same index URL,
+  /// and therefore the same pip configuration as in an earlier test.
+  private static final Queue<Integer> REUSABLE_PORTS = new ConcurrentLinkedQueue<>();
 
-  private record Served(byte[] content, Map<String, Object> entry) {}
+  private record ProjectFile(byte[] content, Map<String, Object> entry) {}
 
   private final HttpServer server;
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final String scheme;
-  private final Map<String, Map<String, Served>> projects = new ConcurrentHashMap<>();
-  private final Map<String, Page> pages = new ConcurrentHashMap<>();
-  private final Map<String, Queue<Fault>> faults = new ConcurrentHashMap<>();
+  private final Map<String, Map<String, ProjectFile>> filesByProject = new ConcurrentHashMap<>();
+  private final Map<String, FixedPage> fixedPagesByPath = new ConcurrentHashMap<>();
+  private final Map<String, Queue<Fault>> faultsByPath = new ConcurrentHashMap<>();
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
-  private volatile Form form = Form.JSON_AND_HTML;
+  private volatile PageFormat pageFormat = PageFormat.JSON_AND_HTML;
   private volatile Optional<String> requiredAuthorization = Optional.empty();
 
-  private record Page(String contentType, byte[] content) {}
+  private record FixedPage(String contentType, byte[] content) {}
 
   public FakeIndex() {
     this("http", Optional.empty());
   }
 
-  /// The same over TLS.
-  public FakeIndex(SSLContext tls, boolean clientCertificate) {
+  /// Starts an index that serves HTTPS.
+  public FakeIndex(SSLContext tls, boolean requiresClientCertificate) {
     this(
         "https",
         Optional.of(
             new HttpsConfigurator(tls) {
               @Override
               public void configure(com.sun.net.httpserver.HttpsParameters parameters) {
-                javax.net.ssl.SSLParameters ssl = tls.getDefaultSSLParameters();
-                ssl.setNeedClientAuth(clientCertificate);
-                parameters.setSSLParameters(ssl);
+                javax.net.ssl.SSLParameters sslParameters = tls.getDefaultSSLParameters();
+                sslParameters.setNeedClientAuth(requiresClientCertificate);
+                parameters.setSSLParameters(sslParameters);
               }
             }));
   }
@@ -118,37 +121,37 @@ public final class FakeIndex implements AutoCloseable {
     this.scheme = scheme;
     try {
       if (tls.isPresent()) {
-        HttpsServer secure = HttpsServer.create(address(0), 0);
-        secure.setHttpsConfigurator(tls.get());
-        server = secure;
+        HttpsServer httpsServer = HttpsServer.create(loopbackAddress(0), 0);
+        httpsServer.setHttpsConfigurator(tls.get());
+        server = httpsServer;
       } else {
-        server = plainServer();
+        server = createHttpServer();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    server.setExecutor(threads);
-    server.createContext("/", this::serve);
+    server.setExecutor(executor);
+    server.createContext("/", this::handleRequest);
     server.start();
   }
 
-  private static HttpServer plainServer() throws IOException {
-    Integer port = PORTS.poll();
+  private static HttpServer createHttpServer() throws IOException {
+    Integer port = REUSABLE_PORTS.poll();
     if (port != null) {
       try {
-        return HttpServer.create(address(port), 0);
+        return HttpServer.create(loopbackAddress(port), 0);
       } catch (BindException _) {
-        // Somebody else has it now.
+        // Another socket has taken the port, so fall back to any free port.
       }
     }
-    return HttpServer.create(address(0), 0);
+    return HttpServer.create(loopbackAddress(0), 0);
   }
 
-  private static InetSocketAddress address(int port) {
+  private static InetSocketAddress loopbackAddress(int port) {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
-  /// `host:port`.
+  /// Returns the index's address in the form `host:port`.
   public String authority() {
     return "127.0.0.1:" + server.getAddress().getPort();
   }
@@ -157,40 +160,42 @@ public final class FakeIndex implements AutoCloseable {
     return URI.create(scheme + "://" + authority() + path);
   }
 
-  public IndexUrl index() {
+  public IndexUrl indexUrl() {
     return new IndexUrl(url("/simple/"));
   }
 
-  public FakeIndex serving(Form served) {
-    form = served;
+  public FakeIndex setPageFormat(PageFormat format) {
+    pageFormat = format;
     return this;
   }
 
-  /// From now on every request must carry this `Authorization`.
-  public FakeIndex requiring(String authorization) {
+  /// Makes the index respond with HTTP 401 to requests that lack this `Authorization` header value.
+  public FakeIndex requireAuthorization(String authorization) {
     requiredAuthorization = Optional.of(authorization);
     return this;
   }
 
-  /// Adds a file with its sha256 and size; `extra` holds further keys of its JSON entry, or `null`
-  /// values for what shall be left out.
-  public FakeIndex add(String project, String fileName, byte[] content, Map<String, Object> extra) {
+  /// Adds a file to a project. The project page lists the file's SHA-256 hash and size.
+  ///
+  /// @param extraFields fields to add to or override in the file's JSON entry; map a field to
+  ///   `null` to clear it
+  public FakeIndex add(String project, String fileName, byte[] content, Map<String, Object> extraFields) {
     Map<String, Object> entry = new TreeMap<>();
     entry.put("filename", fileName);
     entry.put("url", "../../files/" + fileName);
     entry.put("hashes", Map.of("sha256", sha256(content)));
     entry.put("size", content.length);
     entry.put("core-metadata", Map.of("sha256", sha256(new byte[0])));
-    entry.putAll(extra);
-    projects
+    entry.putAll(extraFields);
+    filesByProject
         .computeIfAbsent(ProjectName.of(project).value(), _ -> new ConcurrentHashMap<>())
-        .put(fileName, new Served(content, entry));
+        .put(fileName, new ProjectFile(content, entry));
     return this;
   }
 
   /// Deletes a project with all its files.
   public FakeIndex remove(String project) {
-    projects.remove(ProjectName.of(project).value());
+    filesByProject.remove(ProjectName.of(project).value());
     return this;
   }
 
@@ -198,28 +203,28 @@ public final class FakeIndex implements AutoCloseable {
     return add(project, fileName, content, Map.of());
   }
 
-  /// A page that is served as it is, whatever the projects are.
-  public FakeIndex page(String path, String contentType, String content) {
-    pages.put(path, new Page(contentType, content.getBytes(StandardCharsets.UTF_8)));
+  /// Serves fixed content at `path`, in place of any generated project page or file.
+  public FakeIndex addPage(String path, String contentType, String content) {
+    fixedPagesByPath.put(path, new FixedPage(contentType, content.getBytes(StandardCharsets.UTF_8)));
     return this;
   }
 
-  /// The next requests for the path meet these faults, one each.
-  public FakeIndex failing(String path, Fault... next) {
-    faults.computeIfAbsent(path, _ -> new ConcurrentLinkedQueue<>()).addAll(List.of(next));
+  /// Queues faults for `path`. Each subsequent request for that path consumes one fault.
+  public FakeIndex injectFaults(String path, Fault... faults) {
+    faultsByPath.computeIfAbsent(path, _ -> new ConcurrentLinkedQueue<>()).addAll(List.of(faults));
     return this;
   }
 
-  /// The next request for the path is sent elsewhere.
-  public FakeIndex redirecting(String path, String location) {
-    return failing(path, new Fault.Status(302, Map.of("Location", location)));
+  /// Redirects the next request for `path` to `location` with HTTP 302.
+  public FakeIndex redirectOnce(String path, String location) {
+    return injectFaults(path, new Fault.Status(302, Map.of("Location", location)));
   }
 
   public List<Request> requests() {
     return List.copyOf(requests);
   }
 
-  public long requestsFor(String path) {
+  public long countRequests(String path) {
     return requests.stream().filter(request -> request.path().equals(path)).count();
   }
 
@@ -234,12 +239,12 @@ public final class FakeIndex implements AutoCloseable {
   @Override
   public void close() {
     int port = server.getAddress().getPort();
-    threads.shutdownNow();
+    executor.shutdownNow();
     server.stop(0);
-    PORTS.add(port);
+    REUSABLE_PORTS.add(port);
   }
 
-  private void serve(HttpExchange exchange) throws IOException {
+  private void handleRequest(HttpExchange exchange) throws IOException {
     try (exchange) {
       String path = exchange.getRequestURI().getPath();
       Map<String, String> headers =
@@ -250,31 +255,31 @@ public final class FakeIndex implements AutoCloseable {
                       entry -> String.join(", ", entry.getValue())));
       String query = Optional.ofNullable(exchange.getRequestURI().getRawQuery()).orElse("");
       requests.add(new Request(path, query, headers));
-      Fault fault = faults.getOrDefault(path, new ArrayDeque<>()).poll();
-      if (fault instanceof Fault.Status(int status, Map<String, String> extra)) {
-        extra.forEach(exchange.getResponseHeaders()::set);
+      Fault fault = faultsByPath.getOrDefault(path, new ArrayDeque<>()).poll();
+      if (fault instanceof Fault.Status(int status, Map<String, String> responseHeaders)) {
+        responseHeaders.forEach(exchange.getResponseHeaders()::set);
         exchange.sendResponseHeaders(status, -1);
       } else if (fault instanceof Fault.Reset) {
-        return; // closed without an answer
+        return; // Close the connection without a response.
       } else if (requiredAuthorization.isPresent()
           && !requiredAuthorization.equals(Optional.ofNullable(headers.get("authorization")))) {
         exchange.sendResponseHeaders(401, -1);
       } else {
-        answer(exchange, path, Optional.ofNullable(fault));
+        sendResponse(exchange, path, Optional.ofNullable(fault));
       }
     }
   }
 
-  private void answer(HttpExchange exchange, String path, Optional<Fault> fault)
+  private void sendResponse(HttpExchange exchange, String path, Optional<Fault> fault)
       throws IOException {
-    if (pages.containsKey(path)) {
-      Page page = pages.get(path);
+    if (fixedPagesByPath.containsKey(path)) {
+      FixedPage page = fixedPagesByPath.get(path);
       exchange.getResponseHeaders().set("Content-Type", page.contentType());
       send(exchange, 200, page.content(), fault);
     } else if (path.startsWith("/simple/") && path.endsWith("/")) {
       String name = path.substring("/simple/".length(), path.length() - 1);
-      if (projects.containsKey(name)) {
-        sendProject(exchange, name, fault);
+      if (filesByProject.containsKey(name)) {
+        sendProjectPage(exchange, name, fault);
       } else {
         exchange.sendResponseHeaders(404, -1);
       }
@@ -283,29 +288,29 @@ public final class FakeIndex implements AutoCloseable {
     }
   }
 
-  private void sendProject(HttpExchange exchange, String name, Optional<Fault> fault)
+  private void sendProjectPage(HttpExchange exchange, String name, Optional<Fault> fault)
       throws IOException {
     String accept = String.valueOf(exchange.getRequestHeaders().getFirst("Accept"));
-    boolean json = form == Form.JSON_AND_HTML && accept.contains("simple.v1+json");
-    String content = json ? PageWriter.json(name, entries(name)) : PageWriter.html(entries(name));
+    boolean usesJson = pageFormat == PageFormat.JSON_AND_HTML && accept.contains("simple.v1+json");
+    String content = usesJson ? IndexPageRenderer.renderJson(name, listFileEntries(name)) : IndexPageRenderer.renderHtml(listFileEntries(name));
     exchange
         .getResponseHeaders()
-        .set("Content-Type", json ? "application/vnd.pypi.simple.v1+json" : "text/html");
+        .set("Content-Type", usesJson ? "application/vnd.pypi.simple.v1+json" : "text/html");
     byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
     if (String.valueOf(exchange.getRequestHeaders().getFirst("Accept-Encoding")).contains("gzip")) {
       exchange.getResponseHeaders().set("Content-Encoding", "gzip");
-      ByteArrayOutputStream packed = new ByteArrayOutputStream();
-      try (OutputStream out = new GZIPOutputStream(packed)) {
+      ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+      try (OutputStream out = new GZIPOutputStream(compressed)) {
         out.write(bytes);
       }
-      bytes = packed.toByteArray();
+      bytes = compressed.toByteArray();
     }
     send(exchange, 200, bytes, fault);
   }
 
-  private List<Map<String, Object>> entries(String project) {
+  private List<Map<String, Object>> listFileEntries(String project) {
     List<Map<String, Object>> entries = new ArrayList<>();
-    projects.get(project).values().forEach(served -> entries.add(served.entry()));
+    filesByProject.get(project).values().forEach(file -> entries.add(file.entry()));
     entries.sort(java.util.Comparator.comparing(entry -> String.valueOf(entry.get("filename"))));
     return entries;
   }
@@ -313,55 +318,55 @@ public final class FakeIndex implements AutoCloseable {
   private void sendFile(HttpExchange exchange, String fileName, Optional<Fault> fault)
       throws IOException {
     Optional<byte[]> content =
-        projects.values().stream()
+        filesByProject.values().stream()
             .flatMap(files -> Optional.ofNullable(files.get(fileName)).stream())
-            .map(Served::content)
+            .map(ProjectFile::content)
             .findFirst();
     if (content.isEmpty()) {
       exchange.sendResponseHeaders(404, -1);
       return;
     }
-    byte[] whole =
-        fault.isPresent() && fault.get() instanceof Fault.Replaced(byte[] old, int _)
-            ? old
+    byte[] fileContent =
+        fault.isPresent() && fault.get() instanceof Fault.ReplacedFile(byte[] oldContent, int _)
+            ? oldContent
             : content.get();
-    String tag = "\"" + sha256(whole).substring(0, 16) + "\"";
-    exchange.getResponseHeaders().set("ETag", tag);
+    String etag = "\"" + sha256(fileContent).substring(0, 16) + "\"";
+    exchange.getResponseHeaders().set("ETag", etag);
     String range = exchange.getRequestHeaders().getFirst("Range");
-    if (range == null || !tag.equals(exchange.getRequestHeaders().getFirst("If-Range"))) {
-      send(exchange, 200, whole, fault);
+    if (range == null || !etag.equals(exchange.getRequestHeaders().getFirst("If-Range"))) {
+      send(exchange, 200, fileContent, fault);
       return;
     }
-    int from = Integer.parseInt(range.substring("bytes=".length(), range.length() - 1));
+    int startOffset = Integer.parseInt(range.substring("bytes=".length(), range.length() - 1));
     exchange
         .getResponseHeaders()
-        .set("Content-Range", "bytes " + from + "-" + (whole.length - 1) + "/" + whole.length);
-    send(exchange, 206, java.util.Arrays.copyOfRange(whole, from, whole.length), fault);
+        .set("Content-Range", "bytes " + startOffset + "-" + (fileContent.length - 1) + "/" + fileContent.length);
+    send(exchange, 206, java.util.Arrays.copyOfRange(fileContent, startOffset, fileContent.length), fault);
   }
 
   private void send(HttpExchange exchange, int status, byte[] content, Optional<Fault> fault)
       throws IOException {
-    byte[] sent = content;
-    if (fault.isPresent() && fault.get() instanceof Fault.Other(byte[] other)) {
-      sent = other;
+    byte[] body = content;
+    if (fault.isPresent() && fault.get() instanceof Fault.WrongContent(byte[] wrongContent)) {
+      body = wrongContent;
     }
-    exchange.sendResponseHeaders(status, sent.length == 0 ? -1 : sent.length);
+    exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
     OutputStream out = exchange.getResponseBody();
-    if (fault.isPresent() && fault.get() instanceof Fault.Replaced(byte[] _, int bytes)) {
-      out.write(sent, 0, bytes);
+    if (fault.isPresent() && fault.get() instanceof Fault.ReplacedFile(byte[] _, int bytes)) {
+      out.write(body, 0, bytes);
       out.flush();
-    } else if (fault.isPresent() && fault.get() instanceof Fault.ShortBody(int bytes)) {
-      out.write(sent, 0, bytes);
+    } else if (fault.isPresent() && fault.get() instanceof Fault.TruncatedBody(int bytes)) {
+      out.write(body, 0, bytes);
       out.flush();
     } else if (fault.isPresent() && fault.get() instanceof Fault.Stall) {
-      out.write(sent, 0, 1);
+      out.write(body, 0, 1);
       out.flush();
       sleep(Duration.ofMinutes(5));
     } else if (fault.isPresent() && fault.get() instanceof Fault.Delay(Duration duration)) {
       sleep(duration);
-      out.write(sent);
+      out.write(body);
     } else {
-      out.write(sent);
+      out.write(body);
     }
   }
 

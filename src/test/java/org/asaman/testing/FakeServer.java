@@ -55,54 +55,55 @@ import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.execution.remote.RemoteServerUrl;
 import org.asaman.formats.digest.Digest;
 
-/// A server of the Remote Execution API on this machine, honest but for the faults that a test asks
-/// for; its actions are evaluated by the test.
+/// An in-memory Remote Execution API server on the loopback interface. It behaves correctly unless
+/// a test injects a fault. Tests decide the result of each action by setting [#actionRunner].
 public final class FakeServer implements AutoCloseable {
-  private static final int LARGEST_MESSAGE = 64 << 20;
-  private static final byte[] NONSENSE = {-1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, 3};
+  private static final int MAX_MESSAGE_BYTES = 64 << 20;
+  private static final byte[] INVALID_PROTOBUF = {-1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, 3};
 
-  /// Evaluates an action.
-  public interface Work {
+  /// Simulates running an action on a worker, and returns the action's result.
+  public interface ActionRunner {
     ActionResult run(Digest action) throws Exception;
   }
 
-  /// Its content.
-  public final FakeCas cas = new FakeCas();
+  /// The server's content-addressable storage, which holds the blobs.
+  public final FakeBlobStorage cas = new FakeBlobStorage();
 
-  public final Map<Digest, ActionResult> results = new ConcurrentHashMap<>();
+  public final Map<Digest, ActionResult> actionCache = new ConcurrentHashMap<>();
 
-  /// The names of the calls that came, such as `Execute`.
-  public final List<String> calls = new CopyOnWriteArrayList<>();
+  /// The gRPC method name of each call received, such as `Execute`.
+  public final List<String> calledMethods = new CopyOnWriteArrayList<>();
 
-  /// The metadata of the calls that came.
-  public final List<Metadata> headers = new CopyOnWriteArrayList<>();
+  /// The gRPC headers of each call received.
+  public final List<Metadata> requestHeaders = new CopyOnWriteArrayList<>();
 
-  public final List<ExecuteRequest> executed = new CopyOnWriteArrayList<>();
+  public final List<ExecuteRequest> executeRequests = new CopyOnWriteArrayList<>();
 
-  /// Operations by name; those that run are not done.
+  /// The latest state of each running or completed operation, keyed by operation name.
   public final Map<String, Operation> operations = new ConcurrentHashMap<>();
 
-  public final List<String> cancelled = new CopyOnWriteArrayList<>();
+  public final List<String> cancelledOperations = new CopyOnWriteArrayList<>();
 
-  /// The names of calls that are answered with bytes that are no message of any kind.
-  public final Set<String> garbled = ConcurrentHashMap.newKeySet();
+  /// The gRPC methods that respond with bytes that are not a valid protobuf message.
+  public final Set<String> methodsWithCorruptResponse = ConcurrentHashMap.newKeySet();
 
-  public volatile ServerCapabilities capabilities = usual();
-  public volatile Work work = _ -> ActionResult.getDefaultInstance();
+  public volatile ServerCapabilities capabilities = defaultCapabilities();
+  public volatile ActionRunner actionRunner = _ -> ActionResult.getDefaultInstance();
 
-  /// What Execute and WaitExecution do, where they are not to be honest.
-  public volatile BiConsumer<ExecuteRequest, StreamObserver<Operation>> execute = this::honestly;
+  /// Handles `Execute` calls. Tests replace this handler to simulate a faulty or malicious server.
+  public volatile BiConsumer<ExecuteRequest, StreamObserver<Operation>> executeHandler = this::executeNormally;
 
-  public volatile BiConsumer<WaitExecutionRequest, StreamObserver<Operation>> await = this::known;
+  /// Handles `WaitExecution` calls. By default, it sends the operation's current state.
+  public volatile BiConsumer<WaitExecutionRequest, StreamObserver<Operation>> waitExecutionHandler = this::sendOperationState;
 
-  private final Map<String, Fault> faults = new ConcurrentHashMap<>();
-  private final AtomicInteger numbers = new AtomicInteger();
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Map<String, Fault> faultsByMethod = new ConcurrentHashMap<>();
+  private final AtomicInteger operationCounter = new AtomicInteger();
+  private final ExecutorService handlerThreads = Executors.newCachedThreadPool();
   private final ServerCredentials credentials;
   private final int port;
   private Server server;
 
-  private record Fault(Status status, Metadata details, AtomicInteger left) {}
+  private record Fault(Status status, Metadata trailers, AtomicInteger remainingFailures) {}
 
   public FakeServer() {
     this(InsecureServerCredentials.create());
@@ -114,23 +115,23 @@ public final class FakeServer implements AutoCloseable {
     this.port = server.getPort();
   }
 
-  private Server start(int wanted) {
+  private Server start(int requestedPort) {
     try {
       NettyServerBuilder builder =
           NettyServerBuilder.forAddress(
-                  new InetSocketAddress(InetAddress.getLoopbackAddress(), wanted), credentials)
-              .executor(threads)
-              .maxInboundMessageSize(LARGEST_MESSAGE)
-              .intercept(new Faults());
+                  new InetSocketAddress(InetAddress.getLoopbackAddress(), requestedPort), credentials)
+              .executor(handlerThreads)
+              .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+              .intercept(new FaultInterceptor());
       for (BindableService service :
           List.of(
-              cas.storage(),
-              cas.bytes(),
-              new Facts(),
-              new Cache(),
-              new Executions(),
-              new Operations())) {
-        // As bytes, so that Faults can send what is no message.
+              cas.newStorageService(),
+              cas.newByteStreamService(),
+              new CapabilitiesService(),
+              new ActionCacheService(),
+              new ExecutionService(),
+              new OperationsService())) {
+        // Handle messages as raw bytes, so that FaultInterceptor can send invalid protobuf.
         builder.addService(ServerInterceptors.useInputStreamMessages(service.bindService()));
       }
       return builder.build().start();
@@ -147,8 +148,8 @@ public final class FakeServer implements AutoCloseable {
     return "grpc://127.0.0.1:" + port();
   }
 
-  /// How a server is reached that wants nothing but to be called.
-  public static RemoteConnectionOptions access(String address) {
+  /// Returns connection options for a server that needs no credentials, certificates or headers.
+  public static RemoteConnectionOptions createConnectionOptions(String address) {
     return new RemoteConnectionOptions(
         RemoteServerUrl.parse(address),
         new TreeMap<>(),
@@ -158,8 +159,9 @@ public final class FakeServer implements AutoCloseable {
         new TreeMap<>());
   }
 
-  /// What an ordinary server says of itself.
-  public static ServerCapabilities usual() {
+  /// Returns the capabilities of a typical server: SHA-256 digests, a writable action cache, and
+  /// remote execution.
+  public static ServerCapabilities defaultCapabilities() {
     return ServerCapabilities.newBuilder()
         .setCacheCapabilities(
             CacheCapabilities.newBuilder()
@@ -173,34 +175,34 @@ public final class FakeServer implements AutoCloseable {
         .build();
   }
 
-  /// The next calls of this name fail, so many times.
-  public void fail(String call, int times, Status status) {
-    fail(call, times, status, new Metadata());
+  /// Makes the next `times` calls to a gRPC method fail with `status`.
+  public void failCalls(String method, int times, Status status) {
+    failCalls(method, times, status, new Metadata());
   }
 
-  public void fail(String call, int times, Status status, Metadata details) {
-    faults.put(call, new Fault(status, details, new AtomicInteger(times)));
+  public void failCalls(String method, int times, Status status, Metadata trailers) {
+    faultsByMethod.put(method, new Fault(status, trailers, new AtomicInteger(times)));
   }
 
-  /// Every further call fails.
-  public void fail(String call, Status status) {
-    fail(call, Integer.MAX_VALUE, status);
+  /// Makes all further calls to a gRPC method fail with `status`.
+  public void failCalls(String method, Status status) {
+    failCalls(method, Integer.MAX_VALUE, status);
   }
 
-  /// How many calls of this name came.
-  public long count(String call) {
-    return calls.stream().filter(call::equals).count();
+  /// Returns the number of calls received for a gRPC method, such as `Execute`.
+  public long countCalls(String method) {
+    return calledMethods.stream().filter(method::equals).count();
   }
 
-  /// Ends the process and starts it again at the same address: connections break, operations are
-  /// forgotten, content stays.
+  /// Restarts the server on the same port. Connections are dropped and operations are lost, but
+  /// blobs and cached results are kept.
   public void restart() {
     operations.clear();
     stop();
     server = start(port);
   }
 
-  /// Ends all connections; nothing listens any more.
+  /// Stops listening and closes all connections.
   public void stop() {
     var _ = server.shutdownNow();
     try {
@@ -210,100 +212,101 @@ public final class FakeServer implements AutoCloseable {
     }
   }
 
-  public static Any any(String type, MessageLite message) {
+  public static Any packAny(String type, MessageLite message) {
     return Any.newBuilder()
         .setTypeUrl("type.googleapis.com/" + type)
         .setValue(message.toByteString())
         .build();
   }
 
-  public String newName() {
-    return "operation-" + numbers.incrementAndGet();
+  public String newOperationName() {
+    return "operation-" + operationCounter.incrementAndGet();
   }
 
-  public static Operation running(String name, ExecutionStage.Value stage) {
+  public static Operation runningOperation(String name, ExecutionStage.Value stage) {
     return Operation.newBuilder()
         .setName(name)
         .setMetadata(
-            any(
+            packAny(
                 "build.bazel.remote.execution.v2.ExecuteOperationMetadata",
                 ExecuteOperationMetadata.newBuilder().setStage(stage).build()))
         .build();
   }
 
-  public static Operation done(String name, ExecuteResponse response) {
-    return running(name, ExecutionStage.Value.COMPLETED).toBuilder()
+  public static Operation completedOperation(String name, ExecuteResponse response) {
+    return runningOperation(name, ExecutionStage.Value.COMPLETED).toBuilder()
         .setDone(true)
-        .setResponse(any("build.bazel.remote.execution.v2.ExecuteResponse", response))
+        .setResponse(packAny("build.bazel.remote.execution.v2.ExecuteResponse", response))
         .build();
   }
 
-  public static Operation done(String name, ActionResult result) {
-    return done(name, ExecuteResponse.newBuilder().setResult(result).build());
+  public static Operation completedOperation(String name, ActionResult result) {
+    return completedOperation(name, ExecuteResponse.newBuilder().setResult(result).build());
   }
 
-  /// Evaluates an action as a server does, and remembers what succeeded.
-  public void honestly(ExecuteRequest request, StreamObserver<Operation> answer) {
-    Digest action = FakeCas.digest(request.getActionDigest());
-    ActionResult known = results.get(action);
-    String name = newName();
-    if (known != null && !request.getSkipCacheLookup()) {
-      answer.onNext(
-          done(name, ExecuteResponse.newBuilder().setResult(known).setCachedResult(true).build()));
-      answer.onCompleted();
+  /// Handles an `Execute` call as a real server does. Responds with the cached result if there is
+  /// one. Otherwise runs the action, and caches the result if the action succeeds.
+  public void executeNormally(ExecuteRequest request, StreamObserver<Operation> responseObserver) {
+    Digest action = FakeBlobStorage.fromProto(request.getActionDigest());
+    ActionResult cachedResult = actionCache.get(action);
+    String name = newOperationName();
+    if (cachedResult != null && !request.getSkipCacheLookup()) {
+      responseObserver.onNext(
+          completedOperation(name, ExecuteResponse.newBuilder().setResult(cachedResult).setCachedResult(true).build()));
+      responseObserver.onCompleted();
       return;
     }
-    answer.onNext(running(name, ExecutionStage.Value.QUEUED));
-    operations.put(name, running(name, ExecutionStage.Value.EXECUTING));
-    answer.onNext(running(name, ExecutionStage.Value.EXECUTING));
-    Operation ended;
+    responseObserver.onNext(runningOperation(name, ExecutionStage.Value.QUEUED));
+    operations.put(name, runningOperation(name, ExecutionStage.Value.EXECUTING));
+    responseObserver.onNext(runningOperation(name, ExecutionStage.Value.EXECUTING));
+    Operation finalOperation;
     try {
-      ActionResult result = work.run(action);
+      ActionResult result = actionRunner.run(action);
       if (result.getExitCode() == 0) {
-        results.put(action, result);
+        actionCache.put(action, result);
       }
-      ended = done(name, result);
+      finalOperation = completedOperation(name, result);
     } catch (StatusRuntimeException e) {
-      answer.onError(e);
+      responseObserver.onError(e);
       return;
     } catch (Exception e) {
-      answer.onError(Status.INTERNAL.withDescription(e.toString()).asRuntimeException());
+      responseObserver.onError(Status.INTERNAL.withDescription(e.toString()).asRuntimeException());
       return;
     }
-    operations.put(name, ended);
-    answer.onNext(ended);
-    answer.onCompleted();
+    operations.put(name, finalOperation);
+    responseObserver.onNext(finalOperation);
+    responseObserver.onCompleted();
   }
 
-  private void known(WaitExecutionRequest request, StreamObserver<Operation> answer) {
+  private void sendOperationState(WaitExecutionRequest request, StreamObserver<Operation> responseObserver) {
     Operation operation = operations.get(request.getName());
     if (operation == null) {
-      answer.onError(
+      responseObserver.onError(
           Status.NOT_FOUND.withDescription("no operation " + request.getName()).asException());
       return;
     }
-    answer.onNext(operation);
+    responseObserver.onNext(operation);
     if (operation.getDone()) {
-      answer.onCompleted();
+      responseObserver.onCompleted();
     }
   }
 
-  private final class Faults implements ServerInterceptor {
+  private final class FaultInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
       String name = String.valueOf(call.getMethodDescriptor().getBareMethodName());
-      calls.add(name);
-      headers.add(metadata);
-      Fault fault = faults.get(name);
-      if (fault != null && fault.left().getAndUpdate(n -> Math.max(0, n - 1)) > 0) {
-        call.close(fault.status(), fault.details());
+      calledMethods.add(name);
+      requestHeaders.add(metadata);
+      Fault fault = faultsByMethod.get(name);
+      if (fault != null && fault.remainingFailures().getAndUpdate(remaining -> Math.max(0, remaining - 1)) > 0) {
+        call.close(fault.status(), fault.trailers());
         return new ServerCall.Listener<>() {};
       }
-      if (garbled.contains(name)) {
+      if (methodsWithCorruptResponse.contains(name)) {
         call.sendHeaders(new Metadata());
         call.sendMessage(
-            call.getMethodDescriptor().parseResponse(new ByteArrayInputStream(NONSENSE)));
+            call.getMethodDescriptor().parseResponse(new ByteArrayInputStream(INVALID_PROTOBUF)));
         call.close(Status.OK, new Metadata());
         return new ServerCall.Listener<>() {};
       }
@@ -311,62 +314,62 @@ public final class FakeServer implements AutoCloseable {
     }
   }
 
-  private final class Facts extends CapabilitiesGrpc.CapabilitiesImplBase {
+  private final class CapabilitiesService extends CapabilitiesGrpc.CapabilitiesImplBase {
     @Override
     public void getCapabilities(
-        GetCapabilitiesRequest request, StreamObserver<ServerCapabilities> answer) {
-      answer.onNext(capabilities);
-      answer.onCompleted();
+        GetCapabilitiesRequest request, StreamObserver<ServerCapabilities> responseObserver) {
+      responseObserver.onNext(capabilities);
+      responseObserver.onCompleted();
     }
   }
 
-  private final class Cache extends ActionCacheGrpc.ActionCacheImplBase {
+  private final class ActionCacheService extends ActionCacheGrpc.ActionCacheImplBase {
     @Override
     public void getActionResult(
-        GetActionResultRequest request, StreamObserver<ActionResult> answer) {
-      ActionResult result = results.get(FakeCas.digest(request.getActionDigest()));
+        GetActionResultRequest request, StreamObserver<ActionResult> responseObserver) {
+      ActionResult result = actionCache.get(FakeBlobStorage.fromProto(request.getActionDigest()));
       if (result == null) {
-        answer.onError(Status.NOT_FOUND.asException());
+        responseObserver.onError(Status.NOT_FOUND.asException());
         return;
       }
-      answer.onNext(result);
-      answer.onCompleted();
+      responseObserver.onNext(result);
+      responseObserver.onCompleted();
     }
 
     @Override
     public void updateActionResult(
-        UpdateActionResultRequest request, StreamObserver<ActionResult> answer) {
-      results.put(FakeCas.digest(request.getActionDigest()), request.getActionResult());
-      answer.onNext(request.getActionResult());
-      answer.onCompleted();
+        UpdateActionResultRequest request, StreamObserver<ActionResult> responseObserver) {
+      actionCache.put(FakeBlobStorage.fromProto(request.getActionDigest()), request.getActionResult());
+      responseObserver.onNext(request.getActionResult());
+      responseObserver.onCompleted();
     }
   }
 
-  private final class Executions extends ExecutionGrpc.ExecutionImplBase {
+  private final class ExecutionService extends ExecutionGrpc.ExecutionImplBase {
     @Override
-    public void execute(ExecuteRequest request, StreamObserver<Operation> answer) {
-      executed.add(request);
-      execute.accept(request, answer);
+    public void execute(ExecuteRequest request, StreamObserver<Operation> responseObserver) {
+      executeRequests.add(request);
+      executeHandler.accept(request, responseObserver);
     }
 
     @Override
-    public void waitExecution(WaitExecutionRequest request, StreamObserver<Operation> answer) {
-      await.accept(request, answer);
+    public void waitExecution(WaitExecutionRequest request, StreamObserver<Operation> responseObserver) {
+      waitExecutionHandler.accept(request, responseObserver);
     }
   }
 
-  private final class Operations extends OperationsGrpc.OperationsImplBase {
+  private final class OperationsService extends OperationsGrpc.OperationsImplBase {
     @Override
-    public void cancelOperation(CancelOperationRequest request, StreamObserver<Empty> answer) {
-      cancelled.add(request.getName());
-      answer.onNext(Empty.getDefaultInstance());
-      answer.onCompleted();
+    public void cancelOperation(CancelOperationRequest request, StreamObserver<Empty> responseObserver) {
+      cancelledOperations.add(request.getName());
+      responseObserver.onNext(Empty.getDefaultInstance());
+      responseObserver.onCompleted();
     }
   }
 
   @Override
   public void close() {
     stop();
-    var _ = threads.shutdownNow();
+    var _ = handlerThreads.shutdownNow();
   }
 }

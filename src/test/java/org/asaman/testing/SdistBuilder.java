@@ -13,12 +13,12 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
-/// Makes source distributions that hold their own build backend and so need nothing from anywhere.
+/// Builds test sdists with an in-tree build backend, so that building them downloads nothing.
 ///
-/// The backend is real: it writes a wheel with Python's `zipfile`, with times and an order of its
-/// own.
+/// The backend writes a real wheel with Python's `zipfile`. The wheel is not canonical: its entries
+/// are unsorted and have the current time as their timestamp.
 public final class SdistBuilder {
-  private static final String BACKEND =
+  private static final String BACKEND_TEMPLATE =
       """
       import base64, hashlib, os, zipfile
 
@@ -63,18 +63,20 @@ public final class SdistBuilder {
         build-backend = "own"
         backend-path = ["backend"]
         """);
-    files.put("backend/own.py", BACKEND.formatted("'" + name + "'", "'" + version + "'"));
+    files.put("backend/own.py", BACKEND_TEMPLATE.formatted("'" + name + "'", "'" + version + "'"));
     files.put("module.py", "answer = 42\n");
   }
 
+  /// Adds a file to the sdist, or replaces an existing one.
   public SdistBuilder file(String path, String content) {
     files.put(path, content);
     return this;
   }
 
-  /// Gives the wheel a platform's tag, and a `_fast.so` that is compiled from C code.
-  public SdistBuilder extension(String code, String tag) {
-    String compiling =
+  /// Makes the backend compile `cSource` into `_fast.so`, and give the wheel the platform tag
+  /// `tag`.
+  public SdistBuilder withCExtension(String cSource, String tag) {
+    String compilingBackend =
         files
             .get("backend/own.py")
             .replace("py3-none-any", tag)
@@ -87,16 +89,16 @@ public final class SdistBuilder {
                     os.system("gcc -shared -o _fast.so _fast.c")
                     files["_fast.so"] = open("_fast.so", "rb").read()
                 """);
-    return file("_fast.c", code).file("backend/own.py", compiling);
+    return file("_fast.c", cSource).file("backend/own.py", compilingBackend);
   }
 
-  /// Adds Python code to the end of the backend.
-  public SdistBuilder backend(String code) {
-    files.merge("backend/own.py", code, (all, more) -> all + "\n" + more);
+  /// Appends Python code to the build backend's module.
+  public SdistBuilder appendToBackend(String code) {
+    files.merge("backend/own.py", code, (existingCode, addedCode) -> existingCode + "\n" + addedCode);
     return this;
   }
 
-  /// Writes `NAME-VERSION.tar.gz` into a folder.
+  /// Writes the sdist to `<folder>/<name>-<version>.tar.gz` and returns that path.
   public Path write(Path folder) {
     Path archive = folder.resolve(name + "-" + version + ".tar.gz");
     try (TarArchiveOutputStream tar =
@@ -115,20 +117,20 @@ public final class SdistBuilder {
     return archive;
   }
 
-  /// The text of each file, by its path.
+  /// Returns the content of each file in the sdist, keyed by path.
   public Map<String, String> files() {
     return new TreeMap<>(files);
   }
 
-  /// Writes the files as a project folder, whose backend also makes a source distribution.
-  public Path writeProject(Path project) throws IOException {
+  /// Writes the files as an unpacked project, and adds a `build_sdist` hook to the build backend.
+  public Path writeProject(Path projectFolder) throws IOException {
     for (var file : files.entrySet()) {
-      Path path = project.resolve(file.getKey());
+      Path path = projectFolder.resolve(file.getKey());
       Files.createDirectories(path.resolveSibling(""));
       Files.writeString(path, file.getValue());
     }
     Files.writeString(
-        project.resolve("backend/own.py"),
+        projectFolder.resolve("backend/own.py"),
         """
 
         def build_sdist(folder, settings=None):
@@ -139,6 +141,6 @@ public final class SdistBuilder {
             return stem + ".tar.gz"
         """,
         StandardOpenOption.APPEND);
-    return project;
+    return projectFolder;
   }
 }

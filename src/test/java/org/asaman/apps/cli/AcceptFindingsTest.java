@@ -21,7 +21,7 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,7 +78,7 @@ final class AcceptFindingsTest {
   }
 
   private String verifyExpectingExitCode(int exitCode, String... options) throws IOException {
-    Commands.Result result = fixture.verify(requirementsFile, options);
+    CliTestRunner.Result result = fixture.verify(requirementsFile, options);
     assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
     // Undo line wrapping, so that a phrase is found wherever the report breaks it.
     return result.out().replaceAll("\\s+", " ");
@@ -153,10 +153,10 @@ final class AcceptFindingsTest {
       "-o",
       tempDir.resolve("evidence.zip").toString()
     };
-    assertThat(fixture.commands.run(command).exitCode()).isEqualTo(1);
+    assertThat(fixture.cliRunner.run(command).exitCode()).isEqualTo(1);
     acceptFindings();
     Files.delete(tempDir.resolve("evidence.zip"));
-    Commands.Result result = fixture.commands.run(command);
+    CliTestRunner.Result result = fixture.cliRunner.run(command);
     assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
   }
 

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.Answers;
+import org.asaman.testing.PythonProbeCache;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,7 @@ final class AsamanCommandTest {
 
   @BeforeAll
   static void configureUvPath() {
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
   }
 
   private record CommandResult(int exitCode, String out, String err) {}
@@ -160,7 +160,7 @@ final class AsamanCommandTest {
   void buildsIdenticalWheelInEverySandboxMode() throws IOException {
     Path sdist =
         new SdistBuilder("demo", "1.0")
-            .backend(
+            .appendToBackend(
                 """
                 import getpass, os, socket, tempfile, time
                 NAME = NAME
@@ -188,7 +188,7 @@ final class AsamanCommandTest {
   @Test
   void reportsFailedBuildAndBuildsRemainingPackages() throws IOException {
     Path sdistDirectory = Files.createDirectory(tempDir.resolve("sdists"));
-    new SdistBuilder("bad", "1.0").backend("import not_there_at_all").write(sdistDirectory);
+    new SdistBuilder("bad", "1.0").appendToBackend("import not_there_at_all").write(sdistDirectory);
     new SdistBuilder("good", "1.0").write(sdistDirectory);
     CommandResult result =
         run("-d", sdistDirectory.toString(), "--json", tempDir.resolve("out.json").toString());
@@ -210,7 +210,7 @@ final class AsamanCommandTest {
     try (FakeIndex index = new FakeIndex()) {
       Path sdist =
           new SdistBuilder("demo", "1.0")
-              .backend(
+              .appendToBackend(
                   "import os, urllib.request\n"
                       + "assert not os.path.exists('"
                       + tempDir
@@ -230,14 +230,14 @@ final class AsamanCommandTest {
   @Test
   void rejectsBuiltWheelWithWrongVersionOrUnsafePath() throws IOException {
     Path wrongVersionSdist =
-        new SdistBuilder("demo", "1.0").backend("VERSION = '2.0'").write(tempDir);
+        new SdistBuilder("demo", "1.0").appendToBackend("VERSION = '2.0'").write(tempDir);
     CommandResult result = run("-s", wrongVersionSdist.toString());
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.err()).contains("is of version 2.0, not 1.0");
     assertThat(resolveOutputFile("demo-2.0-py3-none-any.whl")).doesNotExist();
     Path pathTraversalSdist =
         new SdistBuilder("climb", "1.0")
-            .backend("build_wheel = lambda *a, **k: '../climb-1.0-py3-none-any.whl'")
+            .appendToBackend("build_wheel = lambda *a, **k: '../climb-1.0-py3-none-any.whl'")
             .write(tempDir);
     assertThat(run("-s", pathTraversalSdist.toString()).err()).contains("not the name of a wheel");
   }
@@ -246,7 +246,7 @@ final class AsamanCommandTest {
   void buildsOtherPackagesWhenOneBackendProducesNoWheel() throws IOException {
     Path sdistDirectory = Files.createDirectory(tempDir.resolve("sdists"));
     new SdistBuilder("asking", "1.0")
-        .backend(
+        .appendToBackend(
             """
             build = build_wheel
             def build_wheel(folder, config_settings=None, metadata_directory=None):
@@ -265,7 +265,7 @@ final class AsamanCommandTest {
   void skipsBuildDependenciesWhoseMarkersDoNotMatch() throws IOException {
     Path sdist =
         new SdistBuilder("demo", "1.0")
-            .backend(
+            .appendToBackend(
                 """
                 def get_requires_for_build_wheel(config_settings=None):
                     return ["nothing-like-it; extra == 'all'", "other; python_version < '3'"]
@@ -454,7 +454,7 @@ final class AsamanCommandTest {
   void buildsProjectDirectoryByCreatingSdistFirst() throws Exception {
     Path sdist =
         new SdistBuilder("demo", "1.0")
-            .backend(
+            .appendToBackend(
                 """
                 import tarfile
                 def get_requires_for_build_sdist(settings=None):
@@ -535,7 +535,7 @@ final class AsamanCommandTest {
   @Test
   void stopsBuildThatExceedsTimeout() throws IOException {
     Path sdist =
-        new SdistBuilder("demo", "1.0").backend("import time; time.sleep(300)").write(tempDir);
+        new SdistBuilder("demo", "1.0").appendToBackend("import time; time.sleep(300)").write(tempDir);
     CommandResult result = run("-s", sdist.toString(), "--timeout", "2");
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.err()).contains("timed out");
@@ -561,7 +561,7 @@ final class AsamanCommandTest {
     if (arguments.length > 0 && !arguments[0].startsWith("--")) {
       allArguments.addAll(List.of("-o", tempDir.resolve("wheels").toString()));
       if (!allArguments.contains("--store")) {
-        Answers.putInto(tempDir.resolve("store"), consoleEnvironment);
+        PythonProbeCache.populateNewCache(tempDir.resolve("store"), consoleEnvironment);
         allArguments.addAll(List.of("--store", tempDir.resolve("store").toString()));
       }
     }

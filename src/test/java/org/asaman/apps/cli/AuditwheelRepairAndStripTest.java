@@ -18,8 +18,8 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.testing.NativeSdist;
-import org.asaman.testing.Needed;
+import org.asaman.testing.CExtensionSdist;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -42,19 +42,19 @@ final class AuditwheelRepairAndStripTest {
 
   @BeforeAll
   static void requireBuildTools() {
-    System.setProperty("asaman.uv", Needed.uv().toString());
-    Needed.require(
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
+    TestPrerequisites.require(
         Stream.of("/usr/bin/cc", "/usr/include/bzlib.h")
             .allMatch(path -> Files.exists(Path.of(path))),
         "cc and bzlib.h (apt install gcc libbz2-dev)");
-    Needed.require(isAvailableOnIndex("auditwheel"), "an index that has auditwheel");
+    TestPrerequisites.require(isAvailableOnIndex("auditwheel"), "an index that has auditwheel");
   }
 
   private static boolean isAvailableOnIndex(String project) {
     Map<String, String> environment = System.getenv();
     try {
       return new PackageIndexClient(
-              IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment)
+              IndexOptionsFixture.DEFAULT, () -> TestPrerequisites.readConfiguredIndexes(), environment)
           .findProject(ProjectName.of(project))
           .isPresent();
     } catch (AsamanException _) {
@@ -116,7 +116,7 @@ final class AuditwheelRepairAndStripTest {
   @Test
   void rejectsWheelNeedingNewerGlibcThanManylinuxTagAllows() throws Exception {
     Path sdist =
-        new NativeSdist(
+        new CExtensionSdist(
                 "fresh",
                 "#include <string.h>\nstatic char secret[9];",
                 "(explicit_bzero(secret, 9), 1L)",
@@ -135,7 +135,7 @@ final class AuditwheelRepairAndStripTest {
   @Test
   void failsWhenSharedLibraryIsMissing() throws Exception {
     Path sdist =
-        new NativeSdist(
+        new CExtensionSdist(
                 "lost",
                 "extern long gone(void);",
                 "gone()",
@@ -156,7 +156,7 @@ final class AuditwheelRepairAndStripTest {
   @Test
   void rejectsWheelThatBundlesTamperedSystemLibrary() throws Exception {
     Path sdist =
-        new NativeSdist(
+        new CExtensionSdist(
                 "planted",
                 "#include <bzlib.h>",
                 "(long) BZ2_bzlibVersion()[0]",
@@ -182,7 +182,7 @@ final class AuditwheelRepairAndStripTest {
 
   @Test
   void keepsExtensionModuleImportableAfterStripping() throws Exception {
-    Path sdist = new NativeSdist("naked", "", "42L", "", "").write(tempDir);
+    Path sdist = new CExtensionSdist("naked", "", "42L", "", "").write(tempDir);
     assertThat(runBuild("-s", sdist.toString()).exitCode()).isZero();
     long unstrippedSize = Files.size(getOnlyBuiltWheel());
     CommandResult result = runBuild("-s", sdist.toString(), "--strip", "--check");
@@ -228,8 +228,8 @@ final class AuditwheelRepairAndStripTest {
         .contains("invalid value 'win32' for `--plat`");
   }
 
-  private static NativeSdist createSdistLinkedToBzip2(String name) {
-    return new NativeSdist(name, "#include <bzlib.h>", "(long) BZ2_bzlibVersion()[0]", "", "-lbz2");
+  private static CExtensionSdist createSdistLinkedToBzip2(String name) {
+    return new CExtensionSdist(name, "#include <bzlib.h>", "(long) BZ2_bzlibVersion()[0]", "", "-lbz2");
   }
 
   private List<Path> listBuiltWheels() throws IOException {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.sync.verified.TestWheelWriter;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +24,7 @@ final class BuildApplicationDependenciesTest {
 
   @TempDir Path tempDir;
 
-  private static Commands.Result assertSucceeds(Commands.Result result) {
+  private static CliTestRunner.Result assertSucceeds(CliTestRunner.Result result) {
     assertThat(result.exitCode()).as(result.err()).isZero();
     return result;
   }
@@ -63,7 +63,7 @@ final class BuildApplicationDependenciesTest {
           "_fast.c",
           "demo.libs/libz-01234567.so.1");
       for (String expectedStatus : List.of("built", "cached")) {
-        Commands.Result result =
+        CliTestRunner.Result result =
             assertSucceeds(fixture.build("--json", tempDir.resolve("report.json").toString()));
         assertThat(result.err())
             .contains(
@@ -109,7 +109,7 @@ final class BuildApplicationDependenciesTest {
                   LockAndBuildCommandFixture.sha256(wheel),
                   LockAndBuildCommandFixture.sha256(otherSdist)));
       assertSucceeds(fixture.lock("--only-binary", "demo"));
-      Commands.Result offlineResult = buildFromBundle(fixture);
+      CliTestRunner.Result offlineResult = buildFromBundle(fixture);
       assertThat(offlineResult.err())
           .containsOnlyOnce("cannot check that the built wheels have all modules");
       assertThat(offlineResult.out()).contains("demo 1.0 is the published wheel");
@@ -153,7 +153,7 @@ final class BuildApplicationDependenciesTest {
           fixture.writeFile(
               lockFileName,
               (lockPrefix + "{name='q', version='1', " + entry + "}]").replace("HASH", hash));
-      Commands.Result result =
+      CliTestRunner.Result result =
           fixture.run("build", lock.toString(), "-o", tempDir.resolve("wheels").toString());
       assertThat(result.err()).contains(lock + ":", expectedMessage);
       assertThat(result.exitCode()).isEqualTo(exitCode);
@@ -161,7 +161,7 @@ final class BuildApplicationDependenciesTest {
     }
   }
 
-  private Commands.Result buildFromBundle(LockAndBuildCommandFixture fixture) {
+  private CliTestRunner.Result buildFromBundle(LockAndBuildCommandFixture fixture) {
     String bundle = tempDir.resolve("bundle.tar").toString();
     assertSucceeds(
         fixture.run("bundle", tempDir.resolve("requirements.txt").toString(), "-o", bundle));
@@ -177,7 +177,7 @@ final class BuildApplicationDependenciesTest {
       fixture.publishSdist("plugin", "2.0", "plugin");
       fixture.writeRequirements(
           fixture.publishSdist(
-              new SdistBuilder("demo", "1.0").backend("import plugin"), "demo", "1.0", "plugin<2"));
+              new SdistBuilder("demo", "1.0").appendToBackend("import plugin"), "demo", "1.0", "plugin<2"));
       assertSucceeds(fixture.lock("--exclude-newer", "2025-01-01"));
       assertThat(assertSucceeds(fixture.lock()).out())
           .contains("did not change", "(2 built from source)");

@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.testing.Commands;
-import org.asaman.testing.HostRoot;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.HostRootfsBuilder;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ final class BuildInRootFileSystemTest {
 
   @BeforeAll
   static void createRootfs() throws IOException {
-    rootfs = HostRoot.make(sharedTempDir.resolve("root"));
+    rootfs = HostRootfsBuilder.createWithPython(sharedTempDir.resolve("root"));
     Files.createDirectories(rootfs.resolve("opt"));
     Files.writeString(rootfs.resolve("opt/marker"), "of the root");
     Files.createDirectories(rootfs.resolve("home/someone"));
@@ -48,10 +48,10 @@ final class BuildInRootFileSystemTest {
   void buildsSameWheelInBubblewrapAndDefaultSandbox() throws IOException {
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       Path sdist =
-          new SdistBuilder("demo", "1.0").backend(RECORD_FILE_SYSTEM_SCRIPT).write(tempDir);
+          new SdistBuilder("demo", "1.0").appendToBackend(RECORD_FILE_SYSTEM_SCRIPT).write(tempDir);
       List<String> hashes = new ArrayList<>();
       for (String sandboxMode : List.of("bwrap", "auto")) {
-        Commands.Result result =
+        CliTestRunner.Result result =
             fixture.runWithCache(
                 sandboxMode,
                 "-s",
@@ -107,11 +107,11 @@ final class BuildInRootFileSystemTest {
       Path sdist =
           fixture.publishSdist(
               new SdistBuilder("demo", "1.0")
-                  .backend("import importlib.metadata as m; m.version('tool')"),
+                  .appendToBackend("import importlib.metadata as m; m.version('tool')"),
               "demo",
               "1.0",
               "tool");
-      Commands.Result result =
+      CliTestRunner.Result result =
           fixture.runWithCache(
               "store",
               "-r",
@@ -176,7 +176,7 @@ final class BuildInRootFileSystemTest {
   /// absolute symlinks to the interpreters.
   @Test
   void selectsNewestStablePythonInManylinuxImage() throws IOException {
-    Path image = HostRoot.make(tempDir.resolve("image"));
+    Path image = HostRootfsBuilder.createWithPython(tempDir.resolve("image"));
     Path bin = Files.createDirectories(image.resolve("opt/_internal/final/bin"));
     Files.move(image.resolve("usr/bin/python3"), bin.resolve("python"));
     Files.createSymbolicLink(bin.resolveSibling("lib"), Path.of("/usr/lib"));
@@ -199,7 +199,7 @@ final class BuildInRootFileSystemTest {
         symlinkDirectory.resolve("cp399-cp399"), Path.of("/opt/_internal/beta"));
     try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
       fixture.writeRequirements(fixture.publishSdist("demo", "1.0"));
-      Commands.Result result = fixture.build("--root", image.toString());
+      CliTestRunner.Result result = fixture.build("--root", image.toString());
       assertThat(result.exitCode()).as(result.err()).isZero();
       assertThat(fixture.readBuildRecord("demo-1.0-py3-none-any.whl")).doesNotContain("3.99");
     }
@@ -209,7 +209,7 @@ final class BuildInRootFileSystemTest {
       LockAndBuildCommandFixture fixture, Path sdist, String... options) {
     List<String> arguments = new ArrayList<>(List.of("-s", sdist.toString()));
     arguments.addAll(List.of(options));
-    Commands.Result result = fixture.runWithCache("store", arguments.toArray(String[]::new));
+    CliTestRunner.Result result = fixture.runWithCache("store", arguments.toArray(String[]::new));
     assertThat(result.exitCode()).isIn(1, 2);
     assertOnlyErrors(1, result.err());
     return result.err();

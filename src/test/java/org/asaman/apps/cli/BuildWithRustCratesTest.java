@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.testing.Commands.Result;
-import org.asaman.testing.Needed;
+import org.asaman.testing.CliTestRunner.Result;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,7 +49,7 @@ class BuildWithRustCratesTest {
   @BeforeEach
   void requireCargoAndPublishMaturin() throws Exception {
     boolean hasCargo = new ProcessBuilder("cargo", "--version").start().waitFor() == 0;
-    Needed.require(hasCargo, "cargo");
+    TestPrerequisites.require(hasCargo, "cargo");
     fixture = new LockAndBuildCommandFixture(tempDir);
     Path _ = fixture.publishWheel("maturin", "1.0");
   }
@@ -64,7 +64,7 @@ class BuildWithRustCratesTest {
         new SdistBuilder("rusty", "1.0")
             .file("Cargo.toml", CARGO_TOML)
             .file("src/main.rs", mainSource)
-            .backend(CARGO_BACKEND_SCRIPT),
+            .appendToBackend(CARGO_BACKEND_SCRIPT),
         "rusty",
         "1.0",
         "maturin");
@@ -122,7 +122,7 @@ class BuildWithRustCratesTest {
             new SdistBuilder("rusty", "1.0")
                 .file("Cargo.toml", CARGO_TOML.replace("1.0.11", "1.99999.0"))
                 .file("src/main.rs", MAIN_RS)
-                .backend(CARGO_BACKEND_SCRIPT),
+                .appendToBackend(CARGO_BACKEND_SCRIPT),
             "rusty",
             "1.0",
             "maturin");
@@ -152,7 +152,7 @@ class BuildWithRustCratesTest {
             .file("Cargo.toml", CARGO_TOML)
             .file("Cargo.lock", Files.readString(otherProject.resolve("Cargo.lock")))
             .file("src/main.rs", MAIN_RS)
-            .backend(CARGO_BACKEND_SCRIPT.replace("--locked", "--offline"));
+            .appendToBackend(CARGO_BACKEND_SCRIPT.replace("--locked", "--offline"));
     Path _ = fixture.writeRequirements(fixture.publishSdist(source, "rusty", "1.0", "maturin"));
     return fixture.build();
   }

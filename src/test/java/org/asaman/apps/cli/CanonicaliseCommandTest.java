@@ -24,8 +24,8 @@ import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.testing.Commands;
-import org.asaman.testing.Commands.Result;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.CliTestRunner.Result;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,12 +43,12 @@ final class CanonicaliseCommandTest {
   private Result run(String... arguments) {
     List<String> allArguments = new ArrayList<>(List.of("canonicalise"));
     Collections.addAll(allArguments, arguments);
-    return new Commands(
+    return new CliTestRunner(
             tempDir,
             Optional.empty(),
             (environment, out, err, args) ->
                 new CommandLineRunner("asaman", new Console(environment, out, err)).run(args))
-        .runWithoutStore(allArguments.toArray(String[]::new));
+        .runWithoutCacheOption(allArguments.toArray(String[]::new));
   }
 
   /// Writes an sdist with three files, a symlink and an empty directory.

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -58,15 +58,15 @@ final class CpuSpecificBuildDetectionTest {
 
   @BeforeAll
   static void requireGcc() {
-    Needed.require(Files.isExecutable(Path.of("/usr/bin/gcc")), "gcc");
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    TestPrerequisites.require(Files.isExecutable(Path.of("/usr/bin/gcc")), "gcc");
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
   }
 
   private String build(boolean logsCompilerCommand, String... subcommand) throws IOException {
     Path sdist =
         new SdistBuilder("demo", "1.0")
             .file("a.c", "int f(int x) { return x + 1; }\n")
-            .backend(
+            .appendToBackend(
                 MARCH_NATIVE_BACKEND_TEMPLATE.formatted(logsCompilerCommand ? "True" : "False"))
             .write(tempDir);
     ByteArrayOutputStream output = new ByteArrayOutputStream();

@@ -13,9 +13,9 @@ import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.Commands;
-import org.asaman.testing.Commands.Result;
-import org.asaman.testing.SampleRecord;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.CliTestRunner.Result;
+import org.asaman.testing.SampleBuildRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +50,7 @@ final class DiffCommandTest {
   }
 
   private static void writeBuildRecord(Path wheel, String compiler) throws IOException {
-    Files.write(Path.of(wheel + ".build.json"), SampleRecord.of(compiler).toBytes());
+    Files.write(Path.of(wheel + ".build.json"), SampleBuildRecord.withCompiler(compiler).toBytes());
   }
 
   private Result runDiff(Object... arguments) {
@@ -59,12 +59,12 @@ final class DiffCommandTest {
     for (int i = 0; i < arguments.length; i++) {
       allArguments[i + 1] = arguments[i].toString();
     }
-    return new Commands(
+    return new CliTestRunner(
             tempDir,
             Optional.empty(),
             (environment, out, err, args) ->
                 new CommandLineRunner("asaman", new Console(environment, out, err)).run(args))
-        .runWithoutStore(allArguments);
+        .runWithoutCacheOption(allArguments);
   }
 
   @Test

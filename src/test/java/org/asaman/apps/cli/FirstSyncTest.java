@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -48,10 +48,10 @@ final class FirstSyncTest {
   }
 
   private Path publishSdist(String name, String backendCode) {
-    return fixture.publishSdist(new SdistBuilder(name, "1.0").backend(backendCode), name, "1.0");
+    return fixture.publishSdist(new SdistBuilder(name, "1.0").appendToBackend(backendCode), name, "1.0");
   }
 
-  private Commands.Result sync(String... options) {
+  private CliTestRunner.Result sync(String... options) {
     return fixture.run(
         Stream.concat(
                 Stream.of("sync", tempDir.resolve("app").toString(), "--no-install"),
@@ -137,7 +137,7 @@ final class FirstSyncTest {
         formatPinnedRequirement("django", fixture.publishWheel("django", "1.0")),
         formatPinnedRequirement("lonely", publishSdist("lonely", "assert False")));
 
-    Commands.Result failedSync = sync("--only-binary", "django");
+    CliTestRunner.Result failedSync = sync("--only-binary", "django");
 
     assertExitCode(1, failedSync);
     assertThat(failedSync.err())
@@ -280,7 +280,7 @@ final class FirstSyncTest {
   @Test
   void announcesChangesToSettingsFileBeforeBuilding() {
     writeRequirements(publishRelease("broken", "def build_wheel(*args, **options): assert False"));
-    Commands.Result result = sync("-v");
+    CliTestRunner.Result result = sync("-v");
     assertThat(assertExitCode(1, result)).containsOnlyOnce("wrote to ");
     assertThat(result.err())
         .containsSubsequence("wrote to ", "python = [", "\nbuild  broken", "error: ");
@@ -295,7 +295,7 @@ final class FirstSyncTest {
         publishRelease("greedy", "import six, marker"),
         publishRelease("twice", "import six, toml"));
 
-    Commands.Result fixResult = sync("--fix");
+    CliTestRunner.Result fixResult = sync("--fix");
 
     assertExitCode(
         1,
@@ -354,7 +354,7 @@ final class FirstSyncTest {
             "demo",
             fixture.publishSdist(
                 new SdistBuilder("demo", "1.0")
-                    .backend("import os; open('module.py', 'w').write('#' + os.urandom(8).hex())"),
+                    .appendToBackend("import os; open('module.py', 'w').write('#' + os.urandom(8).hex())"),
                 "demo",
                 "1.0")));
     assertExitCode(0, sync());
@@ -418,9 +418,9 @@ final class FirstSyncTest {
     Path wheel = fixture.publishWheel("demo", "1.0");
     Path sdist = fixture.publishSdist("demo", "1.0");
     writeRequirements(formatPinnedRequirement("demo", sdist, wheel));
-    fixture.index.failing(
+    fixture.index.injectFaults(
         "/files/" + sdist.getFileName(),
-        new FakeIndex.Fault.Other(new byte[LockAndBuildCommandFixture.readBytes(sdist).length]));
+        new FakeIndex.Fault.WrongContent(new byte[LockAndBuildCommandFixture.readBytes(sdist).length]));
 
     assertThat(assertExitCode(1, sync(), "hash mismatch"))
         .doesNotContain("only-binary", "asaman sync");
@@ -483,7 +483,7 @@ final class FirstSyncTest {
   @Test
   void doesNotAutoFixFailingBuildDependency() throws IOException {
     fixture.publishWheel("six", "1.0");
-    Path tool = new SdistBuilder("marker", "1.0").backend("import six").write(tempDir);
+    Path tool = new SdistBuilder("marker", "1.0").appendToBackend("import six").write(tempDir);
     fixture.index.add(
         "marker",
         tool.getFileName().toString(),

@@ -3,7 +3,7 @@ package org.asaman.apps.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.asaman.testing.Commands.Result;
+import org.asaman.testing.CliTestRunner.Result;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +32,7 @@ final class HostileBuildBackendTest {
     fixture.writeRequirements(
         fixture.publishSdist(
             new SdistBuilder("demo", "1.0")
-                .backend("def get_requires_for_build_wheel(config_settings=None):\n" + hookBody),
+                .appendToBackend("def get_requires_for_build_wheel(config_settings=None):\n" + hookBody),
             "demo",
             "1.0"));
   }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 
 /// A test fixture with a fake package index and Git repositories for a package named `tool`. Git is
@@ -104,7 +104,7 @@ final class IndexAndGitRepositoryFixture implements AutoCloseable {
   }
 
   String verifyExpectingExitCode(int exitCode, String... options) throws IOException {
-    Commands.Result result = releaseFixture.verify(requirementsFile(), options);
+    CliTestRunner.Result result = releaseFixture.verify(requirementsFile(), options);
     assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
     return result.out();
   }

@@ -11,9 +11,9 @@ import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
 import org.asaman.sync.verified.TestWheelWriter;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 
 /// A test fixture for `asaman lock` and `asaman build`, with a project directory and a fake package
@@ -24,13 +24,13 @@ final class LockAndBuildCommandFixture implements AutoCloseable {
 
   final Path directory;
   final FakeIndex index = new FakeIndex();
-  private final Commands commands;
+  private final CliTestRunner cliRunner;
 
   LockAndBuildCommandFixture(Path directory) {
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
     this.directory = directory;
-    this.commands =
-        new Commands(directory, Optional.of(index), LockAndBuildCommandFixture::runAsaman);
+    this.cliRunner =
+        new CliTestRunner(directory, Optional.of(index), LockAndBuildCommandFixture::runAsaman);
   }
 
   private static int runAsaman(
@@ -166,20 +166,20 @@ final class LockAndBuildCommandFixture implements AutoCloseable {
     Path _ = writeFile("requirements.build.toml", text.replace(oldText, newText));
   }
 
-  Commands.Result run(String... arguments) {
-    return commands.run(arguments);
+  CliTestRunner.Result run(String... arguments) {
+    return cliRunner.run(arguments);
   }
 
-  Commands.Result runWithCache(String cacheName, String... arguments) {
-    return commands.runWithStore(cacheName, arguments);
+  CliTestRunner.Result runWithCache(String cacheName, String... arguments) {
+    return cliRunner.runWithCache(cacheName, arguments);
   }
 
   /// Runs asaman to build the packages in `requirements.txt` into the `wheels` directory.
-  Commands.Result build(String... options) {
+  CliTestRunner.Result build(String... options) {
     return buildWithCache("store", options);
   }
 
-  Commands.Result buildWithCache(String cacheName, String... options) {
+  CliTestRunner.Result buildWithCache(String cacheName, String... options) {
     java.util.ArrayList<String> arguments =
         new java.util.ArrayList<>(
             List.of(
@@ -188,15 +188,15 @@ final class LockAndBuildCommandFixture implements AutoCloseable {
                 "-o",
                 directory.resolve("wheels").toString()));
     arguments.addAll(List.of(options));
-    return commands.runWithStore(cacheName, arguments.toArray(String[]::new));
+    return cliRunner.runWithCache(cacheName, arguments.toArray(String[]::new));
   }
 
-  Commands.Result lock(String... options) {
+  CliTestRunner.Result lock(String... options) {
     java.util.ArrayList<String> arguments =
         new java.util.ArrayList<>(
             List.of("lock", directory.resolve("requirements.txt").toString()));
     arguments.addAll(List.of(options));
-    return commands.run(arguments.toArray(String[]::new));
+    return cliRunner.run(arguments.toArray(String[]::new));
   }
 
   String hashBuiltWheel(String wheelFileName) {

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.testing.Commands.Result;
+import org.asaman.testing.CliTestRunner.Result;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -43,7 +43,7 @@ final class LockCommandTest {
   private Path publishDemoSdist() {
     return fixture.publishSdist(
         new SdistBuilder("demo", "1.0")
-            .backend(
+            .appendToBackend(
                 """
                 def get_requires_for_build_wheel(config_settings=None):
                     return ["lib>=1"]
@@ -112,7 +112,7 @@ final class LockCommandTest {
 
   @Test
   void supportsIndexWithoutFileSizesOrUploadTimes() {
-    var _ = fixture.index.serving(FakeIndex.Form.HTML);
+    var _ = fixture.index.setPageFormat(FakeIndex.PageFormat.HTML);
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.lock());
     assertSucceeds(fixture.buildWithCache("another", "--locked"));
@@ -482,7 +482,7 @@ final class LockCommandTest {
     Path validSdist = fixture.publishSdist("good", "1.0");
     fixture.writeRequirements(publishDemoSdist(), validSdist);
     fixture.publishSdist(
-        new SdistBuilder("tool", "1.0").backend("raise SystemExit('no way')"), "tool", "1.0");
+        new SdistBuilder("tool", "1.0").appendToBackend("raise SystemExit('no way')"), "tool", "1.0");
     fixture.publishSdist("lib", "2.0");
     Result lockResult = fixture.lock("--build-deps=source");
     assertThat(lockResult.exitCode()).isEqualTo(ExitCode.FAILED);
@@ -490,7 +490,7 @@ final class LockCommandTest {
         .contains("cannot build tool 1.0", "the build failed", "other packages need it to build");
     fixture.publishSdist(
         new SdistBuilder("tool", "1.0")
-            .backend("build_wheel = lambda *a, **k: exec('raise SystemExit(3)')"),
+            .appendToBackend("build_wheel = lambda *a, **k: exec('raise SystemExit(3)')"),
         "tool",
         "1.0");
     assertSucceeds(fixture.lock("--build-deps=source"));

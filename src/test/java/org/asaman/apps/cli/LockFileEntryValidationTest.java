@@ -127,7 +127,7 @@ final class LockFileEntryValidationTest {
   void rejectsLockedWheelThatBelongsToAnotherProject(boolean indexListsHashes) throws IOException {
     assertPasses(fixture.buildFixture.lock());
     if (!indexListsHashes) {
-      fixture.buildFixture.index.page(
+      fixture.buildFixture.index.addPage(
           "/simple/lib/", "text/html", "<a href='/files/%s'>%1$s</a>".formatted(LIB_WHEEL));
     }
     assertPasses(fixture.buildFixture.build());
@@ -165,7 +165,7 @@ final class LockFileEntryValidationTest {
   @Test
   void warnsWhenLockedReleaseWasDeletedFromIndex() {
     assertPasses(fixture.buildFixture.lock());
-    fixture.buildFixture.index.page(
+    fixture.buildFixture.index.addPage(
         "/simple/lib/", "text/html", "<a href='/files/lib-3.0.tar.gz'>lib-3.0.tar.gz</a>");
     assertPasses(
         fixture.buildFixture.buildWithCache("colleague"),

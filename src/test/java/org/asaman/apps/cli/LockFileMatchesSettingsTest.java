@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -100,8 +100,8 @@ final class LockFileMatchesSettingsTest {
     assertExitCode(0, fixture.verify(), "newer than `exclude-newer` allows");
   }
 
-  private Commands createRunnerWithVariable(String name, String value) {
-    return new Commands(
+  private CliTestRunner createRunnerWithVariable(String name, String value) {
+    return new CliTestRunner(
         tempDir,
         Optional.of(fixture.buildFixture.index),
         (variables, out, err, arguments) -> {
@@ -123,12 +123,12 @@ final class LockFileMatchesSettingsTest {
 
   @Test
   void warnsWhenLockViolatesUvExcludeNewerEnvVariable() {
-    Commands commands = createRunnerWithVariable("UV_EXCLUDE_NEWER", "2020-01-01");
+    CliTestRunner cliRunner = createRunnerWithVariable("UV_EXCLUDE_NEWER", "2020-01-01");
     assertExitCode(
         0,
-        commands.run("verify", fixture.projectDir.resolve("wheels").toString()),
+        cliRunner.run("verify", fixture.projectDir.resolve("wheels").toString()),
         "newer than `exclude-newer` allows");
-    assertExitCode(0, commands.run("sbom", fixture.projectDir.toString()), "pkg:pypi/demo@1.0");
+    assertExitCode(0, cliRunner.run("sbom", fixture.projectDir.toString()), "pkg:pypi/demo@1.0");
   }
 
   @Test
@@ -203,7 +203,7 @@ final class LockFileMatchesSettingsTest {
   @Test
   void checksGitDependencyVersionAgainstRepositoryTags() throws Exception {
     new SdistBuilder("demo", "1.0")
-        .backend("VERSION = os.popen('git describe --tags').read().strip().lstrip('v') or '1.0'\n")
+        .appendToBackend("VERSION = os.popen('git describe --tags').read().strip().lstrip('v') or '1.0'\n")
         .writeProject(tempDir.resolve("upstream"));
     fixture.runShell(
         """
@@ -225,7 +225,7 @@ final class LockFileMatchesSettingsTest {
     assertExitCode(1, verifyWithEmptyCache("invented"), "has version 3.0, not 2.0");
   }
 
-  private Commands.Result verifyWithEmptyCache(String name) {
+  private CliTestRunner.Result verifyWithEmptyCache(String name) {
     return fixture.buildFixture.runWithCache(
         name, "verify", fixture.projectDir.resolve("wheels").toString());
   }

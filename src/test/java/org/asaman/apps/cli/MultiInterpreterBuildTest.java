@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ final class MultiInterpreterBuildTest {
 
   @BeforeAll
   static void createSecondInterpreter() throws IOException, InterruptedException {
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
     assertThat(
             new ProcessBuilder("python3", "-m", "venv", sharedTempDir.resolve("venv").toString())
                 .inheritIO()
@@ -66,7 +66,7 @@ final class MultiInterpreterBuildTest {
   void buildsPureWheelOnceForAllInterpreters() throws IOException {
     Path sdist =
         new SdistBuilder("demo", "1.0")
-            .backend("import os\nopen('module.py', 'w').write(repr(os.urandom(9)))")
+            .appendToBackend("import os\nopen('module.py', 'w').write(repr(os.urandom(9)))")
             .write(tempDir);
     Path json = tempDir.resolve("out.json");
     CommandResult result =
@@ -119,7 +119,7 @@ final class MultiInterpreterBuildTest {
     // below would differ.
     String project =
         new SdistBuilder("demo", "1.0")
-            .backend("open('stamp', 'w').write(repr(os.urandom(9)))")
+            .appendToBackend("open('stamp', 'w').write(repr(os.urandom(9)))")
             .writeProject(tempDir.resolve("project"))
             .toString();
     CommandResult result =

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,7 @@ class NonLinuxHostTest {
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Dos.name=" + osName,
-                "-Dasaman.uv=" + Needed.uv(),
+                "-Dasaman.uv=" + TestPrerequisites.findUv(),
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName()));

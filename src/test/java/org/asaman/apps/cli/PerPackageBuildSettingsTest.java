@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.Commands.Result;
+import org.asaman.testing.CliTestRunner.Result;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +45,7 @@ final class PerPackageBuildSettingsTest {
     fixture.writeRequirements(
         fixture.publishSdist(
             new SdistBuilder("demo", "1.0")
-                .backend(
+                .appendToBackend(
                     "plain = build_wheel\n"
                         + "def build_wheel(folder, settings=None, metadata=None):\n"
                         + indentedCode
@@ -133,7 +133,7 @@ final class PerPackageBuildSettingsTest {
     fixture.writeRequirements(
         fixture.publishSdist(
             new SdistBuilder("demo", "1.0")
-                .backend("get_requires_for_build_wheel = lambda s=None: ['nowhere-to-be-had']"),
+                .appendToBackend("get_requires_for_build_wheel = lambda s=None: ['nowhere-to-be-had']"),
             "demo",
             "1.0",
             "not-there-either"));

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 
 /// Installs wheels from a fake package index with three real installers: an old pip, the latest pip
 /// and uv.
 final class PipAndUvInstallerFixture implements AutoCloseable {
   private final SinglePackageIndexFixture releaseFixture;
   private final Path directory;
-  private final String uvPath = Needed.uv().toString();
+  private final String uvPath = TestPrerequisites.findUv().toString();
   private final Map<String, Process> pipProcesses = new TreeMap<>();
 
   PipAndUvInstallerFixture(SinglePackageIndexFixture releaseFixture, Path directory)
@@ -49,7 +49,7 @@ final class PipAndUvInstallerFixture implements AutoCloseable {
               .redirectErrorStream(true)
               .start();
       String log = new String(installProcess.getInputStream().readAllBytes(), UTF_8);
-      Needed.require(installProcess.waitFor() == 0, pipRequirement + ": " + log);
+      TestPrerequisites.require(installProcess.waitFor() == 0, pipRequirement + ": " + log);
       pipProcesses.put(
           pipRequirement,
           createIsolatedProcessBuilder(

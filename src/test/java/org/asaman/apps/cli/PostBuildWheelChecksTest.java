@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.wheel.ValidatedWheel;
-import org.asaman.testing.Commands;
-import org.asaman.testing.NativeSdist;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.CExtensionSdist;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,7 @@ final class PostBuildWheelChecksTest {
     String backendSetupCode =
         "more[name + '_py.py'] = b'%s'\nmore[info + '/METADATA'] = ('Metadata-Version: 2.1\\nName: %%s\\nVersion: 1.0\\n%s' %% name).encode()"
             .formatted(pythonSource, dependency.isEmpty() ? "" : "Requires-Dist: " + dependency);
-    return new NativeSdist(name, cSource, "1", backendSetupCode, "").write(tempDir);
+    return new CExtensionSdist(name, cSource, "1", backendSetupCode, "").write(tempDir);
   }
 
   @Test
@@ -87,7 +87,7 @@ final class PostBuildWheelChecksTest {
         writeExtensionSdist("skipped", crashingCode, "", ""),
         "not-tried .*turns the import test off");
     expectedStatusBySdist.put(
-        new NativeSdist(
+        new CExtensionSdist(
                 "linked",
                 "",
                 "1",
@@ -109,7 +109,7 @@ final class PostBuildWheelChecksTest {
       for (String buildStatus : List.of("built", "cached")) {
         // These wheels are built with the host's compilers, for which asaman reports a failed
         // import only as a warning.
-        Commands.Result result =
+        CliTestRunner.Result result =
             fixture.build("--no-hash", "--json", tempDir.resolve("out.json").toString());
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.err()).contains("warning: crash 1.0: the built wheel does not load");

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -63,7 +63,7 @@ final class PrivateWheelhouseTest {
 
   /// Runs `asaman sync` with a separate cache, so that the wheels built during setup cannot be
   /// reused.
-  private Commands.Result sync(String... options) {
+  private CliTestRunner.Result sync(String... options) {
     return fixture.buildFixture.runWithCache(
         "empty",
         Stream.concat(
@@ -92,12 +92,12 @@ final class PrivateWheelhouseTest {
     upload(server, DEMO_WHEEL, OTHER_WHEEL, CLOSED_SOURCE_WHEEL);
     upload(otherServer, OTHER_WHEEL);
     server
-        .redirecting("/store/demo/", "/store/moved/demo/")
-        .page("/store/moved/demo/", "text/html", formatHtmlLink(DEMO_WHEEL + "#top"))
-        .page("/store/other/", "text/html", formatHtmlLink(OTHER_WHEEL + "?own"))
-        .redirecting(
+        .redirectOnce("/store/demo/", "/store/moved/demo/")
+        .addPage("/store/moved/demo/", "text/html", formatHtmlLink(DEMO_WHEEL + "#top"))
+        .addPage("/store/other/", "text/html", formatHtmlLink(OTHER_WHEEL + "?own"))
+        .redirectOnce(
             "/store/other/" + OTHER_WHEEL, otherServer.url("/store/" + OTHER_WHEEL).toString())
-        .page("/store/closed/", "text/html", formatHtmlLink("../../store2/" + CLOSED_SOURCE_WHEEL));
+        .addPage("/store/closed/", "text/html", formatHtmlLink("../../store2/" + CLOSED_SOURCE_WHEEL));
 
     assertExitCode(0, sync("--no-build", "--wheels-from", urlWithToken), "3 fetched");
 
@@ -113,7 +113,7 @@ final class PrivateWheelhouseTest {
 
   @Test
   void explainsThatTokenIsNotSentOutsideWheelhouseUrl() {
-    server.page("/store/demo/", "text/html", formatHtmlLink("../../files/" + DEMO_WHEEL));
+    server.addPage("/store/demo/", "text/html", formatHtmlLink("../../files/" + DEMO_WHEEL));
 
     assertExitCode(
         1,
@@ -143,7 +143,7 @@ final class PrivateWheelhouseTest {
     // Markdown must hide the token too, because the GitHub Action publishes that report as the job
     // summary.
     for (String format : new String[] {"text", "markdown", "sarif"}) {
-      Commands.Result result =
+      CliTestRunner.Result result =
           fixture.buildFixture.run(
               "verify",
               fixture.projectDir.resolve("requirements.txt").toString(),
@@ -179,7 +179,7 @@ final class PrivateWheelhouseTest {
                 .matches(SINGLE_ERROR_PATTERN)
                 .doesNotContain(SECRET));
 
-    SdistBuilder failingSdist = new SdistBuilder("third", "1.0").backend("raise SystemExit(1)\n");
+    SdistBuilder failingSdist = new SdistBuilder("third", "1.0").appendToBackend("raise SystemExit(1)\n");
     fixture.write(
         "requirements.txt",
         fixture.read("requirements.txt")
@@ -226,7 +226,7 @@ final class PrivateWheelhouseTest {
     assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: " + notFound))
         .doesNotContain("status 404", "credentials");
 
-    server.remove("any").page("/store", "text/html", "");
+    server.remove("any").addPage("/store", "text/html", "");
     assertThat(assertExitCode(1, sync(fetchOptions), "demo==1.0: " + notFound))
         .doesNotContain("status 404", "credentials");
   }

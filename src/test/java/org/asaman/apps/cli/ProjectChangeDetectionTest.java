@@ -5,7 +5,7 @@ import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,8 +97,8 @@ final class ProjectChangeDetectionTest {
     assertExitCode(1, syncLocked("few"), "other");
   }
 
-  private static Commands.Result syncLocked(String includedFileStem) {
-    return new Commands(
+  private static CliTestRunner.Result syncLocked(String includedFileStem) {
+    return new CliTestRunner(
             fixture.buildFixture.directory,
             Optional.of(fixture.buildFixture.index),
             (variables, out, err, arguments) -> {

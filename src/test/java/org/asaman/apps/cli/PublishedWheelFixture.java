@@ -19,10 +19,10 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
-import org.asaman.testing.Suspect;
+import org.asaman.testing.TestPrerequisites;
+import org.asaman.testing.ScriptedSdist;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -53,17 +53,17 @@ final class PublishedWheelFixture implements AutoCloseable {
 
   final Path directory;
   final FakeIndex index = new FakeIndex();
-  private final Commands commands;
+  private final CliTestRunner cliRunner;
   private final byte[] originalWheel;
 
   PublishedWheelFixture(Path directory) {
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
     this.directory = directory;
-    this.commands = new Commands(directory, Optional.of(index), PublishedWheelFixture::runAsaman);
+    this.cliRunner = new CliTestRunner(directory, Optional.of(index), PublishedWheelFixture::runAsaman);
     try {
-      Path sdist = new Suspect("tool", EXTRA_FILES_SCRIPT).write(directory);
+      Path sdist = new ScriptedSdist("tool", EXTRA_FILES_SCRIPT).write(directory);
       index.add("tool", "tool-1.0.tar.gz", Files.readAllBytes(sdist), UPLOAD_METADATA);
-      Commands.Result buildResult =
+      CliTestRunner.Result buildResult =
           run("-s", sdist.toString(), "--raw", "-o", directory.resolve("raw").toString());
       assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
       originalWheel = Files.readAllBytes(directory.resolve("raw").resolve(WHEEL_FILE_NAME));
@@ -101,13 +101,13 @@ final class PublishedWheelFixture implements AutoCloseable {
     }
   }
 
-  Commands.Result run(String... arguments) {
-    return commands.run(arguments);
+  CliTestRunner.Result run(String... arguments) {
+    return cliRunner.run(arguments);
   }
 
   /// Runs `asaman verify -v` with the `python3` on `PATH`. Use [#readResults] to read the JSON
   /// report afterwards.
-  Commands.Result verify(String... arguments) {
+  CliTestRunner.Result verify(String... arguments) {
     String[] allArguments = new String[arguments.length + 8];
     allArguments[0] = "verify";
     System.arraycopy(arguments, 0, allArguments, 1, arguments.length);

@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RebuildNeedsOlderPythonTest {
   @Test
   void suggestsOlderPythonWhenBuildDependencyCannotRun(@TempDir Path tempDir) throws IOException {
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
     try (FakeIndex index = new FakeIndex()) {
       // Version 1 of the build dependency `maker` fails to import. Version 2 runs, but generates
       // code that differs from the published wheel.
@@ -39,7 +39,7 @@ class RebuildNeedsOlderPythonTest {
               .file(
                   "pyproject.toml",
                   "[build-system]\nrequires = ['maker']\nbuild-backend = 'own'\nbackend-path = ['backend']\n")
-              .backend("import maker\nwith open('module.py', 'w') as out: out.write(maker.line)\n")
+              .appendToBackend("import maker\nwith open('module.py', 'w') as out: out.write(maker.line)\n")
               .write(tempDir);
       index.add("tool", "tool-1.tar.gz", Files.readAllBytes(sdist), createUploadMetadata("2019"));
       index.add(
@@ -47,8 +47,8 @@ class RebuildNeedsOlderPythonTest {
           "tool-1-py3-none-any.whl",
           createWheel("tool", "1", "old = 1"),
           Map.of("upload-time", "2019-12-01T00:00:00Z"));
-      Commands.Result result =
-          new Commands(tempDir, Optional.of(index), PublishedWheelFixture::runAsaman)
+      CliTestRunner.Result result =
+          new CliTestRunner(tempDir, Optional.of(index), PublishedWheelFixture::runAsaman)
               .run(
                   "verify",
                   "tool==1",

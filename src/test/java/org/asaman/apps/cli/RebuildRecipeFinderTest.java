@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,7 +62,7 @@ final class RebuildRecipeFinderTest {
           "old-1-py3-none-any.whl",
           createLegacyWheel("UNKNOWN", "a,b"),
           Map.of("upload-time", "2024-03-02T00:00:00Z"));
-      Commands.Result verifyResult = fixture.verify("old==1");
+      CliTestRunner.Result verifyResult = fixture.verify("old==1");
       assertThat(fixture.readFirstResult().path("result").asString())
           .as(verifyResult.out())
           .isEqualTo(expectedResult);

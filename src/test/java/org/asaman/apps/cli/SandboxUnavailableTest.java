@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +42,7 @@ final class SandboxUnavailableTest {
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Djava.util.logging.config.file=/dev/null",
-                "-Dasaman.uv=" + Needed.uv(),
+                "-Dasaman.uv=" + TestPrerequisites.findUv(),
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName()));
@@ -58,7 +58,7 @@ final class SandboxUnavailableTest {
             "PIP_CONFIG_FILE",
             "/dev/null",
             "PIP_INDEX_URL",
-            fixture.index.index().url().toString());
+            fixture.index.indexUrl().url().toString());
     return new ChildProcess(command, environment, tempDir, "", Duration.ofMinutes(2)).run();
   }
 

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.ZipFile;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -131,7 +131,7 @@ final class SbomOfPatchedWheelsTest {
     fixture.write("asaman.toml", originalSettings + tables);
   }
 
-  private Commands.Result sbom() {
+  private CliTestRunner.Result sbom() {
     Path project = fixture.projectDir;
     return fixture.buildFixture.run(
         "sbom",

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,14 +40,14 @@ final class SharedWheelhouseTest {
   }
 
   /// Runs an asaman command with a new, empty cache, to simulate another developer's machine.
-  private Commands.Result runWithEmptyCache(String command, Path target, String... options) {
+  private CliTestRunner.Result runWithEmptyCache(String command, Path target, String... options) {
     return fixture.buildFixture.runWithCache(
         "cache" + nextCacheNumber++,
         Stream.concat(Stream.of(command, target.toString()), Stream.of(options))
             .toArray(String[]::new));
   }
 
-  private Commands.Result syncFromWheelhouse(String... options) {
+  private CliTestRunner.Result syncFromWheelhouse(String... options) {
     return runWithEmptyCache(
         "sync",
         fixture.projectDir,
@@ -55,7 +55,7 @@ final class SharedWheelhouseTest {
             .toArray(String[]::new));
   }
 
-  private Commands.Result verifyWheels(String... options) {
+  private CliTestRunner.Result verifyWheels(String... options) {
     return runWithEmptyCache("verify", fixture.projectDir.resolve("wheels"), options);
   }
 

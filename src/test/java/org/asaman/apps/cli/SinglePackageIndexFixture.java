@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -58,16 +58,16 @@ final class SinglePackageIndexFixture implements AutoCloseable {
   final IndexFile sdist;
   final IndexFile localVersionSdist;
   private final Path directory;
-  final Commands commands;
+  final CliTestRunner cliRunner;
 
   /// Additional environment variables for every asaman command that this fixture runs.
   final Map<String, String> extraEnvironment = new HashMap<>();
 
   SinglePackageIndexFixture(Path directory) throws IOException {
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
     this.directory = directory;
-    commands =
-        new Commands(
+    cliRunner =
+        new CliTestRunner(
             directory,
             Optional.of(index),
             (environment, out, err, arguments) -> {
@@ -149,7 +149,7 @@ final class SinglePackageIndexFixture implements AutoCloseable {
 
   void publish(String indexPath, List<IndexFile> files) {
     files.forEach(file -> index.add("tool", file.name(), file.content()));
-    index.page(
+    index.addPage(
         indexPath + "tool/",
         "text/html",
         files.stream()
@@ -223,9 +223,9 @@ final class SinglePackageIndexFixture implements AutoCloseable {
         .formatted(formatFileUrl(file), file.statedHash());
   }
 
-  Commands.Result verify(Object target, String... options) throws IOException {
+  CliTestRunner.Result verify(Object target, String... options) throws IOException {
     Files.deleteIfExists(directory.resolve("result.json"));
-    return commands.run(
+    return cliRunner.run(
         Stream.concat(
                 Stream.of(
                     "verify",

@@ -13,11 +13,11 @@ import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.execution.sandbox.LibfaketimeLocator;
 import org.asaman.engine.source.git.GitTestCommands;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
-import org.asaman.testing.Suspect;
+import org.asaman.testing.ScriptedSdist;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +35,7 @@ final class StressCommandTest {
 
   @BeforeAll
   static void requireUvAndLibfaketime() {
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
     assumeTrue(
         LibfaketimeLocator.findOnHost().isPresent() || "true".equals(System.getenv("CI")),
         "install libfaketime");
@@ -43,7 +43,7 @@ final class StressCommandTest {
 
   @Test
   void reportsDeterministicBuildAsReproducible() throws IOException {
-    JsonNode wheel = runStress(0, new Suspect("clean", "pass"), "--naked");
+    JsonNode wheel = runStress(0, new ScriptedSdist("clean", "pass"), "--naked");
     assertThat(wheel.path("verdict").asString()).isEqualTo("reproducible");
     assertThat(
             wheel.path("rebuilds").valueStream().map(rebuild -> rebuild.path("sha256").asString()))
@@ -65,7 +65,7 @@ final class StressCommandTest {
           randomness | files["x.txt"] = str(uuid.uuid4())
           """)
   void identifiesCauseOfNondeterministicBuild(String cause, String code) throws IOException {
-    JsonNode wheel = runStress(1, new Suspect("suspect", code));
+    JsonNode wheel = runStress(1, new ScriptedSdist("suspect", code));
     assertThat(wheel.path("verdict").asString()).isEqualTo("different");
     assertThat(readCauses(wheel, "causes")).containsExactly(cause);
     JsonNode reportedCause = wheel.path("causes").path(0);
@@ -98,7 +98,7 @@ final class StressCommandTest {
           randomness  | files["x.txt"] = tempfile.mkdtemp()
           """)
   void explainsWhyPipStyleBuildIsNotReproducible(String cause, String code) throws IOException {
-    JsonNode wheel = runStress(0, new Suspect("suspect", code), "--naked");
+    JsonNode wheel = runStress(0, new ScriptedSdist("suspect", code), "--naked");
     assertThat(wheel.path("verdict").asString()).isEqualTo("reproducible");
     assertThat(readCauses(wheel, "causes")).isEmpty();
     assertThat(readCauses(wheel, "naked")).containsExactly(cause);
@@ -107,7 +107,7 @@ final class StressCommandTest {
 
   @Test
   void allowsBuildBackendToReconfigureStdout() throws IOException {
-    Suspect project = new Suspect("clean", "sys.stdout.reconfigure(errors='replace')");
+    ScriptedSdist project = new ScriptedSdist("clean", "sys.stdout.reconfigure(errors='replace')");
     assertThat(readCauses(runStress(0, project, "--naked"), "naked")).isEmpty();
   }
 
@@ -123,7 +123,7 @@ final class StressCommandTest {
           """)
   void identifiesTwoCausesOfNondeterminismInOneBuild(String expectedCauses, String code)
       throws IOException {
-    JsonNode wheel = runStress(1, new Suspect("suspect", code));
+    JsonNode wheel = runStress(1, new ScriptedSdist("suspect", code));
     assertThat(readCauses(wheel, "causes")).containsExactly(expectedCauses.split(","));
   }
 
@@ -139,14 +139,14 @@ final class StressCommandTest {
           """)
   void findsTwoReasonsWhyPipStyleBuildIsNotReproducible(String expectedCauses, String code)
       throws IOException {
-    JsonNode wheel = runStress(0, new Suspect("suspect", code), "--naked");
+    JsonNode wheel = runStress(0, new ScriptedSdist("suspect", code), "--naked");
     assertThat(readCauses(wheel, "naked")).containsExactly(expectedCauses.split(","));
   }
 
   @Test
   void reportsBuildThatFailsOnSingleCpu() throws IOException {
     JsonNode wheel =
-        runStress(1, new Suspect("suspect", "assert os.cpu_count() > 1, 'too few processors'"));
+        runStress(1, new ScriptedSdist("suspect", "assert os.cpu_count() > 1, 'too few processors'"));
     assertThat(readCauses(wheel, "causes")).containsExactly("cpu-count");
     assertThat(wheel.at("/causes/0/detail").asString())
         .startsWith("no wheel: ")
@@ -156,20 +156,20 @@ final class StressCommandTest {
 
   @Test
   void variesOnlyRequestedBuildConditions() throws IOException {
-    Suspect project = new Suspect("suspect", "files['x.txt'] = str(os.cpu_count())");
+    ScriptedSdist project = new ScriptedSdist("suspect", "files['x.txt'] = str(os.cpu_count())");
     JsonNode wheel = runStress(0, project, "--vary", "clock,kernel");
     assertThat(wheel.at("/rebuilds/0/variation").asString()).isEqualTo("clock=+400d, kernel=2.6");
     assertThat(runStress(1, project, "--vary", "cpu-count").path("causes")).hasSize(1);
     assertThat(runStress(0, project, "--vary", "nothing").at("/rebuilds/1/variation").asString())
         .isEqualTo("nothing");
-    Suspect randomizedProject = new Suspect("suspect", "files['x.txt'] = str(uuid.uuid4())");
+    ScriptedSdist randomizedProject = new ScriptedSdist("suspect", "files['x.txt'] = str(uuid.uuid4())");
     assertThat(readCauses(runStress(1, randomizedProject, "--vary", "nothing"), "causes"))
         .containsExactly("randomness");
   }
 
   @Test
   void variesOnlyParallelismWhenSandboxIsDisabled() throws IOException {
-    JsonNode wheel = runStress(0, new Suspect("clean", "pass"), "--sandbox", "none");
+    JsonNode wheel = runStress(0, new ScriptedSdist("clean", "pass"), "--sandbox", "none");
     assertThat(wheel.at("/rebuilds/0/variation").asString()).isEqualTo("jobs=1");
     assertThat(wheel.at("/notes/0").asString())
         .startsWith("only the number of parallel jobs was varied");
@@ -177,13 +177,13 @@ final class StressCommandTest {
 
   @Test
   void rejectsUnsupportedBuildCondition() {
-    Commands.Result unknownVariationResult =
+    CliTestRunner.Result unknownVariationResult =
         run("stress", "-s", writeDeterministicSdist(), "--vary", "moon");
     assertThat(unknownVariationResult.exitCode()).isEqualTo(2);
     assertThat(unknownVariationResult.err())
         .contains("invalid value 'moon' for `--vary`", "asaman stress --help")
         .hasLineCount(3);
-    Commands.Result pathVariationResult =
+    CliTestRunner.Result pathVariationResult =
         run("stress", "-s", writeDeterministicSdist(), "--vary", "path");
     assertThat(pathVariationResult.exitCode()).isEqualTo(2);
     assertThat(pathVariationResult.err()).contains("pass `--without-asaman`").hasLineCount(2);
@@ -191,8 +191,8 @@ final class StressCommandTest {
 
   @Test
   void reusesCachedRebuildsByDefault() throws IOException {
-    Suspect randomizedProject =
-        new Suspect("suspect", "files['x.txt'] = str(uuid.uuid4()) if os.cpu_count() == 1 else ''");
+    ScriptedSdist randomizedProject =
+        new ScriptedSdist("suspect", "files['x.txt'] = str(uuid.uuid4()) if os.cpu_count() == 1 else ''");
     String firstHash = runStress(1, randomizedProject).at("/rebuilds/0/sha256").asString();
     assertThat(runStress(1, randomizedProject).at("/rebuilds/0/sha256").asString())
         .isEqualTo(firstHash);
@@ -202,7 +202,7 @@ final class StressCommandTest {
 
   @Test
   void reportsFailingBuildAsUnbuildable() throws IOException {
-    JsonNode wheel = runStress(1, new Suspect("suspect", "raise SystemExit('no')"));
+    JsonNode wheel = runStress(1, new ScriptedSdist("suspect", "raise SystemExit('no')"));
     assertThat(wheel.path("verdict").asString()).isEqualTo("unbuildable");
     assertThat(wheel.path("name").asString()).isEqualTo("suspect");
     assertThat(wheel.path("problem").path(0).asString()).contains("the build failed");
@@ -210,9 +210,9 @@ final class StressCommandTest {
 
   @Test
   void keepsBuiltWheelWhenReproducibilityCheckFails() throws IOException {
-    Path sdist = new Suspect("suspect", "files['x.txt'] = str(time.time())").write(tempDir);
+    Path sdist = new ScriptedSdist("suspect", "files['x.txt'] = str(time.time())").write(tempDir);
     Path wheels = tempDir.resolve("wheels");
-    Commands.Result result = run("-s", sdist.toString(), "-o", wheels.toString(), "--check");
+    CliTestRunner.Result result = run("-s", sdist.toString(), "-o", wheels.toString(), "--check");
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.out()).contains("different", "time - x.txt, line 1", "hint: ");
     assertThat(wheels.resolve("suspect-1.0-py3-none-any.whl")).exists();
@@ -226,12 +226,12 @@ final class StressCommandTest {
     // branch, so the hashes match only if `asaman stress` hides it too.
     Path project =
         new SdistBuilder("demo", "1.0")
-            .backend(
+            .appendToBackend(
                 "if os.path.isdir('.git'): open('branch', 'w').write(open('.git/HEAD').read())")
             .writeProject(tempDir.resolve("project"));
     GitTestCommands.git(project, "init", "-q");
     GitTestCommands.commitAll(project);
-    Commands.Result stressResult = run("stress", project.toString(), "--vary", "nothing");
+    CliTestRunner.Result stressResult = run("stress", project.toString(), "--vary", "nothing");
     assertThat(stressResult.exitCode()).as(stressResult.err() + stressResult.out()).isZero();
     assertThat(project.resolve("dist")).doesNotExist();
 
@@ -243,16 +243,16 @@ final class StressCommandTest {
   }
 
   private String writeDeterministicSdist() {
-    return new Suspect("clean", "pass").write(tempDir).toString();
+    return new ScriptedSdist("clean", "pass").write(tempDir).toString();
   }
 
-  private JsonNode runStress(int exitCode, Suspect project, String... options) throws IOException {
+  private JsonNode runStress(int exitCode, ScriptedSdist project, String... options) throws IOException {
     Path json = tempDir.resolve("verdicts.json");
     List<String> arguments =
         new ArrayList<>(
             List.of("stress", "-s", project.write(tempDir).toString(), "--json", json.toString()));
     arguments.addAll(List.of(options));
-    Commands.Result result = run(arguments.toArray(String[]::new));
+    CliTestRunner.Result result = run(arguments.toArray(String[]::new));
     assertThat(result.exitCode()).as(result.err() + result.out()).isEqualTo(exitCode);
     JsonNode document = JSON.readTree(Files.readString(json, UTF_8));
     assertThat(document.path("wheels")).hasSize(1);
@@ -263,12 +263,12 @@ final class StressCommandTest {
     return wheel.path(field).valueStream().map(cause -> cause.path("cause").asString()).toList();
   }
 
-  private Commands.Result run(String... arguments) {
+  private CliTestRunner.Result run(String... arguments) {
     return createRunner(Optional.empty()).run(arguments);
   }
 
-  private Commands createRunner(Optional<FakeIndex> index) {
-    return new Commands(
+  private CliTestRunner createRunner(Optional<FakeIndex> index) {
+    return new CliTestRunner(
         tempDir,
         index,
         (environment, out, err, arguments) ->

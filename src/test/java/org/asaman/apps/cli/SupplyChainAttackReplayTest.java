@@ -75,7 +75,7 @@ final class SupplyChainAttackReplayTest {
   @Test
   void detectsCodeInjectedIntoBuildScript() throws Exception {
     fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
-    fixture.publish(release.backend(INJECTED_CODE));
+    fixture.publish(release.appendToBackend(INJECTED_CODE));
     assertOnlyRepositoryCheckFails("backend/own.py", INJECTED_CODE);
   }
 

@@ -13,7 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -82,11 +82,11 @@ final class SyncAnnouncementTest {
             wheel.getFileName().toString(),
             LockAndBuildCommandFixture.readBytes(wheel),
             Map.of("core-metadata", Map.of("sha256", hash)))
-        .page("/files/" + wheel.getFileName() + ".metadata", "text/plain", metadata);
+        .addPage("/files/" + wheel.getFileName() + ".metadata", "text/plain", metadata);
     return wheel;
   }
 
-  private Commands.Result sync(String... options) {
+  private CliTestRunner.Result sync(String... options) {
     return fixture.run(
         Stream.concat(
                 Stream.of("sync", tempDir.resolve("app").toString(), "--no-install"),
@@ -95,7 +95,7 @@ final class SyncAnnouncementTest {
   }
 
   private long downloadsOf(String name) {
-    return fixture.index.requestsFor("/files/" + name + "-1.0.tar.gz");
+    return fixture.index.countRequests("/files/" + name + "-1.0.tar.gz");
   }
 
   @Test
@@ -129,7 +129,7 @@ final class SyncAnnouncementTest {
     writeRequirements(
         publish("late", sdist("late").file("a.c", MUCH_C), PLATFORM),
         publish("small", sdist("small"), PLATFORM));
-    fixture.index.failing(
+    fixture.index.injectFaults(
         "/files/late-1.0.tar.gz", new FakeIndex.Fault.Delay(Duration.ofSeconds(4)));
 
     assertThat(assertExitCode(0, sync("-v")))
@@ -140,7 +140,7 @@ final class SyncAnnouncementTest {
   @Test
   void namesBuildWhenItStartsIfTheFirstDownloadFailed() {
     writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
-    fixture.index.failing("/files/large-1.0.tar.gz", new FakeIndex.Fault.Status(503, Map.of()));
+    fixture.index.injectFaults("/files/large-1.0.tar.gz", new FakeIndex.Fault.Status(503, Map.of()));
 
     assertThat(assertExitCode(0, sync())).containsOnlyOnce("note: compiling large may take");
   }
@@ -148,7 +148,7 @@ final class SyncAnnouncementTest {
   @Test
   void dryRunNamesThemWithoutRunningOrWritingAnything() throws IOException {
     writeRequirements(
-        publish("large", sdist("large").file("a.c", MUCH_C).backend("assert False"), PLATFORM),
+        publish("large", sdist("large").file("a.c", MUCH_C).appendToBackend("assert False"), PLATFORM),
         publish("orjson", sdist("orjson"), PLATFORM),
         publish("pure", sdist("pure").file("data/a.c", MUCH_C), "any"),
         publishWheelOnly("closed"));
@@ -266,7 +266,7 @@ final class SyncAnnouncementTest {
     writeRequirements(
         publish("gone", sdist("gone"), PLATFORM),
         publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
-    fixture.index.failing(
+    fixture.index.injectFaults(
         "/files/gone-1.0.tar.gz",
         Collections.nCopies(10, new FakeIndex.Fault.Status(404, Map.of()))
             .toArray(FakeIndex.Fault[]::new));
@@ -279,7 +279,7 @@ final class SyncAnnouncementTest {
   @Test
   void dryRunSucceedsIfTheIndexRefuses() {
     writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
-    fixture.index.requiring("Basic other");
+    fixture.index.requireAuthorization("Basic other");
 
     assertExitCode(0, sync("--dry-run"), " + large==1.0", "cannot tell how long");
   }
@@ -315,7 +315,7 @@ final class SyncAnnouncementTest {
     Path _ = fixture.publishSdist("omitted", "1.0");
     writeRequirements(
         publish("empty", empty, "any"),
-        publish("failing", sdist("failing").backend("assert False"), "any"),
+        publish("failing", sdist("failing").appendToBackend("assert False"), "any"),
         publishSdistOnly(
             "partial",
             sdist("partial")
@@ -323,7 +323,7 @@ final class SyncAnnouncementTest {
                     "PKG-INFO",
                     "Metadata-Version: 2.1\nName: partial\nVersion: 1.0\n"
                         + "Home-page: https://gitlab.com/team/partial\n")
-                .backend("open('requirements.txt')")),
+                .appendToBackend("open('requirements.txt')")),
         publishWheelOnly("omitted"));
 
     assertThat(assertExitCode(1, sync(), "4 packages failed"))

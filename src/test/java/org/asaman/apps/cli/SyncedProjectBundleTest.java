@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +33,7 @@ final class SyncedProjectBundleTest {
     fixture.close();
   }
 
-  private Commands.Result verifyOffline(String... options) {
+  private CliTestRunner.Result verifyOffline(String... options) {
     return fixture.verify(
         Stream.concat(Stream.of("--bundle", fixture.bundle()), Stream.of(options))
             .toArray(String[]::new));

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 
@@ -54,7 +54,7 @@ final class SyncedProjectFixture implements AutoCloseable {
     // used.
     SdistBuilder demoSdist =
         new SdistBuilder("demo", "1.0")
-            .backend(
+            .appendToBackend(
                 """
                 plain_build = build_wheel
                 def build_wheel(*arguments, **options):
@@ -101,42 +101,44 @@ final class SyncedProjectFixture implements AutoCloseable {
   /// Asserts the exit code and that the output contains each expected text. Returns stdout followed
   /// by stderr.
   static String assertExitCode(
-      int expectedExitCode, Commands.Result result, String... expectedTexts) {
+      int expectedExitCode, CliTestRunner.Result result, String... expectedTexts) {
     assertThat(result.exitCode()).as("%s", result).isEqualTo(expectedExitCode);
     String output = result.out() + result.err();
     Stream.of(expectedTexts)
-        .map(Commands::unwrap)
-        .forEach(assertThat(Commands.unwrap(output))::contains);
+        .map(CliTestRunner::unwrapLines)
+        .forEach(assertThat(CliTestRunner.unwrapLines(output))::contains);
     return output;
   }
 
-  Commands.Result sync(String... options) {
+  CliTestRunner.Result sync(String... options) {
     return buildFixture.run(
         Stream.concat(Stream.of("sync", projectDir.toString(), "--no-install"), Stream.of(options))
             .toArray(String[]::new));
   }
 
-  Commands.Result verify(String... options) {
+  CliTestRunner.Result verify(String... options) {
     return buildFixture.run(
         Stream.concat(
                 Stream.of("verify", projectDir.resolve("wheels").toString()), Stream.of(options))
             .toArray(String[]::new));
   }
 
-  /// The bundle of [#addToBundle], beside the project.
+  /// Returns the path of the offline bundle that [#addToBundle] writes next to the project.
   String bundle() {
     return projectDir.resolveSibling("bundle.tar").toString();
   }
 
-  /// Packs the inputs of the project as it is now. The bundle also keeps all its earlier files.
+  /// Adds the project's current build inputs to the offline bundle. Files that are already in the
+  /// bundle are kept.
   void addToBundle() throws Exception {
     assertExitCode(0, buildFixture.run("bundle", projectDir.toString(), "-o", bundle() + ".new"));
     runShell("mkdir -p ../packed; tar xf ../bundle.tar.new -C ../packed; " + PACK_BUNDLE_SCRIPT);
   }
 
-  /// Locks an sdist of this project that no index has, adds it to the bundle, and builds all wheels
-  /// offline. The sdist injects `MARKER = 2`. Call [#addToBundle] first.
-  Commands.Result syncWithForgedSdist(String name) throws Exception {
+  /// Forges an sdist of the package `name` that is on no index, adds it to the lock file and the
+  /// bundle, and builds all wheels offline. The sdist injects `MARKER = 2`. Call [#addToBundle]
+  /// first.
+  CliTestRunner.Result syncWithForgedSdist(String name) throws Exception {
     Path published = buildFixture.directory.resolve(name + "-1.0.tar.gz");
     Path forged =
         new SdistBuilder(name, "1.0")
@@ -240,7 +242,7 @@ final class SyncedProjectFixture implements AutoCloseable {
   }
 
   /// Runs `asaman-generate` on the project's `requirements.txt`.
-  Commands.Result generate(String... options) {
+  CliTestRunner.Result generate(String... options) {
     return runWithoutCacheDirOption(
         "asaman-generate",
         Stream.concat(
@@ -250,13 +252,13 @@ final class SyncedProjectFixture implements AutoCloseable {
 
   /// Runs asaman without the `--cache-dir` option that this fixture normally adds. Some commands do
   /// not accept that option.
-  Commands.Result runWithoutCacheDirOption(String program, String... commandLine) {
-    return new Commands(
+  CliTestRunner.Result runWithoutCacheDirOption(String program, String... commandLine) {
+    return new CliTestRunner(
             buildFixture.directory,
             Optional.empty(),
             (variables, out, err, arguments) ->
                 new CommandLineRunner(program, new Console(variables, out, err)).run(arguments))
-        .runWithoutStore(commandLine);
+        .runWithoutCacheOption(commandLine);
   }
 
   /// Returns a shell script that swaps in a tampered `demo` wheel and updates the recorded hashes

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,7 +48,7 @@ final class TamperedSyncOutputTest {
     fixture.close();
   }
 
-  private static Commands.Result runAffected(String requirement, String directory) {
+  private static CliTestRunner.Result runAffected(String requirement, String directory) {
     return fixture.runWithoutCacheDirOption(
         "asaman", "affected", requirement, fixture.projectDir.resolve(directory).toString());
   }
@@ -61,7 +61,7 @@ final class TamperedSyncOutputTest {
   /// Runs `asaman-generate` and `asaman affected`, and returns their outputs for comparison before
   /// and after tampering.
   private static List<String> collectCommandOutputs() throws IOException {
-    Commands.Result affectedResult = runAffected("tool<2", "wheels");
+    CliTestRunner.Result affectedResult = runAffected("tool<2", "wheels");
     assertExitCode(1, affectedResult, "built with tool 1.0");
     return List.of(generateRequirements(), affectedResult.out(), runAffected("tool<2", ".").out());
   }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.testing.Commands;
-import org.asaman.testing.Commands.Result;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.CliTestRunner.Result;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -240,7 +240,7 @@ final class TamperedWheelTest {
     assertThat(firstFinding.path("differences").isEmpty()).isFalse();
     int pathOffset = result.out().indexOf(tampering.expectedPath());
     assertThat(pathOffset).as(result.out()).isPositive();
-    assertThat(Commands.unwrap(result.out()))
+    assertThat(CliTestRunner.unwrapLines(result.out()))
         .doesNotContain(".pyc has a line", ".so its machine code");
     assertThat(wheel.path("recipe").path("name").asString()).isEqualTo("tool");
     boolean matchesRecord =

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.sync.verified.TestWheelWriter;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -63,7 +63,7 @@ final class UntrustedBuilderFixture implements AutoCloseable {
   }
 
   static SdistBuilder createDemoSource() {
-    return new SdistBuilder("demo", "1.0").backend(BACKEND_SCRIPT);
+    return new SdistBuilder("demo", "1.0").appendToBackend(BACKEND_SCRIPT);
   }
 
   private void publishBuildDependency(
@@ -130,7 +130,7 @@ final class UntrustedBuilderFixture implements AutoCloseable {
     copyIntoProject(artifacts.wheel(), artifacts.record());
   }
 
-  Commands.Result verify(String... options) {
+  CliTestRunner.Result verify(String... options) {
     return buildFixture.run(
         Stream.concat(
                 Stream.of(
@@ -143,14 +143,14 @@ final class UntrustedBuilderFixture implements AutoCloseable {
             .toArray(String[]::new));
   }
 
-  Commands.Result generate(String... options) {
-    return new Commands(
+  CliTestRunner.Result generate(String... options) {
+    return new CliTestRunner(
             buildFixture.directory,
             Optional.empty(),
             (environment, out, err, arguments) ->
                 new CommandLineRunner("asaman-generate", new Console(environment, out, err))
                     .run(arguments))
-        .runWithoutStore(
+        .runWithoutCacheOption(
             Stream.concat(
                     Stream.of(
                         resolve("requirements.txt").toString(), "-w", resolve("wheels").toString()),
@@ -162,11 +162,11 @@ final class UntrustedBuilderFixture implements AutoCloseable {
     return buildFixture.directory.resolve(name);
   }
 
-  static void assertPasses(Commands.Result result, String... expectedTexts) {
+  static void assertPasses(CliTestRunner.Result result, String... expectedTexts) {
     SyncedProjectFixture.assertExitCode(0, result, expectedTexts);
   }
 
-  static void assertFails(Commands.Result result, String... expectedTexts) {
+  static void assertFails(CliTestRunner.Result result, String... expectedTexts) {
     SyncedProjectFixture.assertExitCode(1, result, expectedTexts);
   }
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.testing.Commands;
-import org.asaman.testing.Needed;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +45,7 @@ final class UnusualLibpythonLocationTest {
   @TempDir Path tempDir;
 
   private void installPython(String librarySuffix, String rpath) throws Exception {
-    Needed.require(Files.exists(Path.of("/usr/bin/python3-config")), "python3-dev");
+    TestPrerequisites.require(Files.exists(Path.of("/usr/bin/python3-config")), "python3-dev");
     ChildProcess.ProcessResult result =
         new ChildProcess(
                 List.of("sh", "-euc", INSTALL_PYTHON_SCRIPT, "sh", librarySuffix, rpath),
@@ -81,8 +81,8 @@ final class UnusualLibpythonLocationTest {
       fixture.publishWheel("tool", "1.0");
       fixture.writeRequirements(
           fixture.publishSdist(
-              new SdistBuilder("demo", "1.0").backend(assertionScript), "demo", "1.0", "tool"));
-      Commands.Result result =
+              new SdistBuilder("demo", "1.0").appendToBackend(assertionScript), "demo", "1.0", "tool"));
+      CliTestRunner.Result result =
           fixture.build("--python", tempDir.resolve(python).toString(), option);
       assertThat(result.exitCode()).as(result.err()).isZero();
       assertThat(fixture.readBuildRecord("demo-1.0-py3-none-any.whl"))

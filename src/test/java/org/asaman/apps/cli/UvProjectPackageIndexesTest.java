@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
-import org.asaman.testing.Suspect;
+import org.asaman.testing.TestPrerequisites;
+import org.asaman.testing.ScriptedSdist;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,24 +62,24 @@ class UvProjectPackageIndexesTest {
     assertVerifyReportsMatch(
         Files.writeString(tempDir.resolve("app/libs/member/requirements.txt"), "tool==1.0")
             .toString());
-    assertThat(publicIndex.requestsFor("/simple/tool/")).isZero();
+    assertThat(publicIndex.countRequests("/simple/tool/")).isZero();
     int initialRequestCount = privateIndex.requests().size();
-    var _ = fixture.verify(lock, "-i", publicIndex.index().toString());
-    assertThat(publicIndex.requestsFor("/simple/tool/")).isPositive();
+    var _ = fixture.verify(lock, "-i", publicIndex.indexUrl().toString());
+    assertThat(publicIndex.countRequests("/simple/tool/")).isPositive();
     assertThat(privateIndex.requests()).hasSize(initialRequestCount);
     assertVerifyReportsMatch(
         lock,
         "-i",
-        publicIndex.index().toString(),
+        publicIndex.indexUrl().toString(),
         "--extra-index-url",
-        privateIndex.index().toString());
+        privateIndex.indexUrl().toString());
   }
 
   @Test
   void doesNotQueryPublicIndexForPrivatePackage() throws Exception {
     writePyproject("", "'tool'", formatIndexSettings("explicit = false"));
     assertVerifyReportsMatch(runUvLock());
-    assertThat(publicIndex.requestsFor("/simple/tool/")).isZero();
+    assertThat(publicIndex.countRequests("/simple/tool/")).isZero();
   }
 
   @Test
@@ -91,16 +91,16 @@ class UvProjectPackageIndexesTest {
         "sources.tool = {index = 'open', marker = 'os_name == \"nt\"'}\n"
             + formatIndexSettings("explicit = false"));
     String lock = runUvLock();
-    long initialRequestCount = publicIndex.requestsFor("/simple/tool/");
+    long initialRequestCount = publicIndex.countRequests("/simple/tool/");
     assertVerifyReportsMatch(lock);
-    assertThat(publicIndex.requestsFor("/simple/tool/")).isEqualTo(initialRequestCount);
+    assertThat(publicIndex.countRequests("/simple/tool/")).isEqualTo(initialRequestCount);
   }
 
   @Test
   void supportsFlatIndexServedAsHtmlPage() throws Exception {
     String link = "<a href='/files/%1$s#sha256=%2$s'>%1$s</a>";
     Path sdist = tempDir.resolve("tool-1.0.tar.gz");
-    privateIndex.page(
+    privateIndex.addPage(
         "/all.html",
         "text/html",
         link.formatted(
@@ -110,10 +110,10 @@ class UvProjectPackageIndexesTest {
         "",
         "'tool'",
         formatIndexSettings("format = 'flat'")
-            .replace(privateIndex.index().toString(), privateIndex.url("/all.html").toString()));
-    long initialRequestCount = privateIndex.requestsFor("/simple/tool/");
+            .replace(privateIndex.indexUrl().toString(), privateIndex.url("/all.html").toString()));
+    long initialRequestCount = privateIndex.countRequests("/simple/tool/");
     assertVerifyReportsMatch(runUvLock());
-    assertThat(privateIndex.requestsFor("/simple/tool/")).isEqualTo(initialRequestCount);
+    assertThat(privateIndex.countRequests("/simple/tool/")).isEqualTo(initialRequestCount);
   }
 
   @Test
@@ -123,10 +123,10 @@ class UvProjectPackageIndexesTest {
     publishWheel(privateIndex, "low", "1+own", "");
     writePyproject(
         "", "", "sources.low = {index = 'own'}\n" + formatIndexSettings("explicit = true"));
-    Commands.Result buildResult = build();
+    CliTestRunner.Result buildResult = build();
     assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
-    assertThat(publicIndex.requestsFor("/simple/low/")).isZero();
-    assertThat(privateIndex.requestsFor("/simple/back/")).isZero();
+    assertThat(publicIndex.countRequests("/simple/low/")).isZero();
+    assertThat(privateIndex.countRequests("/simple/back/")).isZero();
   }
 
   @Test
@@ -134,22 +134,22 @@ class UvProjectPackageIndexesTest {
     publishWheel(publicIndex, "back", "1", "");
     writePyproject("", "", formatIndexSettings("explicit = false"));
     FakeIndex.Fault forbidden = new FakeIndex.Fault.Status(403, Map.of());
-    privateIndex.failing(
+    privateIndex.injectFaults(
         "/simple/back/", Collections.nCopies(20, forbidden).toArray(FakeIndex.Fault[]::new));
-    try (FakeIndex authenticatedIndex = new FakeIndex().requiring("Basic bWU6c2VjcmV0")) {
-      Commands.Result unauthorizedResult =
-          build("--with-index", authenticatedIndex.index().toString());
+    try (FakeIndex authenticatedIndex = new FakeIndex().requireAuthorization("Basic bWU6c2VjcmV0")) {
+      CliTestRunner.Result unauthorizedResult =
+          build("--with-index", authenticatedIndex.indexUrl().toString());
       assertThat(unauthorizedResult.exitCode()).as(unauthorizedResult.err()).isEqualTo(2);
       assertThat(unauthorizedResult.err())
           .contains("requires credentials (status 401)", "check the credentials");
     }
-    Commands.Result buildResult = build();
+    CliTestRunner.Result buildResult = build();
     assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
   }
 
   /// Runs `asaman build` on an sdist that has a package named `back` as its build requirement.
-  private Commands.Result build(String... options) throws IOException {
-    Path sdist = new Suspect("needy", "pass").requiring("back", tempDir);
+  private CliTestRunner.Result build(String... options) throws IOException {
+    Path sdist = new ScriptedSdist("needy", "pass").writeWithBuildDependency("back", tempDir);
     Path file = Files.writeString(tempDir.resolve("app/requirements.txt"), sdist.toString());
     return fixture.run(
         Stream.concat(
@@ -164,7 +164,7 @@ class UvProjectPackageIndexesTest {
   }
 
   private void assertVerifyReportsMatch(String... arguments) {
-    Commands.Result result = fixture.verify(arguments);
+    CliTestRunner.Result result = fixture.verify(arguments);
     assertThat(result.exitCode()).as(result.toString()).isZero();
     assertThat(fixture.readFirstResult().path("result").asString())
         .as(result.toString())
@@ -192,7 +192,7 @@ class UvProjectPackageIndexesTest {
 
   private String formatIndexSettings(String option) {
     return "index = [{name = 'own', url = '%s', %s}, {name = 'open', url = '%s', default = true}]"
-        .formatted(privateIndex.index(), option, publicIndex.index());
+        .formatted(privateIndex.indexUrl(), option, publicIndex.indexUrl());
   }
 
   private void writePyproject(String path, String dependencies, String settings)
@@ -208,7 +208,7 @@ class UvProjectPackageIndexesTest {
     ChildProcess.ProcessResult result =
         new ChildProcess(
                 List.of(
-                    Needed.uv().toString(),
+                    TestPrerequisites.findUv().toString(),
                     "lock",
                     "--no-cache",
                     "--python",

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,7 +76,7 @@ final class VerifyAgainstGitRepositoryTest {
             fixture.verifyExpectingExitCode(
                 0, "--quick", "--repository", "--accept", "--reason", "read"))
         .contains("accepted in");
-    fixture.publish(release.backend("print('more')"));
+    fixture.publish(release.appendToBackend("print('more')"));
     verifyAgainstRepository(1);
   }
 
@@ -99,7 +99,7 @@ final class VerifyAgainstGitRepositoryTest {
         "allow = [{ package = 'tool', result = 'generated', paths = ['backend/*.py'], reason = 'tables' }]");
     assertThat(verifyAgainstRepository(0))
         .contains("0 of 1 release verified", "generated (tables)");
-    fixture.publish(release.backend("print('more')"));
+    fixture.publish(release.appendToBackend("print('more')"));
     assertThat(verifyAgainstRepository(1)).contains("backend/own.py").doesNotContain("table.py");
   }
 
@@ -112,7 +112,7 @@ final class VerifyAgainstGitRepositoryTest {
         List.of(
             fixture.releaseFixture.createWheel(
                 "1.0-py3-none-any", SinglePackageIndexFixture.CLEAN_MODULE)));
-    assertThat(Commands.unwrap(fixture.verifyExpectingExitCode(0, modeOption, "--repository")))
+    assertThat(CliTestRunner.unwrapLines(fixture.verifyExpectingExitCode(0, modeOption, "--repository")))
         .contains("the commit explains the wheel", "named by the settings");
     fixture.verifyExpectingExitCode(1, modeOption);
     fixture.verifyExpectingExitCode(1, modeOption, "--repository", "--require", "match");
@@ -128,13 +128,13 @@ final class VerifyAgainstGitRepositoryTest {
   void detectsLocalWheelBuiltFromTamperedSdist() throws Exception {
     fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
     SinglePackageIndexFixture.IndexFile sdist =
-        fixture.releaseFixture.createSdist(release.backend("print('more')"));
+        fixture.releaseFixture.createSdist(release.appendToBackend("print('more')"));
     fixture.releaseFixture.publish(List.of(sdist));
     Path wheels = tempDir.resolve("wheels");
     assertThat(
             fixture
                 .releaseFixture
-                .commands
+                .cliRunner
                 .run(
                     "build",
                     fixture
@@ -157,13 +157,13 @@ final class VerifyAgainstGitRepositoryTest {
   @ValueSource(booleans = {true, false})
   void attestsSuccessOnlyIfSdistMatchesCommit(boolean matchesCommit) throws Exception {
     String commit = fixture.commitAndTag(REPOSITORY_URL, release, "v1.0");
-    fixture.publish(matchesCommit ? release : release.backend("print('more')"));
+    fixture.publish(matchesCommit ? release : release.appendToBackend("print('more')"));
     SigningKey key = SigningKey.generate();
     Path privateKeyFile =
         Files.writeString(Files.createTempFile(tempDir, "key", ".pem"), key.toPem(new char[0]));
     Path archive = tempDir.resolve("evidence.zip");
-    Commands.Result result =
-        fixture.releaseFixture.commands.run(
+    CliTestRunner.Result result =
+        fixture.releaseFixture.cliRunner.run(
             "evidence",
             fixture.requirementsFile().toString(),
             "--repository",
@@ -208,7 +208,7 @@ final class VerifyAgainstGitRepositoryTest {
     fixture.runGit(".", "commit", "-m", "Start");
     fixture.writeSettings(
         "repositories.tool = 'https://me:secret@code.test/a/b'\nallow = [{ package = 'tool', result = 'generated', paths = ['*.c'], reason = 'x' }]");
-    assertThat(Commands.unwrap(fixture.verifyExpectingExitCode(0, "--quick", "--since", "HEAD")))
+    assertThat(CliTestRunner.unwrapLines(fixture.verifyExpectingExitCode(0, "--quick", "--since", "HEAD")))
         .contains(
             "repository turned off",
             "new code host: code.test",
@@ -228,7 +228,7 @@ final class VerifyAgainstGitRepositoryTest {
       })
   void rejectsInvalidRepositorySettings(String line, String message) throws IOException {
     fixture.writeSettings(line);
-    Commands.Result result = fixture.releaseFixture.verify(fixture.requirementsFile(), "--quick");
+    CliTestRunner.Result result = fixture.releaseFixture.verify(fixture.requirementsFile(), "--quick");
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(result.err()).contains("pyproject.toml:3", message);
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.asaman.apps.cli.SinglePackageIndexFixture.IndexFile;
 import org.asaman.engine.source.git.GitTestCommands;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -108,7 +108,7 @@ class VerifyAgreesWithPipAndUvTest {
   void rejectsTamperedWheelAtUnusualUrl(String path) throws Exception {
     IndexFile tamperedWheel = fixture.createWheel("1.0-py3-none-any", TAMPERED_MODULE);
     fixture.publish(List.of(fixture.sdist, tamperedWheel));
-    fixture.index.page(
+    fixture.index.addPage(
         "/simple/tool/",
         "text/html",
         "<a href='/files/%s'></a><a href='%s'></a>"
@@ -131,7 +131,7 @@ class VerifyAgreesWithPipAndUvTest {
 
   private static void assertInstallsButFailsVerification(Path dependencyFile) throws Exception {
     assertThat(installers.findInstallersOfTamperedModule(dependencyFile, List.of())).isNotEmpty();
-    Commands.Result result = fixture.verify(dependencyFile);
+    CliTestRunner.Result result = fixture.verify(dependencyFile);
     assertThat(result.exitCode()).as("%s", result).isOne();
   }
 
@@ -141,7 +141,7 @@ class VerifyAgreesWithPipAndUvTest {
     List<String> failures = new ArrayList<>();
     for (int seed = firstSeed; seed < firstSeed + Integer.getInteger("cases", 12); seed++) {
       ReleaseCase testCase = publishRandomRelease(new SplittableRandom(seed));
-      Commands.Result result =
+      CliTestRunner.Result result =
           fixture.verify(testCase.dependencyFile(), testCase.groupOptions().toArray(String[]::new));
       List<String> affectedInstallers =
           testCase.hasTamperedWheel()
@@ -182,12 +182,12 @@ class VerifyAgreesWithPipAndUvTest {
       String wheel = name + "-1.0-py3-none-any.whl";
       fixture.index.add(
           name, wheel, Files.readAllBytes(releasesDir.resolve("dependencies/" + wheel)));
-      fixture.index.page(
+      fixture.index.addPage(
           "/simple/" + name + "/",
           "text/html",
           "<!DOCTYPE html><a href='/files/%1$s'>%1$s</a>".formatted(wheel));
     }
-    Commands.Result cleanResult = publishAndVerifyStrictly(releasesDir.resolve("honest"));
+    CliTestRunner.Result cleanResult = publishAndVerifyStrictly(releasesDir.resolve("honest"));
     assertThat(cleanResult.exitCode()).as("%s", cleanResult).isZero();
     List<Map<String, String>> expected = snapshotInstallations();
 
@@ -208,7 +208,7 @@ class VerifyAgreesWithPipAndUvTest {
     assertThat(failures).isEmpty();
   }
 
-  private static Commands.Result publishAndVerifyStrictly(Path release) throws IOException {
+  private static CliTestRunner.Result publishAndVerifyStrictly(Path release) throws IOException {
     List<IndexFile> files = new ArrayList<>();
     for (String name : List.of("tool-1.0.tar.gz", "tool-1.0-py3-none-any.whl")) {
       files.add(new IndexFile(name, Files.readAllBytes(release.resolve(name))));

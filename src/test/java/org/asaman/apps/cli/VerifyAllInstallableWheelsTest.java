@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.SinglePackageIndexFixture.IndexFile;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,12 +39,12 @@ class VerifyAllInstallableWheelsTest {
     fixture.close();
   }
 
-  private static void assertPasses(Commands.Result result, int expectedWheelCount) {
+  private static void assertPasses(CliTestRunner.Result result, int expectedWheelCount) {
     assertThat(result.exitCode()).as("%s", result).isZero();
     assertThat(fixture.readResults()).hasSize(expectedWheelCount);
   }
 
-  private static void assertDiffers(Commands.Result result, IndexFile wheel) {
+  private static void assertDiffers(CliTestRunner.Result result, IndexFile wheel) {
     assertThat(result.exitCode()).as("%s", result).isOne();
     assertThat(fixture.readResults())
         .filteredOn(wheelResult -> wheelResult.path("result").asString().equals("differs"))
@@ -112,7 +112,7 @@ class VerifyAllInstallableWheelsTest {
     assertPasses(
         fixture.verify(fixture.writeUvLock(List.of(cleanWheel, windowsWheel), "", POSIX_MARKER)),
         1);
-    Commands.Result result =
+    CliTestRunner.Result result =
         fixture.verify(
             fixture.writeUvLock(List.of(cleanWheel, windowsWheel, renamedWheel), "", POSIX_MARKER));
     assertThat(result.exitCode()).isOne();
@@ -155,7 +155,7 @@ class VerifyAllInstallableWheelsTest {
   private static IndexFile createNativeSdist() throws IOException {
     return fixture.createSdist(
         new SdistBuilder("tool", "1.0")
-            .extension(C_SOURCE, fixture.expandPlaceholders("cp3MINOR-cp3MINOR-linux_MACHINE")));
+            .withCExtension(C_SOURCE, fixture.expandPlaceholders("cp3MINOR-cp3MINOR-linux_MACHINE")));
   }
 
   @Test

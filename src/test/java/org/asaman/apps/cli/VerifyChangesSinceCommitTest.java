@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.evidence.VerifyingKey;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,7 +96,7 @@ class VerifyChangesSinceCommitTest {
   /// never starts a build.
   @BeforeEach
   void setUp() {
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
     wheelHash = publishWheel(PublishedWheelFixture.WHEEL_FILE_NAME);
   }
 
@@ -325,14 +325,14 @@ class VerifyChangesSinceCommitTest {
   private JsonNode verify(String name, String baseline) throws IOException {
     Path json = sharedTempDir.resolve("result.json");
     Files.deleteIfExists(json);
-    Commands.Result result = run(name, baseline, "--json=" + json);
-    lastOutput = Commands.unwrap(result.out() + result.err());
+    CliTestRunner.Result result = run(name, baseline, "--json=" + json);
+    lastOutput = CliTestRunner.unwrapLines(result.out() + result.err());
     assertThat(json).as(lastOutput).exists();
     return JsonMapper.shared().readTree(json);
   }
 
-  private Commands.Result run(String name, String baseline, String... extraOptions) {
-    return new Commands(sharedTempDir, Optional.of(index), PublishedWheelFixture::runAsaman)
+  private CliTestRunner.Result run(String name, String baseline, String... extraOptions) {
+    return new CliTestRunner(sharedTempDir, Optional.of(index), PublishedWheelFixture::runAsaman)
         .run(
             Stream.concat(
                     Stream.of(

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.proof.result.VerificationResultCause;
-import org.asaman.testing.Commands;
-import org.asaman.testing.Commands.Result;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.CliTestRunner.Result;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,7 +104,7 @@ final class VerifyCommandTest {
     publishWithProvenance(PublishedWheelFixture.WHEEL_FILE_NAME, "2025-01-02", "else/tool");
     Result result = fixture.verify("tool==1.0");
     assertThat(result.exitCode()).as(result.err()).isZero();
-    assertThat(Commands.unwrap(result.out()))
+    assertThat(CliTestRunner.unwrapLines(result.out()))
         .contains(
             "publisher changed: tool 1.0 was published by GitHub else/tool, the release before by"
                 + " GitHub someone/tool");
@@ -181,7 +181,7 @@ final class VerifyCommandTest {
 
   private void publishWithProvenance(String fileName, String uploadDate, String repository) {
     String path = "/integrity/" + fileName;
-    fixture.index.page(
+    fixture.index.addPage(
         path,
         "application/json",
         """
@@ -222,9 +222,9 @@ final class VerifyCommandTest {
   @Test
   void rejectsDownloadThatDoesNotMatchIndexHash() {
     fixture.publishWheel(fixture.originalWheel());
-    fixture.index.failing(
+    fixture.index.injectFaults(
         "/files/" + PublishedWheelFixture.WHEEL_FILE_NAME,
-        new FakeIndex.Fault.Other(shiftTimestamps(fixture.originalWheel())));
+        new FakeIndex.Fault.WrongContent(shiftTimestamps(fixture.originalWheel())));
     Result result = fixture.verify("tool==1.0");
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(fixture.readFirstResult().path("causes").path(0).asString()).isEqualTo("unreadable");
@@ -372,7 +372,7 @@ final class VerifyCommandTest {
             """);
     Result result = fixture.verify(lock.toString());
     assertThat(result.exitCode()).isEqualTo(1);
-    assertThat(Commands.unwrap(result.out()))
+    assertThat(CliTestRunner.unwrapLines(result.out()))
         .contains("tool 1.0", "1 unknown", "a file of tool has no hash");
   }
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.proof.check.venv.VirtualEnvironment;
-import org.asaman.testing.Commands;
-import org.asaman.testing.Needed;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,14 +21,14 @@ final class VerifyFreshVenvTest {
 
   @Test
   void acceptsUnmodifiedPreinstalledPip() throws Exception {
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
     Path venvDir = tempDir.resolve("venv");
     runPython("-m", "venv", venvDir.toString());
-    Commands.Result freshVenvResult = verify(venvDir);
+    CliTestRunner.Result freshVenvResult = verify(venvDir);
     assertThat(freshVenvResult.exitCode())
         .as(freshVenvResult.err() + freshVenvResult.out())
         .isZero();
-    assertThat(Commands.unwrap(freshVenvResult.out()))
+    assertThat(CliTestRunner.unwrapLines(freshVenvResult.out()))
         .contains("pip ", "(preinstalled and unchanged)");
 
     Path module = VirtualEnvironment.of(venvDir).sitePackages().resolve("pip/__init__.py");
@@ -39,9 +39,9 @@ final class VerifyFreshVenvTest {
 
     Files.writeString(module, originalSource);
     Files.writeString(module.resolveSibling("marker.py"), "MARKER = 1\n");
-    Commands.Result tamperedVenvResult = verify(venvDir);
+    CliTestRunner.Result tamperedVenvResult = verify(venvDir);
     assertThat(tamperedVenvResult.exitCode()).isEqualTo(1);
-    assertThat(Commands.unwrap(tamperedVenvResult.out()))
+    assertThat(CliTestRunner.unwrapLines(tamperedVenvResult.out()))
         .contains("is not the bytecode of", "pip/marker.py belongs to no package");
   }
 
@@ -51,8 +51,8 @@ final class VerifyFreshVenvTest {
     assertThat(processBuilder.start().waitFor()).isZero();
   }
 
-  private Commands.Result verify(Path venvDir) {
-    return new Commands(
+  private CliTestRunner.Result verify(Path venvDir) {
+    return new CliTestRunner(
             tempDir,
             Optional.empty(),
             (environment, out, err, arguments) ->

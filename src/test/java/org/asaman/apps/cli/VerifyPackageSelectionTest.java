@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,7 +101,7 @@ final class VerifyPackageSelectionTest {
         .contains("not verified\n  needed (required by tool)\nhint:");
   }
 
-  private Commands.Result verifyFromStdin(String text) {
+  private CliTestRunner.Result verifyFromStdin(String text) {
     InputStream originalStdin = System.in;
     System.setIn(new ByteArrayInputStream(text.getBytes(UTF_8)));
     try {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.sync.verified.TestWheelWriter;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -86,7 +86,7 @@ final class VerifyPrebuiltNativeWheelTest {
     assertExitCode(0, fixture.run("sync", tempDir.resolve("app").toString(), "--no-install"));
   }
 
-  private Commands.Result verify(String option) {
+  private CliTestRunner.Result verify(String option) {
     return fixture.run("verify", tempDir.resolve("app/wheels").toString(), "--tries=1", option);
   }
 

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
-import org.asaman.testing.Suspect;
+import org.asaman.testing.TestPrerequisites;
+import org.asaman.testing.ScriptedSdist;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,17 +33,17 @@ final class VerifyWheelWithBuildRecordTest {
 
   @BeforeAll
   static void configureUvPath() {
-    System.setProperty("asaman.uv", Needed.uv().toString());
+    System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
   }
 
   @Test
   void rebuildsWheelFromBuildRecordWithoutLockFile() throws IOException {
-    Path wheel = build(new Suspect("clean", "pass"));
+    Path wheel = build(new ScriptedSdist("clean", "pass"));
     JsonNode wheelResult = verify(0, wheel);
     assertThat(wheelResult.path("result").asString()).isEqualTo("match");
     assertThat(wheelResult.path("filename").asString()).isEqualTo("clean-1.0-py3-none-any.whl");
     Path emptyDirectory = Files.createDirectory(tempDir.resolve("elsewhere"));
-    Commands.Result missingSdistResult =
+    CliTestRunner.Result missingSdistResult =
         run(
             "verify",
             wheel.getParent().toString(),
@@ -51,16 +51,16 @@ final class VerifyWheelWithBuildRecordTest {
             "--find-links",
             emptyDirectory.toString());
     assertThat(missingSdistResult.exitCode()).isEqualTo(1);
-    assertThat(Commands.unwrap(missingSdistResult.out()))
+    assertThat(CliTestRunner.unwrapLines(missingSdistResult.out()))
         .contains("the index does not list the locked file clean-1.0.tar.gz", "--find-links");
   }
 
   @Test
   void reportsDifferentPythonVersionAsCauseOfMismatch() throws IOException {
-    Path wheel = build(new Suspect("clean", "files['x.txt'] = sys.version.split()[0]"));
+    Path wheel = build(new ScriptedSdist("clean", "files['x.txt'] = sys.version.split()[0]"));
     Path record = Path.of(wheel + ".build.json");
     // Simulate a wheel that was built on another machine with Python 3.99.0.
-    Path otherWheel = build(new Suspect("clean", "files['x.txt'] = '3.99.0'"));
+    Path otherWheel = build(new ScriptedSdist("clean", "files['x.txt'] = '3.99.0'"));
     String editedRecord =
         Files.readString(record, UTF_8)
             .replaceFirst("\"version\" : \"3\\.[0-9.]+\"", "\"version\" : \"3.99.0\"")
@@ -76,7 +76,7 @@ final class VerifyWheelWithBuildRecordTest {
 
   @Test
   void rejectsWheelWithWrongHashOrMalformedBuildRecord() throws IOException {
-    Path wheel = build(new Suspect("clean", "pass"));
+    Path wheel = build(new ScriptedSdist("clean", "pass"));
     Path record = Path.of(wheel + ".build.json");
     Files.writeString(wheel, "other");
     assertThat(run("verify", wheel.toString()).err())
@@ -98,7 +98,7 @@ final class VerifyWheelWithBuildRecordTest {
 
   /// Replaces the wheel with a backdoored one, and updates the hash in the build record to match.
   private void tamper(Path wheel) throws IOException {
-    Path otherWheel = build(new Suspect("clean", "files['x.txt'] = 'a back door'"));
+    Path otherWheel = build(new ScriptedSdist("clean", "files['x.txt'] = 'a back door'"));
     Files.copy(otherWheel, wheel, StandardCopyOption.REPLACE_EXISTING);
     editBuildRecord(
         wheel,
@@ -110,7 +110,7 @@ final class VerifyWheelWithBuildRecordTest {
   @CsvSource({"Clean, 1.0", "clean, 1.0.0", "CLEAN, 1"})
   void detectsTamperingRegardlessOfPackageNameSpelling(String name, String version)
       throws IOException {
-    Path wheel = build(new Suspect("clean", "pass"));
+    Path wheel = build(new ScriptedSdist("clean", "pass"));
     tamper(wheel);
     editBuildRecord(wheel, "\"name\" : \"clean\"", "\"name\" : \"" + name + "\"");
     editBuildRecord(wheel, "\"version\" : \"1.0\"", "\"version\" : \"" + version + "\"");
@@ -119,10 +119,10 @@ final class VerifyWheelWithBuildRecordTest {
 
   @Test
   void rejectsBuildRecordWithWrongPackageVersion() throws IOException {
-    Path wheel = build(new Suspect("clean", "pass"));
+    Path wheel = build(new ScriptedSdist("clean", "pass"));
     tamper(wheel);
     editBuildRecord(wheel, "\"version\" : \"1.0\"", "\"version\" : \"2.0\"");
-    Commands.Result result = run("verify", wheel.toString());
+    CliTestRunner.Result result = run("verify", wheel.toString());
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(result.err()).contains("describes another package or version");
   }
@@ -132,23 +132,23 @@ final class VerifyWheelWithBuildRecordTest {
   /// wheel.
   @Test
   void rejectsBuildRecordWithUnexpectedConfigSettings() throws IOException {
-    Path wheel = build(new Suspect("clean", "pass"));
+    Path wheel = build(new ScriptedSdist("clean", "pass"));
     editBuildRecord(
         wheel,
         "\"config-settings\" : \\{ \\}",
         "\"config-settings\" : { \"--global-option\": [\"build\", \"--build-lib=tests\"] }");
-    Commands.Result result = run("verify", wheel.toString());
+    CliTestRunner.Result result = run("verify", wheel.toString());
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(result.err()).contains("was built with different settings than yours");
   }
 
   @Test
   void rejectsWheelRenamedToDifferentPackage() throws IOException {
-    Path wheel = build(new Suspect("clean", "pass"));
+    Path wheel = build(new ScriptedSdist("clean", "pass"));
     String name = "requests-9.0-py3-none-any.whl";
     Path otherWheel = Files.copy(wheel, wheel.resolveSibling(name));
     Files.copy(Path.of(wheel + ".build.json"), Path.of(otherWheel + ".build.json"));
-    Commands.Result renamedWheelResult = run("verify", otherWheel.toString());
+    CliTestRunner.Result renamedWheelResult = run("verify", otherWheel.toString());
     assertThat(renamedWheelResult.exitCode()).isEqualTo(2);
     assertThat(renamedWheelResult.err())
         .contains("rename it back to clean-1.0-py3-none-any.whl")
@@ -157,7 +157,7 @@ final class VerifyWheelWithBuildRecordTest {
         otherWheel,
         "\"filename\" : \"clean-1.0-py3-none-any.whl\"",
         "\"filename\" : \"" + name + "\"");
-    Commands.Result editedRecordResult = run("verify", otherWheel.toString());
+    CliTestRunner.Result editedRecordResult = run("verify", otherWheel.toString());
     assertThat(editedRecordResult.exitCode()).isEqualTo(2);
     assertThat(editedRecordResult.err()).contains("describes another package or version");
   }
@@ -165,11 +165,11 @@ final class VerifyWheelWithBuildRecordTest {
   @ParameterizedTest
   @ValueSource(strings = {"%s/planted.tar.gz", "../../planted.tar.gz", "..", ""})
   void rejectsPathTraversalInRecordedSdistName(String name) throws IOException {
-    Path wheel = build(new Suspect("clean", "pass"));
+    Path wheel = build(new ScriptedSdist("clean", "pass"));
     String path = name.formatted(tempDir);
     editBuildRecord(
         wheel, "\"filename\" : \"clean-1.0.tar.gz\"", "\"filename\" : \"" + path + "\"");
-    Commands.Result result = run("verify", wheel.toString());
+    CliTestRunner.Result result = run("verify", wheel.toString());
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(result.err())
         .contains("is not a valid record of the wheel's build")
@@ -181,13 +181,13 @@ final class VerifyWheelWithBuildRecordTest {
   @ValueSource(strings = {"http://%s/shutdown", "https://%s/", "file:///dev/zero"})
   void doesNotFetchLocalUrlsFromBuildRecord(String urlTemplate) throws IOException {
     try (FakeIndex index = new FakeIndex()) {
-      Path wheel = build(new Suspect("clean", "pass"));
+      Path wheel = build(new ScriptedSdist("clean", "pass"));
       String url = urlTemplate.formatted(index.authority());
       editBuildRecord(wheel, "\"run\" : \\{", "\"run\" : { \"sdist-url\" : \"" + url + "\",");
-      Commands.Result result =
-          createRunner(Optional.empty()).runWithStore("other", "verify", wheel.toString());
+      CliTestRunner.Result result =
+          createRunner(Optional.empty()).runWithCache("other", "verify", wheel.toString());
       assertThat(result.exitCode()).isEqualTo(1);
-      assertThat(Commands.unwrap(result.err() + result.out()))
+      assertThat(CliTestRunner.unwrapLines(result.err() + result.out()))
           .contains("no other copy with the locked hash");
       assertThat(index.requests()).isEmpty();
     }
@@ -195,7 +195,7 @@ final class VerifyWheelWithBuildRecordTest {
 
   @Test
   void fetchesSdistFromIndexOrFindLinksWhenCacheIsEmpty() throws IOException {
-    Path sdist = new Suspect("clean", "pass").write(tempDir);
+    Path sdist = new ScriptedSdist("clean", "pass").write(tempDir);
     try (FakeIndex index = new FakeIndex()) {
       FakeIndex _ =
           index.add(
@@ -205,15 +205,15 @@ final class VerifyWheelWithBuildRecordTest {
               Map.of("upload-time", "2024-03-01T00:00:00Z"));
       Path requirements = Files.writeString(tempDir.resolve("r.txt"), "clean==1.0\n");
       Path wheels = tempDir.resolve("of-index");
-      Commands commands = createRunner(Optional.of(index));
-      Commands.Result buildResult =
-          commands.run("-r", requirements.toString(), "--no-hash", "-o", wheels.toString());
+      CliTestRunner cliRunner = createRunner(Optional.of(index));
+      CliTestRunner.Result buildResult =
+          cliRunner.run("-r", requirements.toString(), "--no-hash", "-o", wheels.toString());
       assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
-      Commands.Result indexResult = commands.runWithStore("other", "verify", wheels.toString());
+      CliTestRunner.Result indexResult = cliRunner.runWithCache("other", "verify", wheels.toString());
       assertThat(indexResult.exitCode()).as(indexResult.err() + indexResult.out()).isZero();
-      Commands.Result findLinksResult =
+      CliTestRunner.Result findLinksResult =
           createRunner(Optional.empty())
-              .runWithStore(
+              .runWithCache(
                   "third", "verify", wheels.toString(), "--find-links", tempDir.toString());
       assertThat(findLinksResult.exitCode())
           .as(findLinksResult.err() + findLinksResult.out())
@@ -221,20 +221,20 @@ final class VerifyWheelWithBuildRecordTest {
     }
   }
 
-  private Path build(Suspect project) throws IOException {
+  private Path build(ScriptedSdist project) throws IOException {
     Path wheels = Files.createTempDirectory(tempDir, "wheels");
     // Only a test's first sdist goes into the `--find-links` directory, so that verification cannot
     // find later, tampered ones.
     Path sdist =
         project.write(Files.exists(tempDir.resolve("clean-1.0.tar.gz")) ? wheels : tempDir);
-    Commands.Result result = run("-s", sdist.toString(), "-o", wheels.toString());
+    CliTestRunner.Result result = run("-s", sdist.toString(), "-o", wheels.toString());
     assertThat(result.exitCode()).as(result.err()).isZero();
     return wheels.resolve(project.name() + "-1.0-py3-none-any.whl");
   }
 
   private JsonNode verify(int exitCode, Path wheel) throws IOException {
     Path json = tempDir.resolve("verdicts.json");
-    Commands.Result result =
+    CliTestRunner.Result result =
         run(
             "verify",
             wheel.toString(),
@@ -247,12 +247,12 @@ final class VerifyWheelWithBuildRecordTest {
     return JSON.readTree(Files.readString(json, UTF_8)).path("wheels").path(0);
   }
 
-  private Commands.Result run(String... arguments) {
+  private CliTestRunner.Result run(String... arguments) {
     return createRunner(Optional.empty()).run(arguments);
   }
 
-  private Commands createRunner(Optional<FakeIndex> index) {
-    return new Commands(
+  private CliTestRunner createRunner(Optional<FakeIndex> index) {
+    return new CliTestRunner(
         tempDir,
         index,
         (environment, out, err, arguments) ->

@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.testing.Commands;
-import org.asaman.testing.LockField;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.LockFileField;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,11 +72,11 @@ final class VerifyWheelsPropertyTest {
                 + pickRandom(GIT_HISTORY_SCRIPTS);
         fixture.runShell(script);
         List<String> options = randomOptions(fixture, i);
-        Commands.Result result = fixture.verify(options.toArray(String[]::new));
+        CliTestRunner.Result result = fixture.verify(options.toArray(String[]::new));
         boolean passes = result.exitCode() == 0;
         boolean warnsOfForgedTool =
             script.contains("FROM=forged")
-                && Commands.unwrap(result.out())
+                && CliTestRunner.unwrapLines(result.out())
                     .contains(SyncedProjectFixture.UNTRUSTED_INPUTS_TEXT);
         assertThat(
                 passes
@@ -190,8 +190,8 @@ final class VerifyWheelsPropertyTest {
       List<String> wronglyAcceptedFields = new ArrayList<>();
       // Fields that pin conda-forge compilers and Python (`--hermetic`) are covered by
       // `test_hermetic_fields.py`.
-      for (LockField field : LockField.all().stream().filter(field -> !field.hermetic()).toList()) {
-        fixture.syncFromLock(field.change(fixture.read(LOCK_FILE)));
+      for (LockFileField field : LockFileField.readAll().stream().filter(field -> !field.hermetic()).toList()) {
+        fixture.syncFromLock(field.changeValue(fixture.read(LOCK_FILE)));
         if (fixture.verify().exitCode() == 0
             && !(field.free()
                 && fixture.tryRunShell("test -z \"$(git status --porcelain '*.whl')\""))) {

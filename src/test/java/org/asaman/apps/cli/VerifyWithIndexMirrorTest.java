@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Suspect;
+import org.asaman.testing.ScriptedSdist;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,7 +121,7 @@ class VerifyWithIndexMirrorTest {
 
   @Test
   void readsSdistUploadDateFromLockFileWhenMirrorOmitsDates() throws IOException {
-    byte[] sdist = Files.readAllBytes(new Suspect("app", "").write(tempDir));
+    byte[] sdist = Files.readAllBytes(new ScriptedSdist("app", "").write(tempDir));
     fixture.index.add("app", "app-1.0.tar.gz", sdist, METADATA_WITHOUT_HASHES);
     Files.writeString(
         tempDir.resolve("asaman.toml"), "[packages.app]\nextra-build-requires = ['tool']\n");

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.asaman.apps.cli.SinglePackageIndexFixture.IndexFile;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.testing.Commands;
+import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,9 +39,9 @@ final class VerifyWithoutBuildingTest {
     return fixture.writeRequirements("tool==1.0", List.of(files));
   }
 
-  private Commands.Result verifyExpectingExitCode(int exitCode, Object target, String... options)
+  private CliTestRunner.Result verifyExpectingExitCode(int exitCode, Object target, String... options)
       throws IOException {
-    Commands.Result result = fixture.verify(target, options);
+    CliTestRunner.Result result = fixture.verify(target, options);
     assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
     return result;
   }
@@ -240,7 +240,7 @@ final class VerifyWithoutBuildingTest {
           file.resolveSibling("pyproject.toml"),
           "[tool.asaman.trust]\nquorum = %d\nbuilder = [{ name = 'lab', key = '%s', evidence = '%s' }]\n"
               .formatted(quorum, key.verifyingKey(), attestationDirectory));
-      Commands.Result result = consumerFixture.verify(file, "--quick");
+      CliTestRunner.Result result = consumerFixture.verify(file, "--quick");
       assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
       assertThat(consumerFixture.readResults().getFirst().at("/contents/result").asString())
           .isEqualTo(answer == 42 ? "unexplained" : "traced");

@@ -132,7 +132,7 @@ final class PackageIndexServerTest {
     PackageIndexClient index =
         new PackageIndexClient(
             IndexOptionsFixture.DEFAULT,
-            () -> IndexConfiguration.of(upstreamIndex.index()),
+            () -> IndexConfiguration.of(upstreamIndex.indexUrl()),
             Map.of());
     database = WheelVerificationDatabase.open(tempDir.resolve("asaman.db").toString());
     server =
@@ -317,7 +317,7 @@ final class PackageIndexServerTest {
   @Test
   void returns502WhenUpstreamFileIsMissing() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
-    upstreamIndex.failing("/files/" + CLEAN_WHEEL, new FakeIndex.Fault.Status(404, Map.of()));
+    upstreamIndex.injectFaults("/files/" + CLEAN_WHEEL, new FakeIndex.Fault.Status(404, Map.of()));
     HttpResponse<byte[]> response = get("/files/tool/" + CLEAN_WHEEL);
     assertThat(response.statusCode()).isEqualTo(502);
     assertThat(readBody(response)).contains("does not have it");
@@ -326,7 +326,7 @@ final class PackageIndexServerTest {
   @Test
   void doesNotCacheUpstreamErrors() throws Exception {
     startServer(UnverifiedWheelServingPolicy.WARN);
-    upstreamIndex.failing("/simple/tool/", new FakeIndex.Fault.Status(403, Map.of()));
+    upstreamIndex.injectFaults("/simple/tool/", new FakeIndex.Fault.Status(403, Map.of()));
     assertThat(get("/simple/tool/").statusCode()).isEqualTo(502);
     assertThat(server).extracting("catalog.cacheEntries").isEqualTo(Map.of());
     assertThat(get("/simple/tool/").statusCode()).isEqualTo(200);
@@ -337,7 +337,7 @@ final class PackageIndexServerTest {
     startServer(UnverifiedWheelServingPolicy.WARN);
     assertThat(get("/simple/tool/").statusCode()).isEqualTo(200);
     FakeIndex.Fault upstreamError = new FakeIndex.Fault.Status(403, Map.of());
-    upstreamIndex.failing("/simple/tool/", upstreamError).failing("/simple/other/", upstreamError);
+    upstreamIndex.injectFaults("/simple/tool/", upstreamError).injectFaults("/simple/other/", upstreamError);
     now = now.plusSeconds(3600);
     assertThat(readBody(get("/simple/tool/"))).contains(CLEAN_WHEEL, TAMPERED_WHEEL);
     assertThat(get("/simple/other/").statusCode()).isEqualTo(502);
@@ -420,7 +420,7 @@ final class PackageIndexServerTest {
             .map(name ->
                 "{\"filename\":\"%1$s\",\"url\":\"/files/%1$s\",\"hashes\":{}}".formatted(name))
             .collect(Collectors.joining(","));
-    upstreamIndex.page(
+    upstreamIndex.addPage(
         "/simple/huge/",
         "application/vnd.pypi.simple.v1+json",
         "{\"meta\":{\"api-version\":\"1.0\"},\"files\":[" + files + "]}");

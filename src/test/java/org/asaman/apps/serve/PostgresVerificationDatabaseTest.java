@@ -6,7 +6,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.asaman.testing.Postgres;
+import org.asaman.testing.PostgresTestServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -15,11 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PostgresVerificationDatabaseTest extends WheelVerificationDatabaseTest {
   private final AtomicInteger schemaCounter = new AtomicInteger();
-  private Postgres server;
+  private PostgresTestServer server;
 
   @BeforeAll
   void startPostgres(@TempDir Path tempDir) {
-    server = new Postgres(tempDir);
+    server = new PostgresTestServer(tempDir);
   }
 
   @AfterAll
@@ -32,12 +32,12 @@ final class PostgresVerificationDatabaseTest extends WheelVerificationDatabaseTe
   @Override
   String createDatabaseLocation() {
     String schema = "test" + schemaCounter.incrementAndGet();
-    try (Connection connection = DriverManager.getConnection(server.url());
+    try (Connection connection = DriverManager.getConnection(server.jdbcUrl());
         Statement statement = connection.createStatement()) {
       boolean _ = statement.execute("create schema " + schema);
     } catch (SQLException e) {
       throw new IllegalStateException(e);
     }
-    return server.url() + "&currentSchema=" + schema;
+    return server.jdbcUrl() + "&currentSchema=" + schema;
   }
 }

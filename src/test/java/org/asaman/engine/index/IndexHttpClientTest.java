@@ -83,10 +83,10 @@ class IndexHttpClientTest {
   @ParameterizedTest
   @ValueSource(ints = {500, 502, 503, 504, 429, 408})
   void retriesAfterTransientHttpStatus(int status) {
-    server.failing(PAGE_PATH, status(status), status(status));
+    server.injectFaults(PAGE_PATH, status(status), status(status));
 
     assertThat(canFindProject()).isTrue();
-    assertThat(server.requestsFor(PAGE_PATH)).isEqualTo(3);
+    assertThat(server.countRequests(PAGE_PATH)).isEqualTo(3);
   }
 
   @ParameterizedTest
@@ -100,10 +100,10 @@ class IndexHttpClientTest {
 
   @Test
   void retriesAfterConnectionResetOrTruncatedBody() {
-    server.failing(PAGE_PATH, new Fault.Reset(), new Fault.ShortBody(20), new Fault.Reset());
+    server.injectFaults(PAGE_PATH, new Fault.Reset(), new Fault.TruncatedBody(20), new Fault.Reset());
 
     assertThat(canFindProject()).isTrue();
-    assertThat(server.requestsFor(PAGE_PATH)).isGreaterThanOrEqualTo(4);
+    assertThat(server.countRequests(PAGE_PATH)).isGreaterThanOrEqualTo(4);
   }
 
   /// A request with a negative time limit, so that every response counts as too slow.
@@ -127,7 +127,7 @@ class IndexHttpClientTest {
     assertThatThrownBy(() -> httpClient.get(server.url(PAGE_PATH), new ExpiredRequest()))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("the download is too slow");
-    assertThat(server.requestsFor(PAGE_PATH)).as("one try").isOne();
+    assertThat(server.countRequests(PAGE_PATH)).as("one try").isOne();
   }
 
   @ParameterizedTest
@@ -147,7 +147,7 @@ class IndexHttpClientTest {
 
   @Test
   void limitsWaitRequestedByRetryAfterHeader() {
-    server.failing(PAGE_PATH, new Fault.Status(429, Map.of("Retry-After", "86400")));
+    server.injectFaults(PAGE_PATH, new Fault.Status(429, Map.of("Retry-After", "86400")));
 
     assertThat(canFindProject())
         .as("the back-off's longest wait bounds what a server may ask")
@@ -156,19 +156,19 @@ class IndexHttpClientTest {
 
   @Test
   void givesUpAfterFiveRetries() {
-    server.failing(
+    server.injectFaults(
         PAGE_PATH, IntStream.range(0, 10).mapToObj(_ -> status(503)).toArray(Fault[]::new));
 
     assertThatThrownBy(this::canFindProject)
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("(tried 6 times): the server returned HTTP status 503")
         .hasMessageContaining(server.url(PAGE_PATH).toString());
-    assertThat(server.requestsFor(PAGE_PATH)).isEqualTo(6);
+    assertThat(server.countRequests(PAGE_PATH)).isEqualTo(6);
   }
 
   @Test
   void timesOutOnStalledServer() {
-    server.failing(PAGE_PATH, new Fault.Stall(), new Fault.Stall());
+    server.injectFaults(PAGE_PATH, new Fault.Stall(), new Fault.Stall());
     IndexConfiguration shortTimeout = configuration(Duration.ofMillis(300), 1);
 
     assertThatThrownBy(() -> createClient(shortTimeout, Map.of()).findProject(FOO))
@@ -179,7 +179,7 @@ class IndexHttpClientTest {
 
   private IndexConfiguration configuration(Duration timeout, int retries) {
     return new IndexConfiguration(
-        List.of(server.index()),
+        List.of(server.indexUrl()),
         CaCertificates.DEFAULT,
         Optional.empty(),
         Optional.empty(),
@@ -196,14 +196,14 @@ class IndexHttpClientTest {
   @ParameterizedTest
   @ValueSource(ints = {400, 403, 405, 451})
   void doesNotRetryClientErrors(int status) {
-    server.failing(PAGE_PATH, status(status));
+    server.injectFaults(PAGE_PATH, status(status));
 
     assertThatThrownBy(this::canFindProject)
         .isInstanceOfSatisfying(
             AsamanException.class,
             e -> assertThat(e.problem()).isInstanceOf(Problem.IndexFailed.class))
         .hasMessageContaining("status " + status);
-    assertThat(server.requestsFor(PAGE_PATH)).isOne();
+    assertThat(server.countRequests(PAGE_PATH)).isOne();
   }
 
   @Test
@@ -218,14 +218,14 @@ class IndexHttpClientTest {
 
   @Test
   void hidesIndexUrlPasswordInErrorMessages() {
-    server.requiring(BASIC_AUTH_HEADER);
+    server.requireAuthorization(BASIC_AUTH_HEADER);
     PackageIndexClient index = createClient(withCredentials(server.url("/simple/")), Map.of());
 
     DistributionFile file = index.findProject(FOO).orElseThrow().files().getFirst();
     index.download(file, List.of(), folder.resolve("file"));
 
     assertThat(index.findProject(FOO).orElseThrow().location()).doesNotContain("secret");
-    server.failing("/files/foo-1.tar.gz", status(401));
+    server.injectFaults("/files/foo-1.tar.gz", status(401));
     assertThatThrownBy(() -> index.download(file, List.of(), folder.resolve("file")))
         .isInstanceOf(MachineSetupException.class)
         .hasMessageNotContaining("secret")
@@ -234,7 +234,7 @@ class IndexHttpClientTest {
 
   @Test
   void sendsNetrcCredentials() throws IOException {
-    server.requiring(BASIC_AUTH_HEADER);
+    server.requireAuthorization(BASIC_AUTH_HEADER);
     Files.writeString(folder.resolve(".netrc"), "machine 127.0.0.1 login me password secret");
 
     Map<String, String> environment = Map.of("HOME", folder.toString());
@@ -243,7 +243,7 @@ class IndexHttpClientTest {
 
   @Test
   void dropsCredentialsOnCrossOriginRedirect() {
-    server.redirecting(PAGE_PATH, otherServer.url(PAGE_PATH).toString());
+    server.redirectOnce(PAGE_PATH, otherServer.url(PAGE_PATH).toString());
 
     assertThat(createClient(withCredentials(server.url("/simple/")), Map.of()).findProject(FOO))
         .isPresent();
@@ -254,7 +254,7 @@ class IndexHttpClientTest {
   @Test
   void sendsNoNetrcOrUrlCredentialsToRedirectTarget() throws IOException {
     Path netrc = Files.writeString(folder.resolve("n"), "default login me password secret");
-    server.redirecting(PAGE_PATH, withCredentials(otherServer.url(PAGE_PATH)).toString());
+    server.redirectOnce(PAGE_PATH, withCredentials(otherServer.url(PAGE_PATH)).toString());
 
     Map<String, String> environment = Map.of("NETRC", netrc.toString());
     assertThat(createClient(server.url("/simple/"), environment).findProject(FOO)).isPresent();
@@ -284,7 +284,7 @@ class IndexHttpClientTest {
   void sendsNetrcCredentialsOnlyToIndexOrigin(String entry) throws IOException {
     Path netrc = Files.writeString(folder.resolve("n"), entry + " login me password secret");
     server
-        .requiring(BASIC_AUTH_HEADER)
+        .requireAuthorization(BASIC_AUTH_HEADER)
         .add(
             "bar",
             "foo-1.tar.gz",
@@ -299,20 +299,20 @@ class IndexHttpClientTest {
       index.download(file, List.of(), folder.resolve(project));
     }
 
-    assertThat(server.requestsFor("/files/foo-1.tar.gz")).isOne();
+    assertThat(server.countRequests("/files/foo-1.tar.gz")).isOne();
     assertThat(otherServer.requests().getFirst().header("authorization")).isEmpty();
   }
 
   @Test
   void stopsAfterTenRedirects() {
     for (int i = 0; i < 20; i++) {
-      server.redirecting(PAGE_PATH, PAGE_PATH);
+      server.redirectOnce(PAGE_PATH, PAGE_PATH);
     }
 
     assertThatThrownBy(this::canFindProject)
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("redirects more than 10 times");
-    assertThat(server.requestsFor(PAGE_PATH)).isEqualTo(11);
+    assertThat(server.countRequests(PAGE_PATH)).isEqualTo(11);
   }
 
   @ParameterizedTest
@@ -327,7 +327,7 @@ class IndexHttpClientTest {
         "http://h:65536/"
       })
   void rejectsRedirectToInvalidOrNonHttpUrl(String location) {
-    server.redirecting(PAGE_PATH, location);
+    server.redirectOnce(PAGE_PATH, location);
 
     assertThatThrownBy(this::canFindProject)
         .isInstanceOf(AsamanException.class)
@@ -383,12 +383,12 @@ class IndexHttpClientTest {
 
   @Test
   void cancelsStalledRequestOnInterrupt() throws Exception {
-    server.failing(PAGE_PATH, new Fault.Stall());
+    server.injectFaults(PAGE_PATH, new Fault.Stall());
     FutureTask<?> request =
         new FutureTask<>(
             () -> createClient(configuration(Duration.ofDays(1), 0), Map.of()).findProject(FOO));
     Thread thread = Thread.ofPlatform().start(request);
-    while (server.requestsFor(PAGE_PATH) == 0) {
+    while (server.countRequests(PAGE_PATH) == 0) {
       Thread.sleep(10);
     }
     thread.interrupt();

@@ -21,7 +21,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.ConnectProxy;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Tls;
+import org.asaman.testing.SelfSignedCertificate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,16 +35,16 @@ class IndexTlsTest {
   private static final byte[] CONTENT = {1};
 
   private Path folder;
-  private Tls tls;
+  private SelfSignedCertificate tls;
   private FakeIndex server;
   private FakeIndex mutualTlsServer;
 
   @BeforeAll
   void startServers(@TempDir Path tempDir) throws Exception {
     folder = tempDir;
-    tls = Tls.create(folder);
-    server = new FakeIndex(tls.context(), false).add("foo", "foo-1.tar.gz", CONTENT);
-    mutualTlsServer = new FakeIndex(tls.context(), true).add("foo", "foo-1.tar.gz", CONTENT);
+    tls = SelfSignedCertificate.create(folder);
+    server = new FakeIndex(tls.sslContext(), false).add("foo", "foo-1.tar.gz", CONTENT);
+    mutualTlsServer = new FakeIndex(tls.sslContext(), true).add("foo", "foo-1.tar.gz", CONTENT);
   }
 
   @AfterAll
@@ -82,7 +82,7 @@ class IndexTlsTest {
       FakeIndex index, ClientSettings settings, Map<String, String> environment) {
     IndexConfiguration configuration =
         new IndexConfiguration(
-            List.of(index.index()),
+            List.of(index.indexUrl()),
             new CaCertificates(settings.cert(), Optional.empty()),
             settings.clientCert(),
             settings.proxy(),
@@ -119,7 +119,7 @@ class IndexTlsTest {
 
   @Test
   void usesCaCertificatesFromPipConfiguration() {
-    assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(tls.certificate()), Map.of()))
+    assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(tls.certificateFile()), Map.of()))
         .isTrue();
     assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(folder), Map.of()))
         .as("a folder")
@@ -128,7 +128,7 @@ class IndexTlsTest {
 
   @Test
   void usesCaBundleFromEnvironmentVariables() {
-    String bundle = tls.certificate().toString();
+    String bundle = tls.certificateFile().toString();
 
     assertThat(canFindProject(server, ClientSettings.DEFAULT, Map.of("SSL_CERT_FILE", bundle)))
         .isTrue();
@@ -147,7 +147,7 @@ class IndexTlsTest {
         ClientSettings.DEFAULT.withCert(Path.of("/missing.pem")), Map.of(), "/missing.pem");
     assertBadFile(ClientSettings.DEFAULT, Map.of("SSL_CERT_FILE", "/missing.pem"), "SSL_CERT_FILE");
     assertBadFile(
-        ClientSettings.DEFAULT.withCert(tls.certificate()).withClientCert(tls.certificate()),
+        ClientSettings.DEFAULT.withCert(tls.certificateFile()).withClientCert(tls.certificateFile()),
         Map.of(),
         "no unencrypted private key");
   }
@@ -184,17 +184,17 @@ class IndexTlsTest {
 
   @Test
   void authenticatesWithClientCertificate() throws Exception {
-    ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificate());
+    ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificateFile());
     // Also test the key in PKCS #1 format, which is the PKCS #8 encoding without its 26-byte
     // header.
-    byte[] pkcs8 = tls.key().getEncoded();
+    byte[] pkcs8 = tls.privateKey().getEncoded();
     Path pkcs1Pem =
         Files.writeString(
             folder.resolve("rsa.pem"),
-            Files.readString(tls.certificate())
-                + Tls.pem("RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, 26, pkcs8.length)));
+            Files.readString(tls.certificateFile())
+                + SelfSignedCertificate.encodePem("RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, 26, pkcs8.length)));
 
-    assertThat(canFindProject(mutualTlsServer, settings.withClientCert(tls.identity()), Map.of()))
+    assertThat(canFindProject(mutualTlsServer, settings.withClientCert(tls.keyAndCertificateFile()), Map.of()))
         .isTrue();
     assertThat(canFindProject(mutualTlsServer, settings.withClientCert(pkcs1Pem), Map.of()))
         .isTrue();
@@ -205,13 +205,13 @@ class IndexTlsTest {
   @Test
   void tunnelsHttpsThroughAuthenticatedProxy() throws Exception {
     try (ConnectProxy proxy = new ConnectProxy("Basic bWU6c2VjcmV0")) {
-      ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificate());
+      ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificateFile());
 
       assertThat(
               canFindProject(
                   server, settings.withProxy("http://me:secret@" + proxy.authority()), Map.of()))
           .isTrue();
-      assertThat(proxy.requests()).containsExactly("CONNECT " + server.authority() + " HTTP/1.1");
+      assertThat(proxy.requestLines()).containsExactly("CONNECT " + server.authority() + " HTTP/1.1");
       assertThat(server.requests().getLast().header("proxy-authorization")).isEmpty();
 
       assertThatThrownBy(() ->
@@ -251,16 +251,16 @@ class IndexTlsTest {
   @Test
   void rejectsRedirectToHttpUnlessHostIsTrusted() {
     try (FakeIndex httpServer = new FakeIndex().add("foo", "foo-1.tar.gz", CONTENT)) {
-      ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificate());
+      ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificateFile());
       String location = httpServer.url("/simple/foo/").toString();
 
-      server.redirecting("/simple/foo/", location);
+      server.redirectOnce("/simple/foo/", location);
       assertThatThrownBy(() -> canFindProject(server, settings, Map.of()))
           .isInstanceOf(AsamanException.class)
           .hasMessageContaining("redirects from https to insecure http");
       assertThat(httpServer.requests()).isEmpty();
 
-      server.redirecting("/simple/foo/", location);
+      server.redirectOnce("/simple/foo/", location);
       assertThat(
               canFindProject(server, settings.withTrustedHosts(httpServer.authority()), Map.of()))
           .isTrue();

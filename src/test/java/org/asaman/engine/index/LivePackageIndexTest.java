@@ -13,7 +13,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +30,7 @@ class LivePackageIndexTest {
     Map<String, String> environment = System.getenv();
     PackageIndexClient index =
         new PackageIndexClient(
-            IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment);
+            IndexOptionsFixture.DEFAULT, () -> TestPrerequisites.readConfiguredIndexes(), environment);
     SdistFinder finder = new SdistFinder(index);
 
     SdistFinder.FetchedSdist six = fetchOrSkip(finder);

@@ -15,7 +15,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.OtherUser;
+import org.asaman.testing.FileOwnerChanger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,14 +43,14 @@ class PackageIndexClientTest {
   }
 
   private List<DistributionFile> listFiles() {
-    return createClient(server.index()).findProject(FOO).orElseThrow().files();
+    return createClient(server.indexUrl()).findProject(FOO).orElseThrow().files();
   }
 
   @ParameterizedTest
   @EnumSource
-  void parsesJsonAndHtmlPages(FakeIndex.Form form) {
+  void parsesJsonAndHtmlPages(FakeIndex.PageFormat form) {
     server
-        .serving(form)
+        .setPageFormat(form)
         .add("foo", "foo-1.0.tar.gz", CONTENT, Map.of("requires-python", ">=3.6,<4"))
         .add("foo", "foo-0.9.tar.gz", CONTENT, Map.of("yanked", "broken & bad"));
 
@@ -83,7 +83,7 @@ class PackageIndexClientTest {
   /// extremely long.
   @Test
   void ignoresExtremelyLongLinkOnIndexPage() {
-    server.page(
+    server.addPage(
         "/simple/foo/",
         "text/html",
         "<a href='" + "a/".repeat(5_000) + "foo-1.tar.gz'>x</a><a href='foo-2.tar.gz'>y</a>");
@@ -105,18 +105,18 @@ class PackageIndexClientTest {
       })
   void rejectsMalformedOrUnsupportedPage(
       String contentType, String content, String expectedMessage) {
-    server.page("/simple/foo/", contentType, content);
+    server.addPage("/simple/foo/", contentType, content);
 
     assertThatThrownBy(this::listFiles)
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining(server.url("/simple/foo/").toString())
         .hasMessageContaining(expectedMessage);
-    assertThat(server.requestsFor("/simple/foo/")).isOne();
+    assertThat(server.countRequests("/simple/foo/")).isOne();
   }
 
   @Test
   void rejectsDeeplyNestedJson() {
-    server.page("/simple/foo/", JSON_MEDIA_TYPE, "[".repeat(100_000));
+    server.addPage("/simple/foo/", JSON_MEDIA_TYPE, "[".repeat(100_000));
 
     assertThatThrownBy(this::listFiles)
         .isInstanceOf(AsamanException.class)
@@ -178,7 +178,7 @@ class PackageIndexClientTest {
   void rejectsSdistOwnedByAnotherUserInWorldWritableFolder() throws IOException {
     Path otherUsersFile = Files.write(folder.resolve("foo-1.0.tar.gz"), CONTENT);
     Files.write(folder.resolve("bar-1.0.tar.gz"), CONTENT);
-    OtherUser.owns(otherUsersFile);
+    FileOwnerChanger.assignToOtherUser(otherUsersFile);
     assertThat(listFindLinksFiles(folder.toString())).hasSize(1);
     Files.setAttribute(folder, "unix:mode", 01777);
     assertThatThrownBy(() -> listFindLinksFiles(folder.toString()))
@@ -191,7 +191,7 @@ class PackageIndexClientTest {
   void findLinksAcceptsHtmlPageOrSingleArchive() throws IOException {
     Files.write(folder.resolve("foo-1.tar.gz"), CONTENT);
     Path page = Files.writeString(folder.resolve("page.html"), "<a href='foo-1.tar.gz'>x</a>");
-    server.page("/links", "text/html", "<a href='foo-2.tar.gz'>x</a><a href='bar-2.tar.gz'>y</a>");
+    server.addPage("/links", "text/html", "<a href='foo-2.tar.gz'>x</a><a href='bar-2.tar.gz'>y</a>");
 
     assertThat(listFindLinksFiles(page.toString()))
         .extracting(DistributionFile::filename)

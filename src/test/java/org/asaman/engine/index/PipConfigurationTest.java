@@ -20,7 +20,7 @@ import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,7 +49,7 @@ class PipConfigurationTest {
       Path python, Map<String, String> environment, PackageIndexOptions options) {
     return PipConfiguration.of(python.toString(), environment)
         .resolve(
-            options, new DefaultIndexUrlSupplier(Needed.uv(), FileDependentResultCache.disabled()));
+            options, new DefaultIndexUrlSupplier(TestPrerequisites.findUv(), FileDependentResultCache.disabled()));
   }
 
   private IndexConfiguration loadWithPipConf(String content) throws IOException {

@@ -49,7 +49,7 @@ class ResumableDownloadTest {
   private PackageIndexClient createClient() {
     return new PackageIndexClient(
         IndexOptionsFixture.DEFAULT,
-        () -> IndexConfiguration.of(server.index()),
+        () -> IndexConfiguration.of(server.indexUrl()),
         Map.of(),
         new Backoff(Duration.ofMillis(1), Duration.ofMillis(2)),
         Optional.empty());
@@ -112,7 +112,7 @@ class ResumableDownloadTest {
                             List.of(WRONG_HASH.toString()),
                             CORRECT_HASH.toString())));
     assertNoFilesRemain();
-    assertThat(server.requestsFor(FILE_PATH)).isOne();
+    assertThat(server.countRequests(FILE_PATH)).isOne();
   }
 
   @Test
@@ -127,7 +127,7 @@ class ResumableDownloadTest {
 
   @Test
   void rejectsTamperedContent() {
-    server.failing(FILE_PATH, new Fault.Other(randomBytes(300_001)));
+    server.injectFaults(FILE_PATH, new Fault.WrongContent(randomBytes(300_001)));
 
     assertThatThrownBy(() -> download(withoutSize(Map.of()), CORRECT_HASH))
         .isInstanceOfSatisfying(
@@ -138,31 +138,31 @@ class ResumableDownloadTest {
 
   @Test
   void abortsDownloadLargerThanSizeListedOnIndex() {
-    server.failing(FILE_PATH, new Fault.Other(randomBytes(400_000)));
+    server.injectFaults(FILE_PATH, new Fault.WrongContent(randomBytes(400_000)));
 
     assertThatThrownBy(() -> download(Map.of(), CORRECT_HASH))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("larger than the expected 300000 bytes");
     assertNoFilesRemain();
-    assertThat(server.requestsFor(FILE_PATH)).isOne();
+    assertThat(server.countRequests(FILE_PATH)).isOne();
   }
 
   @Test
   void resumesInterruptedDownloadWithRangeRequest() {
-    server.failing(FILE_PATH, new Fault.ShortBody(100_000), new Fault.ShortBody(50_000));
+    server.injectFaults(FILE_PATH, new Fault.TruncatedBody(100_000), new Fault.TruncatedBody(50_000));
 
     download(Map.of(), CORRECT_HASH);
 
     assertDownloaded();
     assertThat(server.requests().getLast().header("range")).isPresent();
-    assertThat(server.requestsFor(FILE_PATH)).isEqualTo(3);
+    assertThat(server.countRequests(FILE_PATH)).isEqualTo(3);
   }
 
   @Test
   void restartsDownloadIfFileChangedOnServer() {
     byte[] oldContent = CONTENT.clone();
     oldContent[0]++;
-    server.failing(FILE_PATH, new Fault.Replaced(oldContent, 100_000));
+    server.injectFaults(FILE_PATH, new Fault.ReplacedFile(oldContent, 100_000));
 
     download(Map.of(), CORRECT_HASH);
 
@@ -174,7 +174,7 @@ class ResumableDownloadTest {
   @Test
   void deletesPartialFileAfterLastRetry() {
     for (int i = 0; i < 6; i++) {
-      server.failing(FILE_PATH, new Fault.ShortBody(10));
+      server.injectFaults(FILE_PATH, new Fault.TruncatedBody(10));
     }
 
     assertThatThrownBy(() -> download(withoutSize(Map.of()), CORRECT_HASH))
@@ -186,7 +186,7 @@ class ResumableDownloadTest {
 
   @Test
   void reportsNotFoundIfDownloadReturns404() {
-    server.failing("/files/foo-1.0.tar.gz", new FakeIndex.Fault.Status(404, Map.of()));
+    server.injectFaults("/files/foo-1.0.tar.gz", new FakeIndex.Fault.Status(404, Map.of()));
     assertThatThrownBy(() -> download(Map.of(), CORRECT_HASH))
         .isInstanceOfSatisfying(
             AsamanException.class,
@@ -206,7 +206,7 @@ class ResumableDownloadTest {
         .isInstanceOfSatisfying(
             AsamanException.class, e -> assertThat(e.problem()).isInstanceOf(Problem.BadFile.class))
         .hasMessageContaining(target.toString());
-    assertThat(server.requestsFor(FILE_PATH)).isOne();
+    assertThat(server.countRequests(FILE_PATH)).isOne();
   }
 
   @Test

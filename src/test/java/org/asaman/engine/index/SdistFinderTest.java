@@ -54,7 +54,7 @@ class SdistFinderTest {
   private SdistFinder createFinder(Path... findLinks) {
     PackageIndexOptions options =
         new PackageIndexOptions(
-            Optional.of(server.index()),
+            Optional.of(server.indexUrl()),
             List.of(),
             List.of(),
             /* noIndex= */ false,
@@ -108,7 +108,7 @@ class SdistFinderTest {
                     .findPinned(
                         FOO, VERSION_1_0, List.of(hash("foo-1.0.zip"), hash("foo-1.0.tar.gz")))))
         .containsExactly("foo-1.0.tar.gz", "foo-1.0.zip");
-    assertThat(server.requestsFor("/files/foo-1.0.zip")).isZero();
+    assertThat(server.countRequests("/files/foo-1.0.zip")).isZero();
   }
 
   @Test
@@ -266,7 +266,7 @@ class SdistFinderTest {
         .publish("foo-3.0.tar.gz", Map.of("yanked", ""))
         .publish("foo-1.9.1.tar.gz", Map.of("requires-python", ">=3.12"))
         .publish("foo-0.1.tar.gz", Map.of("requires-python", "nonsense"));
-    server.serving(FakeIndex.Form.HTML);
+    server.setPageFormat(FakeIndex.PageFormat.HTML);
 
     SdistCandidate sdist =
         createFinder()

@@ -30,7 +30,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,7 @@ final class BuildPlannerTest {
         new BuildPlanner(
             new SharedBuildResources(
                 "asaman",
-                Needed.uv(),
+                TestPrerequisites.findUv(),
                 DiskCacheStore.open(folder.resolve("store")),
                 System.getenv()),
             GroupAndExtraSelection.BUILD_DEFAULTS,

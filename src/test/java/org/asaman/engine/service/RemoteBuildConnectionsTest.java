@@ -14,7 +14,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.testing.FakeServer;
-import org.asaman.testing.Tls;
+import org.asaman.testing.SelfSignedCertificate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +29,7 @@ class RemoteBuildConnectionsTest {
   }
 
   private boolean canConnect(FakeServer server, Map<String, String> environment) throws Exception {
-    RemoteConnectionOptions options = FakeServer.access("grpcs://127.0.0.1:" + server.port());
+    RemoteConnectionOptions options = FakeServer.createConnectionOptions("grpcs://127.0.0.1:" + server.port());
     RemoteServerOptions.Server cacheServer =
         new RemoteServerOptions.Server(
             options, /* executes= */ false, /* jobs= */ 1, /* origin= */ "");
@@ -46,12 +46,12 @@ class RemoteBuildConnectionsTest {
 
   @Test
   void usesPipCaCertificatesByDefault() throws Exception {
-    Tls tls = Tls.create(folder);
+    SelfSignedCertificate tls = SelfSignedCertificate.create(folder);
     try (FakeServer server =
         new FakeServer(
-            TlsServerCredentials.create(tls.identity().toFile(), tls.identity().toFile()))) {
+            TlsServerCredentials.create(tls.keyAndCertificateFile().toFile(), tls.keyAndCertificateFile().toFile()))) {
       String path = System.getenv("PATH");
-      String certificate = tls.certificate().toString();
+      String certificate = tls.certificateFile().toString();
 
       assertThat(
               canConnect(

@@ -28,7 +28,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.CommandLineIndexOptions;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +46,7 @@ final class WheelBuildServiceTest {
   @BeforeEach
   void openService() {
     service =
-        new WheelBuildService(folder.resolve("store"), "a test", Needed.uv(), System.getenv());
+        new WheelBuildService(folder.resolve("store"), "a test", TestPrerequisites.findUv(), System.getenv());
   }
 
   @AfterEach
@@ -64,7 +64,7 @@ final class WheelBuildServiceTest {
 
   @Test
   void restoresWheelFromCacheWhenInputsAreUnchanged() throws Exception {
-    Path sdist = new SdistBuilder("demo", "1.0").backend("").write(folder);
+    Path sdist = new SdistBuilder("demo", "1.0").appendToBackend("").write(folder);
     String hash = Digest.of(Files.readAllBytes(sdist)).hash();
     Path requirements =
         Files.writeString(
@@ -244,7 +244,7 @@ final class WheelBuildServiceTest {
   /// pins it.
   private Path writeRequirements(String name, String backendCode) throws Exception {
     Path projectFolder = Files.createDirectories(folder.resolve(name));
-    Path sdist = new SdistBuilder("demo", "1.0").backend(backendCode).write(projectFolder);
+    Path sdist = new SdistBuilder("demo", "1.0").appendToBackend(backendCode).write(projectFolder);
     return Files.writeString(
         projectFolder.resolve("requirements.txt"),
         "--no-index --find-links %s\ndemo==1.0 --hash=sha256:%s\n"
@@ -252,7 +252,7 @@ final class WheelBuildServiceTest {
   }
 
   private Path writeSdist(String content) {
-    return new SdistBuilder("demo", "1.0").backend("").file("note.txt", content).write(folder);
+    return new SdistBuilder("demo", "1.0").appendToBackend("").file("note.txt", content).write(folder);
   }
 
   private BuildRequest sdistRequest(Path sdist, String... findLinks) {

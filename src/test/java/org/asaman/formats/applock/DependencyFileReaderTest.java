@@ -20,7 +20,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.testing.Requirements;
+import org.asaman.testing.RequirementsFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,7 @@ final class DependencyFileReaderTest {
   @TempDir Path folder;
 
   private static Map<String, String> python39Markers() {
-    Map<String, String> markers = new HashMap<>(Requirements.LINUX);
+    Map<String, String> markers = new HashMap<>(RequirementsFixture.LINUX_MARKERS);
     markers.put("python_version", "3.9");
     markers.put("python_full_version", "3.9.1");
     return markers;
@@ -73,7 +73,7 @@ final class DependencyFileReaderTest {
   void filtersUvLockPackagesByMarker() throws IOException {
     Path lock = copyFixture("uv.lock");
 
-    assertThat(selectedNames(lock, Requirements.LINUX))
+    assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS))
         .containsExactly(
             "anyio",
             "certifi",
@@ -98,28 +98,28 @@ final class DependencyFileReaderTest {
   @ValueSource(strings = {"uv.lock", "poetry.lock"})
   void includesGroupsAndExtrasOnlyWhenSelected(String fileName) throws IOException {
     Path lock = copyFixture(fileName);
-    List<String> defaultPackages = selectedNames(lock, Requirements.LINUX);
+    List<String> defaultPackages = selectedNames(lock, RequirementsFixture.LINUX_MARKERS);
     GroupAndExtraSelection withDevGroup = GroupAndExtraSelection.toBuild(Set.of("dev"), Set.of());
     GroupAndExtraSelection withExtra = GroupAndExtraSelection.toBuild(Set.of(), Set.of("extra"));
 
     assertThat(defaultPackages).doesNotContain("iniconfig", "six");
     assertThat(
             selectedNames(
-                lock, Requirements.LINUX, GroupAndExtraSelection.BUILD_DEFAULTS.withAllGroups()))
-        .isEqualTo(selectedNames(lock, Requirements.LINUX, withDevGroup));
+                lock, RequirementsFixture.LINUX_MARKERS, GroupAndExtraSelection.BUILD_DEFAULTS.withAllGroups()))
+        .isEqualTo(selectedNames(lock, RequirementsFixture.LINUX_MARKERS, withDevGroup));
     assertThat(
             selectedNames(
-                lock, Requirements.LINUX, GroupAndExtraSelection.BUILD_DEFAULTS.withAllExtras()))
-        .isEqualTo(selectedNames(lock, Requirements.LINUX, withExtra));
-    assertThat(selectedNames(lock, Requirements.LINUX, withDevGroup))
+                lock, RequirementsFixture.LINUX_MARKERS, GroupAndExtraSelection.BUILD_DEFAULTS.withAllExtras()))
+        .isEqualTo(selectedNames(lock, RequirementsFixture.LINUX_MARKERS, withExtra));
+    assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS, withDevGroup))
         .containsAll(defaultPackages)
         .contains("iniconfig");
-    assertThat(selectedNames(lock, Requirements.LINUX, withDevGroup))
+    assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS, withDevGroup))
         .hasSize(defaultPackages.size() + 1);
-    assertThat(selectedNames(lock, Requirements.LINUX, withExtra))
+    assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS, withExtra))
         .containsAll(defaultPackages)
         .contains("six");
-    assertThat(selectedNames(lock, Requirements.LINUX, withExtra))
+    assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS, withExtra))
         .hasSize(defaultPackages.size() + 1);
     AsamanException error =
         catchThrowableOfType(
@@ -127,7 +127,7 @@ final class DependencyFileReaderTest {
             () ->
                 selectedNames(
                     lock,
-                    Requirements.LINUX,
+                    RequirementsFixture.LINUX_MARKERS,
                     GroupAndExtraSelection.toBuild(Set.of("docs"), Set.of())));
     assertThat(ProblemFormatter.oneLine(error.problem()))
         .contains("has no group 'docs'; use one of: dev");
@@ -180,12 +180,12 @@ final class DependencyFileReaderTest {
     GroupAndExtraSelection selection =
         GroupAndExtraSelection.toInstall(
             group.isEmpty() ? Set.of() : Set.of(group), extra.isEmpty() ? Set.of() : Set.of(extra));
-    assertThat(readRequirements(lock, Requirements.LINUX, selection))
+    assertThat(readRequirements(lock, RequirementsFixture.LINUX_MARKERS, selection))
         .extracting(line -> line.target().toString())
         .filteredOn(target -> target.startsWith("idna"))
         .containsExactly("idna==" + version);
     assertThat(
-            readRequirements(lock, Requirements.LINUX, selection.withAllGroups().withAllExtras()))
+            readRequirements(lock, RequirementsFixture.LINUX_MARKERS, selection.withAllGroups().withAllExtras()))
         .extracting(line -> line.target().toString())
         .containsExactlyInAnyOrder("idna==3.6", "idna==3.7", "idna==3.10", "requests==2");
   }
@@ -219,7 +219,7 @@ final class DependencyFileReaderTest {
                 .formatted(parts[0], parts[1], "0".repeat(64)));
     assertThat(
             selectedNames(
-                lock, Requirements.LINUX, GroupAndExtraSelection.toInstall(Set.of(), Set.of())))
+                lock, RequirementsFixture.LINUX_MARKERS, GroupAndExtraSelection.toInstall(Set.of(), Set.of())))
         .containsExactly("q");
   }
 
@@ -227,7 +227,7 @@ final class DependencyFileReaderTest {
   void filtersPylockPackagesByMarker() throws IOException {
     Path lock = copyFixture("pylock.toml");
 
-    assertThat(selectedNames(lock, Requirements.LINUX))
+    assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS))
         .contains("iniconfig", "h2")
         .doesNotContain("tomli", "six");
     assertThat(selectedNames(lock, python39Markers())).contains("tomli");
@@ -237,7 +237,7 @@ final class DependencyFileReaderTest {
   void selectsOnlyPoetryMainDependenciesByDefault() throws IOException {
     Path lock = copyFixture("poetry.lock");
 
-    assertThat(selectedNames(lock, Requirements.LINUX))
+    assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS))
         .containsExactly("click", "jinja2", "markupsafe");
     assertThat(selectedNames(lock, python39Markers()))
         .containsExactly("click", "jinja2", "markupsafe", "tomli");
@@ -260,10 +260,10 @@ final class DependencyFileReaderTest {
                 + pylockEntry("three", "'x' in extras")
                 + pylockEntry("four", "sys_platform == 'linux'"));
 
-    assertThat(selectedNames(lock, Requirements.LINUX)).containsExactly("four", "one");
+    assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS)).containsExactly("four", "one");
     assertThat(
             selectedNames(
-                lock, Requirements.LINUX, GroupAndExtraSelection.toBuild(Set.of("b"), Set.of("x"))))
+                lock, RequirementsFixture.LINUX_MARKERS, GroupAndExtraSelection.toBuild(Set.of("b"), Set.of("x"))))
         .containsExactly("four", "one", "three", "two");
   }
 
@@ -303,7 +303,7 @@ final class DependencyFileReaderTest {
             folder.resolve(fileName), text.replace("\\n", "\n").formatted("ab".repeat(32)) + "\n");
 
     AsamanException e =
-        catchThrowableOfType(AsamanException.class, () -> selectedNames(file, Requirements.LINUX));
+        catchThrowableOfType(AsamanException.class, () -> selectedNames(file, RequirementsFixture.LINUX_MARKERS));
 
     assertThat(ProblemFormatter.lines(e.problem()))
         .singleElement()
@@ -321,7 +321,7 @@ final class DependencyFileReaderTest {
         List<Problem> problems = new ArrayList<>();
         DependencyFileReader reader =
             new DependencyFileReader(
-                Map.of(), () -> Requirements.LINUX, GroupAndExtraSelection.BUILD_DEFAULTS);
+                Map.of(), () -> RequirementsFixture.LINUX_MARKERS, GroupAndExtraSelection.BUILD_DEFAULTS);
         var _ = reader.selectWithOmissions(reader.parse(truncatedLock), problems);
         AsamanException.throwIfAny(problems);
       } catch (AsamanException e) {
@@ -338,7 +338,7 @@ final class DependencyFileReaderTest {
             "six==1.0 --hash=sha256:" + "ab".repeat(32),
             StandardCharsets.UTF_8);
 
-    assertThat(selectedNames(file, Requirements.LINUX)).containsExactly("six");
+    assertThat(selectedNames(file, RequirementsFixture.LINUX_MARKERS)).containsExactly("six");
     assertThat(DependencyFileReader.requiresPython(file)).isEmpty();
   }
 }

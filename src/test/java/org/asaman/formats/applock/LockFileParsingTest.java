@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
-import org.asaman.testing.Requirements;
+import org.asaman.testing.RequirementsFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,11 +100,11 @@ final class LockFileParsingTest {
 
   private List<RequirementLine> read(Path lock, GroupAndExtraSelection selection) {
     DependencyFileReader reader =
-        new DependencyFileReader(Map.of(), () -> Requirements.LINUX, selection);
+        new DependencyFileReader(Map.of(), () -> RequirementsFixture.LINUX_MARKERS, selection);
     return reader
         .selectWithOmissions(reader.parse(lock), problems)
         .file()
-        .applicableLines(Requirements.LINUX);
+        .applicableLines(RequirementsFixture.LINUX_MARKERS);
   }
 
   @ParameterizedTest

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,7 @@ class ZstdDecompressorTest {
   @TempDir Path folder;
 
   private byte[] compress(byte[] content, String options) throws Exception {
-    Needed.require(ExecutableSearchPath.of(System.getenv()).find("zstd").isPresent(), "zstd");
+    TestPrerequisites.require(ExecutableSearchPath.of(System.getenv()).find("zstd").isPresent(), "zstd");
     Files.write(folder.resolve("in"), content);
     Process zstd =
         new ProcessBuilder("sh", "-c", "zstd -qc " + options + " in")

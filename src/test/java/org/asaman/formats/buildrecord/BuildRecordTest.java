@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.testing.SampleRecord;
+import org.asaman.testing.SampleBuildRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BuildRecordTest {
-  private static final BuildRecord RECORD = SampleRecord.of("gcc 12");
+  private static final BuildRecord RECORD = SampleBuildRecord.withCompiler("gcc 12");
 
   @TempDir Path folder;
 

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.testing.OtherUser;
+import org.asaman.testing.FileOwnerChanger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,17 +36,17 @@ final class ConfigReaderTest {
   void rejectsSettingsOwnedByAnotherUser(String fileName, String key) throws IOException {
     Path settingsFile = Files.writeString(folder.resolve(fileName), key + " = [\"setuptools\"]\n");
     assertThat(readSettings().seeds()).hasSize(1);
-    OtherUser.owns(settingsFile);
+    FileOwnerChanger.assignToOtherUser(settingsFile);
     assertThatThrownBy(() -> readSettings())
         .isInstanceOf(AsamanException.class)
         .hasMessageContainingAll(settingsFile + ": refusing to use", "it belongs to ");
-    OtherUser.owns(requirements);
+    FileOwnerChanger.assignToOtherUser(requirements);
     assertThat(readSettings().seeds()).hasSize(1);
   }
 
   @Test
   void acceptsPyprojectOwnedByOtherUserIfItHasNoAsamanSettings() throws IOException {
-    OtherUser.owns(Files.writeString(folder.resolve("pyproject.toml"), "[project]\n"));
+    FileOwnerChanger.assignToOtherUser(Files.writeString(folder.resolve("pyproject.toml"), "[project]\n"));
     assertThat(readSettings())
         .isEqualTo(ProjectConfig.empty(folder.resolve("pyproject.toml").toString()));
   }
@@ -54,7 +54,7 @@ final class ConfigReaderTest {
   @Test
   void checksFileOwnerBeforeParsingPyproject() throws IOException {
     Path settingsFile = Files.writeString(folder.resolve("pyproject.toml"), "[tool.asaman\n");
-    OtherUser.owns(settingsFile);
+    FileOwnerChanger.assignToOtherUser(settingsFile);
     assertThatThrownBy(() -> readSettings())
         .isInstanceOf(AsamanException.class)
         .hasMessageContainingAll(settingsFile + ": refusing to use", "it belongs to ");

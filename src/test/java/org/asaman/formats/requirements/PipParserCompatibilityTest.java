@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.testing.Requirements;
+import org.asaman.testing.RequirementsFixture;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -71,15 +71,15 @@ class PipParserCompatibilityTest {
         && expected.has("error")) {
       // The expected result comes from pip on Linux, which rejects this non-UTF-8 comment. asaman
       // accepts it, as pip does on Windows.
-      assertThat(Requirements.read(file, environment, folder).lines().getFirst().target())
+      assertThat(RequirementsFixture.read(file, environment, folder).lines().getFirst().target())
           .hasToString("foo==1.0");
     } else if (!testCase.json().get("stricter").asString().isEmpty() || expected.has("error")) {
       assertThatExceptionOfType(AsamanException.class)
-          .isThrownBy(() -> Requirements.read(file, environment, folder));
+          .isThrownBy(() -> RequirementsFixture.read(file, environment, folder));
     } else {
       assertThat(
               new RequirementsToJsonConverter(folder)
-                  .toJson(Requirements.read(file, environment, folder)))
+                  .toJson(RequirementsFixture.read(file, environment, folder)))
           .isEqualTo(RequirementsToJsonConverter.moveConstraintsLast(expected.get("ok")));
     }
   }

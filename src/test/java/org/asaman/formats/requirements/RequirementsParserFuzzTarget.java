@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.asaman.fuzz.PythonReferenceParserClient;
-import org.asaman.testing.Requirements;
+import org.asaman.testing.RequirementsFixture;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -28,7 +28,7 @@ public final class RequirementsParserFuzzTarget {
     query.put("op", operation).put(field, new String(data, UTF_8));
     query
         .putObject("env")
-        .setAll(JsonMapper.shared().<ObjectNode>valueToTree(Requirements.LINUX))
+        .setAll(JsonMapper.shared().<ObjectNode>valueToTree(RequirementsFixture.LINUX_MARKERS))
         .put("extra", "");
     JsonNode actual = COMPARISON.evaluate(query);
     JsonNode expected = PythonReferenceParserClient.parse("packaging", query);
@@ -42,7 +42,7 @@ public final class RequirementsParserFuzzTarget {
   public static void compareWithPip(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("r.txt"), data);
     JsonNode actual =
-        new RequirementsToJsonConverter(folder).toJson(Requirements.read(file, Map.of(), folder));
+        new RequirementsToJsonConverter(folder).toJson(RequirementsFixture.read(file, Map.of(), folder));
     JsonNode expected =
         PythonReferenceParserClient.parse(
             "pip", JsonMapper.shared().createObjectNode().put("folder", folder.toString()));

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.testing.PathStyle;
-import org.asaman.testing.Requirements;
+import org.asaman.testing.FileSystemStyle;
+import org.asaman.testing.RequirementsFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,8 +64,8 @@ class RequirementsReaderTest {
   /// The first `-r` path is quoted because, as in pip, Windows backslashes are lost outside quotes.
   @ParameterizedTest
   @EnumSource
-  void resolvesWindowsAndUnixPathsInRequirementsFile(PathStyle style) throws IOException {
-    Path root = style.newFolder();
+  void resolvesWindowsAndUnixPathsInRequirementsFile(FileSystemStyle style) throws IOException {
+    Path root = style.createInMemoryFolder();
     String separator = root.getFileSystem().getSeparator();
     Path subfolder = Files.createDirectory(root.resolve("sub"));
     Files.writeString(subfolder.resolve("one.txt"), "-r two.txt\n--find-links links\n");
@@ -78,7 +78,7 @@ class RequirementsReaderTest {
         file,
         "-r 'sub%1$sone.txt'\n-r sub/three.txt\nsub%1$sfour-4.tar.gz\nfile://%2$s\n"
             .formatted(separator, archive.toUri().getRawPath()));
-    RequirementsFile requirements = Requirements.read(file, POSIX, root);
+    RequirementsFile requirements = RequirementsFixture.read(file, POSIX, root);
     assertThat(requirements.lines().stream().map(line -> line.target().toString()))
         .containsExactly("two==2", "three==3", archive.toString(), archive.toString());
     assertThat(requirements.options().findLinks())
@@ -98,7 +98,7 @@ class RequirementsReaderTest {
         Duration.ofMinutes(1),
         () ->
             assertThatExceptionOfType(AsamanException.class)
-                .isThrownBy(() -> Requirements.read(file, Map.of(), folder)));
+                .isThrownBy(() -> RequirementsFixture.read(file, Map.of(), folder)));
   }
 
   @Test
@@ -125,7 +125,7 @@ class RequirementsReaderTest {
   void doesNotExpandSecretEnvironmentVariables() throws IOException {
     write("r.txt", "--index-url https://h.example/${ASAMAN_GIT_TOKENS}\n");
     assertThat(
-            Requirements.read(
+            RequirementsFixture.read(
                     folder.resolve("r.txt"), Map.of("ASAMAN_GIT_TOKENS", "marker"), folder)
                 .options()
                 .indexUrl()
@@ -142,7 +142,7 @@ class RequirementsReaderTest {
         foo @ https://${USER}:${PASS}@h.example/foo-1.0.tar.gz
         """);
     RequirementsFile file =
-        Requirements.read(folder.resolve("r.txt"), Map.of("USER", "me", "PASS", "secret"), folder);
+        RequirementsFixture.read(folder.resolve("r.txt"), Map.of("USER", "me", "PASS", "secret"), folder);
     assertThat(file.options().indexUrl()).contains("https://me:secret@h.example/simple");
     assertThat(file.optionLines().getFirst().rawText())
         .isEqualTo("--index-url https://${USER}:${PASS}@h.example/simple");
@@ -160,7 +160,7 @@ class RequirementsReaderTest {
       write("r.txt", line + "\n");
       assertThatExceptionOfType(AsamanException.class)
           .isThrownBy(
-              () -> Requirements.read(folder.resolve("r.txt"), Map.of("TOKEN", "secret"), folder))
+              () -> RequirementsFixture.read(folder.resolve("r.txt"), Map.of("TOKEN", "secret"), folder))
           .satisfies(e ->
               assertThat(String.join("\n", ProblemFormatter.lines(e.problem())))
                   .contains("r.txt:1: ")
@@ -264,7 +264,7 @@ class RequirementsReaderTest {
   }
 
   private RequirementsFile read() {
-    return Requirements.read(folder.resolve("r.txt"), Map.of(), folder);
+    return RequirementsFixture.read(folder.resolve("r.txt"), Map.of(), folder);
   }
 
   private List<String> readErrorMessages() {

@@ -24,7 +24,7 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.testing.PathStyle;
+import org.asaman.testing.FileSystemStyle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,8 +75,8 @@ class CanonicalWheelTest {
 
   @ParameterizedTest
   @EnumSource
-  void writesSameBytesOnUnixAndWindowsFileSystems(PathStyle style) throws IOException {
-    Path styledFolder = style.newFolder();
+  void writesSameBytesOnUnixAndWindowsFileSystems(FileSystemStyle style) throws IOException {
+    Path styledFolder = style.createInMemoryFolder();
     CanonicalWheel wheel;
     try (ValidatedWheel validatedWheel =
         ValidatedWheel.open(complexWheel().writeTo(styledFolder), ArchiveLimits.DEFAULT)) {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +26,7 @@ final class CpuSpecificCodeDetectorTest {
         new ArrayList<>(List.of("/usr/bin/gcc", "-g", "-O2", "-fPIC", "-shared"));
     command.addAll(List.of(flags));
     command.addAll(List.of(source.toString(), "-o", folder.resolve("a.so").toString()));
-    Needed.require(Files.isExecutable(Path.of("/usr/bin/gcc")), "gcc");
+    TestPrerequisites.require(Files.isExecutable(Path.of("/usr/bin/gcc")), "gcc");
     assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
     try (InputStream in = Files.newInputStream(folder.resolve("a.so"))) {
       return CpuSpecificCodeDetector.detect(in);

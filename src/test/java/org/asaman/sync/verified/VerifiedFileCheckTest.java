@@ -15,7 +15,7 @@ import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.testing.Requirements;
+import org.asaman.testing.RequirementsFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -182,7 +182,7 @@ class VerifiedFileCheckTest {
   }
 
   private VerifiedFile generateVerifiedFile(AvailableWheelInventory inventory) {
-    RequirementsFile file = Requirements.read(tempDir.resolve("r.txt"), Map.of(), tempDir);
+    RequirementsFile file = RequirementsFixture.read(tempDir.resolve("r.txt"), Map.of(), tempDir);
     return new VerifiedFileGenerator(inventory, Set.of(), () -> Map.of("os_name", "posix"), _ -> {})
         .generate(file, outputPath());
   }

@@ -16,9 +16,9 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.testing.OtherUser;
-import org.asaman.testing.PathStyle;
-import org.asaman.testing.Requirements;
+import org.asaman.testing.FileOwnerChanger;
+import org.asaman.testing.FileSystemStyle;
+import org.asaman.testing.RequirementsFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,7 +90,7 @@ class VerifiedFileGeneratorTest {
     Path otherUsersWheel = wheelWriter.add("foo", "1.0");
     Path currentUsersWheel = wheelWriter.add("bar", "1.0");
     writeRequirements("foo==1.0\nbar==1.0\n");
-    OtherUser.owns(otherUsersWheel);
+    FileOwnerChanger.assignToOtherUser(otherUsersWheel);
     assertThat(generate().toText()).contains(hash(otherUsersWheel), hash(currentUsersWheel));
     Files.setAttribute(tempDir.resolve("wheels"), "unix:mode", 01777);
     assertThat(captureErrorLines())
@@ -98,9 +98,9 @@ class VerifiedFileGeneratorTest {
         .asString()
         .startsWith("wheels/foo-1.0-py3-none-any.whl: refusing to use")
         .contains("it belongs to ");
-    OtherUser.owns(tempDir.resolve("wheels"));
+    FileOwnerChanger.assignToOtherUser(tempDir.resolve("wheels"));
     assertThat(captureErrorLines()).hasSize(1);
-    OtherUser.owns(tempDir.resolve("r.txt"));
+    FileOwnerChanger.assignToOtherUser(tempDir.resolve("r.txt"));
     assertThat(generate().toText()).contains(hash(otherUsersWheel), hash(currentUsersWheel));
   }
 
@@ -110,8 +110,8 @@ class VerifiedFileGeneratorTest {
   void rejectsWheelInDirectoryOwnedByAnotherUser() throws IOException {
     Path otherUsersWheel = wheelWriter.add("foo", "1.0");
     writeRequirements("foo==1.0\n");
-    OtherUser.owns(otherUsersWheel);
-    OtherUser.owns(tempDir.resolve("wheels"));
+    FileOwnerChanger.assignToOtherUser(otherUsersWheel);
+    FileOwnerChanger.assignToOtherUser(tempDir.resolve("wheels"));
     Files.setAttribute(tempDir, "unix:mode", 01777);
     assertThat(captureErrorLines())
         .singleElement()
@@ -285,8 +285,8 @@ class VerifiedFileGeneratorTest {
 
   @ParameterizedTest
   @EnumSource
-  void writesForwardSlashPathsOnEveryOperatingSystem(PathStyle style) throws IOException {
-    Path directory = style.newFolder();
+  void writesForwardSlashPathsOnEveryOperatingSystem(FileSystemStyle style) throws IOException {
+    Path directory = style.createInMemoryFolder();
     Path wheel = new TestWheelWriter(directory.resolve("wheels")).add("foo", "1.0");
     Files.createDirectories(directory.resolve("in/links"));
     Path input = Files.writeString(directory.resolve("in/r.txt"), "--find-links links\nfoo==1.0\n");
@@ -298,7 +298,7 @@ class VerifiedFileGeneratorTest {
                 Set.of(),
                 Map::of,
                 events::add)
-            .generate(Requirements.read(input, Map.of(), directory), outputPath);
+            .generate(RequirementsFixture.read(input, Map.of(), directory), outputPath);
     OutputFormat.write(outputPath, OutputFormat.REQUIREMENTS.text(file, outputPath));
     Path pylock = directory.resolve("pylock.toml");
     OutputFormat.write(pylock, OutputFormat.PYLOCK.text(file, pylock));
@@ -333,7 +333,7 @@ class VerifiedFileGeneratorTest {
             () -> Map.of("os_name", "posix"),
             events::add)
         .generate(
-            Requirements.read(
+            RequirementsFixture.read(
                 tempDir.resolve("r.txt"), Map.of("USER", "me", "PASS", "secret"), tempDir),
             tempDir.resolve("verified-r.txt"));
   }

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.testing.OtherUser;
+import org.asaman.testing.FileOwnerChanger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +20,7 @@ final class BuildInputOptionsTest {
     BuildInputOptions options = new BuildInputOptions();
     options.sdistDirectories = List.of(tempDir);
     Path otherUsersSdist = Files.createFile(tempDir.resolve("demo-1.0.tar.gz"));
-    OtherUser.owns(otherUsersSdist);
+    FileOwnerChanger.assignToOtherUser(otherUsersSdist);
     assertThat(options.listSdists()).containsExactly(otherUsersSdist);
     Files.setAttribute(tempDir, "unix:mode", 01777);
     assertThatThrownBy(options::listSdists)

@@ -21,8 +21,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.TestWheelWriter;
-import org.asaman.testing.Needed;
-import org.asaman.testing.OtherUser;
+import org.asaman.testing.TestPrerequisites;
+import org.asaman.testing.FileOwnerChanger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -276,7 +276,7 @@ class GenerateCommandTest {
     writeRequirements("foo==1.0\n");
     assertThat(generate()).isEqualTo(ExitCode.OK);
     Path generatedFile = tempDir.resolve("verified-r.txt");
-    OtherUser.owns(generatedFile);
+    FileOwnerChanger.assignToOtherUser(generatedFile);
     assertThat(generate("--check")).isEqualTo(ExitCode.OK);
     Files.setAttribute(tempDir, "unix:mode", 01777);
     assertThatExceptionOfType(AsamanException.class)
@@ -290,7 +290,7 @@ class GenerateCommandTest {
   private ProcessResult runUvPipSync(Path lock, String target) throws Exception {
     Process process =
         new ProcessBuilder(
-                Needed.uv().toString(),
+                TestPrerequisites.findUv().toString(),
                 "pip",
                 "sync",
                 "--no-index",

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,7 +46,7 @@ class ProgressDisplayTest {
   /// that the terminal shows.
   private static String runInPseudoTerminal(Path javaTempDir, Path stdoutFile)
       throws IOException, InterruptedException {
-    Needed.require(Files.isExecutable(SCRIPT_EXECUTABLE), "script, of util-linux");
+    TestPrerequisites.require(Files.isExecutable(SCRIPT_EXECUTABLE), "script, of util-linux");
     List<String> javaCommand =
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),

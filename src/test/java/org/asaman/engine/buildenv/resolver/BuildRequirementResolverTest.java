@@ -26,7 +26,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,7 @@ class BuildRequirementResolverTest {
     Path uv = folder.resolve("uv");
     try {
       Files.writeString(
-          uv, "#!/bin/sh\necho >> " + uvInvocationLog() + "\nexec " + Needed.uv() + " \"$@\"\n");
+          uv, "#!/bin/sh\necho >> " + uvInvocationLog() + "\nexec " + TestPrerequisites.findUv() + " \"$@\"\n");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -62,7 +62,7 @@ class GreedyRequirementResolverTest {
             addRandomRelease(server, name, version, random);
           }
         }
-        IndexConfiguration indexes = IndexConfiguration.of(server.index());
+        IndexConfiguration indexes = IndexConfiguration.of(server.indexUrl());
         GreedyRequirementResolver greedyResolver =
             new GreedyRequirementResolver(
                 new PackageIndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of()),

@@ -30,7 +30,7 @@ import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 
 /// Helpers for tests that resolve and install build requirements with the real python3 and uv,
 /// using tiny generated wheels.
@@ -44,11 +44,11 @@ public final class RequirementResolverFixture {
   private RequirementResolverFixture() {}
 
   static Path uvBinary() {
-    return Needed.uv();
+    return TestPrerequisites.findUv();
   }
 
   public static void requireAvailable(boolean available, String description) {
-    Needed.require(available, description);
+    TestPrerequisites.require(available, description);
   }
 
   public static UvRunner uv(DiskCacheStore store, Supplier<IndexConfiguration> indexes) {

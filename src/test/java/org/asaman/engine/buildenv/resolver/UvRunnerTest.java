@@ -108,8 +108,8 @@ class UvRunnerTest {
     Map<String, String> userEnvironment =
         Map.of("PATH", System.getenv("PATH"), "NETRC", netrc.toString(), "HOME", folder.toString());
     try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"));
-        FakeIndex otherHost = new FakeIndex().requiring("a login");
-        FakeIndex index = new FakeIndex().requiring("Basic bWU6c2UlYy9yQHQ=")) {
+        FakeIndex otherHost = new FakeIndex().requireAuthorization("a login");
+        FakeIndex index = new FakeIndex().requireAuthorization("Basic bWU6c2UlYy9yQHQ=")) {
       URI externalUrl = otherHost.url("/files/" + externalWheelName);
       index
           .add("foo", "foo-1.0-py3-none-any.whl", fooWheel, Map.of("core-metadata", false))
@@ -123,7 +123,7 @@ class UvRunnerTest {
               RequirementResolverFixture.uvBinary(),
               "test",
               store,
-              () -> RequirementResolverFixture.indexConfig(index.index().url().toString()),
+              () -> RequirementResolverFixture.indexConfig(index.indexUrl().url().toString()),
               userEnvironment);
       BuildRequirementResolver resolver =
           RequirementResolverFixture.resolver(uv, InstantSource.system());

@@ -22,7 +22,7 @@ import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.requirements.Version;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +41,7 @@ class BuildEnvironmentIntegrationTest {
   }
 
   private static IndexConfiguration requireReachableIndexes() {
-    IndexConfiguration configuration = Needed.configuredIndex();
+    IndexConfiguration configuration = TestPrerequisites.readConfiguredIndexes();
     RequirementResolverFixture.requireAvailable(
         configuration.indexes().stream().allMatch(index -> isReachable(index.url())),
         "the index that pip is configured to use");

@@ -4,7 +4,7 @@ import build.bazel.remote.execution.v2.Reapi;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.FakeCas;
+import org.asaman.testing.FakeBlobStorage;
 
 /// Feeds arbitrary server responses to [RemoteBuildResultDownloader] for fuzzing.
 public final class ActionResultFuzzTarget {
@@ -25,7 +25,7 @@ public final class ActionResultFuzzTarget {
             .addOutputDirectories(
                 Reapi.OutputDirectory.newBuilder()
                     .setPath("out")
-                    .setTreeDigest(FakeCas.message(tree)))
+                    .setTreeDigest(FakeBlobStorage.toProto(tree)))
             .build());
     download(Reapi.ActionResult.parseFrom(data));
   }

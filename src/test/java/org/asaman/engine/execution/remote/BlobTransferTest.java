@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.FakeCas;
+import org.asaman.testing.FakeBlobStorage;
 import org.asaman.testing.FakeServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,32 +54,32 @@ final class BlobTransferTest {
 
   @Test
   void reportsServerOutOfSpace() throws Exception {
-    fakeServer.fail("BatchUpdateBlobs", Status.RESOURCE_EXHAUSTED.withDescription("disk full"));
+    fakeServer.failCalls("BatchUpdateBlobs", Status.RESOURCE_EXHAUSTED.withDescription("disk full"));
     RemoteServerSession server = fixture.server();
     assertThat(
             fixture.expectServerError(
                 () -> fixture.executor(server, CachePolicy.USE).execute(fixture.action(), _ -> {})))
         .contains("out of capacity", ": disk full;", "try again later");
-    assertThat(fakeServer.count("BatchUpdateBlobs")).isEqualTo(5);
-    assertThat(fakeServer.count("Execute")).isZero();
+    assertThat(fakeServer.countCalls("BatchUpdateBlobs")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Execute")).isZero();
   }
 
   @Test
   void retriesUploadAfterResourceExhausted() throws Exception {
-    fakeServer.fail("BatchUpdateBlobs", 4, Status.RESOURCE_EXHAUSTED);
+    fakeServer.failCalls("BatchUpdateBlobs", 4, Status.RESOURCE_EXHAUSTED);
     fixture.assertHasWheel(fixture.execute());
-    assertThat(fakeServer.count("BatchUpdateBlobs")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("BatchUpdateBlobs")).isEqualTo(5);
   }
 
   @ParameterizedTest
   @EnumSource
   void rejectsCorruptBatchDownload(Corruption corruption) throws Exception {
     Digest digest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
-    fakeServer.cas.altered = corruption.transform;
+    fakeServer.cas.downloadTransform = corruption.transform;
     ContentAddressableStorageClient cas = newCasClient();
     assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
         .contains("hash mismatch for sha256:" + digest.hash());
-    assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("BatchReadBlobs")).isEqualTo(5);
     assertThat(fixture.store.has(digest)).isFalse();
   }
 
@@ -87,11 +87,11 @@ final class BlobTransferTest {
   @EnumSource
   void rejectsCorruptStreamedDownload(Corruption corruption) throws Exception {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);
-    fakeServer.cas.altered = corruption.transform;
+    fakeServer.cas.downloadTransform = corruption.transform;
     ContentAddressableStorageClient cas = newCasClient();
     assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
         .contains("failed to download a file");
-    assertThat(fakeServer.count("Read")).isBetween(1L, 5L);
+    assertThat(fakeServer.countCalls("Read")).isBetween(1L, 5L);
     assertThat(fixture.store.has(digest)).isFalse();
   }
 
@@ -102,7 +102,7 @@ final class BlobTransferTest {
     Digest largeDigest = fakeServer.cas.put(LARGE_BLOB);
     java.util.concurrent.atomic.AtomicInteger remainingCorruptions =
         new java.util.concurrent.atomic.AtomicInteger(2);
-    fakeServer.cas.altered =
+    fakeServer.cas.downloadTransform =
         content ->
             remainingCorruptions.getAndDecrement() > 0
                 ? corruption.transform.apply(content)
@@ -138,67 +138,67 @@ final class BlobTransferTest {
       assertThatThrownBy(() -> cas.download(List.of(missingDigest)))
           .isInstanceOf(MissingBlobException.class);
     }
-    assertThat(fakeServer.count("BatchReadBlobs") + fakeServer.count("Read")).isEqualTo(2);
+    assertThat(fakeServer.countCalls("BatchReadBlobs") + fakeServer.countCalls("Read")).isEqualTo(2);
   }
 
   @Test
   void restartsInterruptedUpload() throws Exception {
-    fakeServer.cas.breakWriteAfter = 3_500_000;
+    fakeServer.cas.failUploadAfterBytes = 3_500_000;
     Digest digest = upload(LARGE_BLOB);
     assertThat(fakeServer.cas.blobs.get(digest)).isEqualTo(LARGE_BLOB);
-    assertThat(fakeServer.cas.offsets).containsExactly("write 0", "write 0");
+    assertThat(fakeServer.cas.streamStartOffsets).containsExactly("write 0", "write 0");
   }
 
   @Test
   void givesUpOnUploadAfterFiveAttempts() throws Exception {
-    fakeServer.fail("Write", Status.UNAVAILABLE.withDescription("no"));
+    fakeServer.failCalls("Write", Status.UNAVAILABLE.withDescription("no"));
     assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
         .contains("does not answer: no;");
-    assertThat(fakeServer.count("Write")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Write")).isEqualTo(5);
   }
 
   @Test
   void resumesInterruptedDownload() throws Exception {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);
-    fakeServer.cas.breakReadAfter = 3_000_000;
+    fakeServer.cas.failDownloadAfterBytes = 3_000_000;
     newCasClient().download(List.of(digest));
     assertThat(fixture.store.read(digest)).isEqualTo(LARGE_BLOB);
-    assertThat(fakeServer.cas.offsets).first().isEqualTo("read 0");
-    assertThat(fakeServer.cas.offsets).hasSize(2);
-    assertThat(Long.parseLong(fakeServer.cas.offsets.getLast().substring(5)))
+    assertThat(fakeServer.cas.streamStartOffsets).first().isEqualTo("read 0");
+    assertThat(fakeServer.cas.streamStartOffsets).hasSize(2);
+    assertThat(Long.parseLong(fakeServer.cas.streamStartOffsets.getLast().substring(5)))
         .isBetween(1L, 3_000_000L);
   }
 
   @Test
   void givesUpOnStalledDownloadAfterTwoAttempts() throws Exception {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);
-    fakeServer.cas.breakReadAfter = 12;
-    fakeServer.cas.silent = true;
+    fakeServer.cas.failDownloadAfterBytes = 12;
+    fakeServer.cas.stallsStreams = true;
     ContentAddressableStorageClient cas =
         new ContentAddressableStorageClient(
             connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
         .contains("failed to download a file: the request timed out");
-    assertThat(fakeServer.count("Read")).isLessThanOrEqualTo(2);
+    assertThat(fakeServer.countCalls("Read")).isLessThanOrEqualTo(2);
   }
 
   @Test
   void givesUpOnStalledUploadAfterTwoAttempts() throws Exception {
-    fakeServer.cas.silent = true;
+    fakeServer.cas.stallsStreams = true;
     ContentAddressableStorageClient cas =
         new ContentAddressableStorageClient(
             connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.expectServerError(() -> cas.upload(List.of(blob(LARGE_BLOB)))))
         .contains("the request timed out");
-    assertThat(fakeServer.count("Write")).isLessThanOrEqualTo(2);
+    assertThat(fakeServer.countCalls("Write")).isLessThanOrEqualTo(2);
   }
 
   @Test
   void warnsAndContinuesWhenRemoteCacheStalls() throws Exception {
     BuildAction action = fixture.action();
-    fakeServer.results.put(action.digest(), fixture.resultWithWheel(LARGE_BLOB).build());
-    fakeServer.cas.breakReadAfter = 12;
-    fakeServer.cas.silent = true;
+    fakeServer.actionCache.put(action.digest(), fixture.resultWithWheel(LARGE_BLOB).build());
+    fakeServer.cas.failDownloadAfterBytes = 12;
+    fakeServer.cas.stallsStreams = true;
     RemoteServerSession server =
         new RemoteServerSession(
             connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
@@ -216,12 +216,12 @@ final class BlobTransferTest {
   @Test
   void continuesSlowDownloadWhileItMakesProgress() throws Exception {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);
-    fakeServer.cas.broken = Status.DEADLINE_EXCEEDED;
-    fakeServer.cas.breakReadAfter = 2_200_000;
-    fakeServer.cas.breaksAlways = true;
+    fakeServer.cas.downloadFailureStatus = Status.DEADLINE_EXCEEDED;
+    fakeServer.cas.failDownloadAfterBytes = 2_200_000;
+    fakeServer.cas.failsEveryDownload = true;
     newCasClient().download(List.of(digest));
     assertThat(fixture.store.read(digest)).isEqualTo(LARGE_BLOB);
-    assertThat(fakeServer.count("Read")).isBetween(3L, 5L);
+    assertThat(fakeServer.countCalls("Read")).isBetween(3L, 5L);
   }
 
   private GrpcConnection connectWithShortTimeout() {
@@ -239,20 +239,20 @@ final class BlobTransferTest {
   void uploadSucceedsIfServerAlreadyHasBlob() throws Exception {
     for (long committedSize : new long[] {-1, LARGE_BLOB.length}) {
       Digest digest = fakeServer.cas.put(LARGE_BLOB);
-      fakeServer.cas.early = committedSize;
+      fakeServer.cas.committedSizeForExistingBlob = committedSize;
       assertThat(upload(LARGE_BLOB)).isEqualTo(digest);
     }
-    assertThat(fakeServer.cas.stored).isEmpty();
-    assertThat(fakeServer.count("Write")).isEqualTo(2);
+    assertThat(fakeServer.cas.uploadedDigests).isEmpty();
+    assertThat(fakeServer.countCalls("Write")).isEqualTo(2);
   }
 
   @Test
   void retriesUploadIfServerStoredOnlyPartOfBlob() throws Exception {
     Digest _ = fakeServer.cas.put(LARGE_BLOB);
-    fakeServer.cas.early = 17;
+    fakeServer.cas.committedSizeForExistingBlob = 17;
     assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
         .contains("the server stored only 17 of 5000000 bytes");
-    assertThat(fakeServer.count("Write")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Write")).isEqualTo(5);
   }
 
   @Test
@@ -277,16 +277,16 @@ final class BlobTransferTest {
     }
     var digests = blobs.stream().map(UploadableBlob::digest).collect(Collectors.toSet());
     assertThat(fakeServer.cas.blobs.keySet()).isEqualTo(digests);
-    assertThat(fakeServer.cas.asked).doesNotHaveDuplicates().hasSize(300);
-    assertThat(fakeServer.cas.stored).doesNotHaveDuplicates().hasSize(300);
+    assertThat(fakeServer.cas.queriedDigests).doesNotHaveDuplicates().hasSize(300);
+    assertThat(fakeServer.cas.uploadedDigests).doesNotHaveDuplicates().hasSize(300);
     server.uploader.uploadMissing(blobs);
-    assertThat(fakeServer.cas.asked).hasSize(300);
+    assertThat(fakeServer.cas.queriedDigests).hasSize(300);
   }
 
   @Test
   void doesNotMarkBlobAsUploadedAfterFailure() throws Exception {
     RemoteServerSession server = fixture.server();
-    fakeServer.fail("BatchUpdateBlobs", 1, Status.PERMISSION_DENIED);
+    fakeServer.failCalls("BatchUpdateBlobs", 1, Status.PERMISSION_DENIED);
     UploadableBlob blob = UploadableBlob.of("content".getBytes(UTF_8));
     assertThat(fixture.expectServerError(() -> server.uploader.uploadMissing(List.of(blob))))
         .contains("permission denied");
@@ -298,7 +298,7 @@ final class BlobTransferTest {
   void respectsServerBatchSizeLimit() throws Exception {
     fakeServer.capabilities =
         capabilitiesWith(
-            FakeServer.usual().getCacheCapabilities().toBuilder().setMaxBatchTotalSizeBytes(1000));
+            FakeServer.defaultCapabilities().getCacheCapabilities().toBuilder().setMaxBatchTotalSizeBytes(1000));
     ContentAddressableStorageClient cas = newCasClient();
     List<UploadableBlob> blobs =
         IntStream.of(10, 20, 300, 400, 500, 990, 2000)
@@ -306,11 +306,11 @@ final class BlobTransferTest {
             .toList();
     cas.upload(blobs);
     assertThat(fakeServer.cas.blobs).hasSize(7);
-    assertThat(fakeServer.cas.batches).allMatch(size -> size <= 1000).hasSizeGreaterThan(1);
-    assertThat(fakeServer.count("Write")).isEqualTo(2);
-    fakeServer.cas.batches.clear();
+    assertThat(fakeServer.cas.batchSizes).allMatch(size -> size <= 1000).hasSizeGreaterThan(1);
+    assertThat(fakeServer.countCalls("Write")).isEqualTo(2);
+    fakeServer.cas.batchSizes.clear();
     cas.download(blobs.stream().map(UploadableBlob::digest).toList());
-    assertThat(fakeServer.cas.batches).allMatch(size -> size <= 1000);
+    assertThat(fakeServer.cas.batchSizes).allMatch(size -> size <= 1000);
     blobs.forEach(blob -> assertThat(fixture.store.has(blob.digest())).isTrue());
   }
 
@@ -318,10 +318,10 @@ final class BlobTransferTest {
   void rejectsOversizedBlobBeforeUpload() throws Exception {
     fakeServer.capabilities =
         capabilitiesWith(
-            FakeServer.usual().getCacheCapabilities().toBuilder().setMaxCasBlobSizeBytes(1000));
+            FakeServer.defaultCapabilities().getCacheCapabilities().toBuilder().setMaxCasBlobSizeBytes(1000));
     assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
         .contains("too large for the server", "has 5000000 bytes, and the limit is 1000");
-    assertThat(fakeServer.count("Write")).isZero();
+    assertThat(fakeServer.countCalls("Write")).isZero();
   }
 
   @Test
@@ -338,7 +338,7 @@ final class BlobTransferTest {
     cas.download(List.of(Digest.of(largeText), Digest.of(smallText)));
     assertThat(fixture.store.read(Digest.of(largeText))).isEqualTo(largeText);
     assertThat(fixture.store.read(Digest.of(smallText))).isEqualTo(smallText);
-    assertThat(fakeServer.cas.resources)
+    assertThat(fakeServer.cas.uploadResourceNames)
         .hasSize(1)
         .allMatch(name -> name.contains("compressed-blobs/zstd/"));
   }
@@ -346,17 +346,17 @@ final class BlobTransferTest {
   @Test
   void retriesInterruptedUploadWithoutCompression() throws Exception {
     enableZstd();
-    fakeServer.cas.breakWriteAfter = 1_500_000;
+    fakeServer.cas.failUploadAfterBytes = 1_500_000;
     Digest digest = upload(LARGE_BLOB);
     assertThat(fakeServer.cas.blobs.get(digest)).isEqualTo(LARGE_BLOB);
-    assertThat(fakeServer.cas.resources).last().asString().contains("/blobs/");
+    assertThat(fakeServer.cas.uploadResourceNames).last().asString().contains("/blobs/");
   }
 
   @Test
   void resumesInterruptedDownloadWithoutCompression() throws Exception {
     enableZstd();
     Digest digest = fakeServer.cas.put(LARGE_BLOB);
-    fakeServer.cas.breakReadAfter = 3_000_000;
+    fakeServer.cas.failDownloadAfterBytes = 3_000_000;
     newCasClient().download(List.of(digest));
     assertThat(fixture.store.read(digest)).isEqualTo(LARGE_BLOB);
   }
@@ -368,13 +368,13 @@ final class BlobTransferTest {
     ContentAddressableStorageClient cas = newCasClient();
     Digest smallDigest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
     Digest largeDigest = fakeServer.cas.put(LARGE_BLOB);
-    fakeServer.cas.altered = _ -> badZstd.bytes;
+    fakeServer.cas.downloadTransform = _ -> badZstd.bytes;
     assertThat(fixture.expectServerError(() -> cas.download(List.of(smallDigest))))
         .contains("hash mismatch for sha256:" + smallDigest.hash());
     assertThat(fixture.expectServerError(() -> cas.download(List.of(largeDigest))))
         .contains("failed to download a file");
-    assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(5);
-    assertThat(fakeServer.count("Read")).isBetween(2L, 5L);
+    assertThat(fakeServer.countCalls("BatchReadBlobs")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Read")).isBetween(2L, 5L);
     assertThat(fixture.store.has(largeDigest)).isFalse();
   }
 
@@ -382,9 +382,9 @@ final class BlobTransferTest {
   enum BadZstd {
     PLAIN_TEXT("not zstd at all, but some text".getBytes(UTF_8)),
     EMPTY(new byte[0]),
-    TRUNCATED(Arrays.copyOf(FakeCas.compress(RemoteServerFixture.randomBytes(100_000)), 50_000)),
+    TRUNCATED(Arrays.copyOf(FakeBlobStorage.compress(RemoteServerFixture.randomBytes(100_000)), 50_000)),
     CORRUPTED(corruptedFrame()),
-    BOMB(FakeCas.compress(new byte[300_000_000])),
+    BOMB(FakeBlobStorage.compress(new byte[300_000_000])),
     HUGE_WINDOW(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0, (byte) 0xff, 1, 0, 0});
 
     private final byte[] bytes;
@@ -394,7 +394,7 @@ final class BlobTransferTest {
     }
 
     private static byte[] corruptedFrame() {
-      byte[] bytes = FakeCas.compress("many of the same words ".repeat(10_000).getBytes(UTF_8));
+      byte[] bytes = FakeBlobStorage.compress("many of the same words ".repeat(10_000).getBytes(UTF_8));
       for (int i = 8; i < bytes.length; i += 3) {
         bytes[i] ^= 0x55;
       }
@@ -419,15 +419,15 @@ final class BlobTransferTest {
   }
 
   private void enableZstd() {
-    fakeServer.cas.zstd = true;
+    fakeServer.cas.compressesBatchReads = true;
     fakeServer.capabilities =
         capabilitiesWith(
-            FakeServer.usual().getCacheCapabilities().toBuilder()
+            FakeServer.defaultCapabilities().getCacheCapabilities().toBuilder()
                 .addSupportedCompressors(Compressor.Value.ZSTD)
                 .addSupportedBatchUpdateCompressors(Compressor.Value.ZSTD));
   }
 
   private static ServerCapabilities capabilitiesWith(CacheCapabilities.Builder cache) {
-    return FakeServer.usual().toBuilder().setCacheCapabilities(cache).build();
+    return FakeServer.defaultCapabilities().toBuilder().setCacheCapabilities(cache).build();
   }
 }

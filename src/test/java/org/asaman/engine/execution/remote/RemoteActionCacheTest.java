@@ -66,9 +66,9 @@ final class RemoteActionCacheTest {
       assertThat(downloadedResult.outputs()).isEqualTo(localResult.outputs());
       assertThat(otherStore.read(downloadedResult.outputs().getFirst().digest()))
           .isEqualTo(RemoteServerFixture.WHEEL_BYTES);
-      long lookupCount = fakeServer.count("GetActionResult");
+      long lookupCount = fakeServer.countCalls("GetActionResult");
       assertThat(cache.get(action)).contains(downloadedResult); // The result is now cached locally.
-      assertThat(fakeServer.count("GetActionResult")).isEqualTo(lookupCount);
+      assertThat(fakeServer.countCalls("GetActionResult")).isEqualTo(lookupCount);
     }
     assertThat(fixture.warnings).isEmpty();
   }
@@ -76,7 +76,7 @@ final class RemoteActionCacheTest {
   @Test
   void treatsEvictedOutputAsCacheMiss() throws Exception {
     BuildAction action = fixture.action();
-    fakeServer.results.put(
+    fakeServer.actionCache.put(
         action.digest(), RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone")));
     assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
     assertThat(fixture.warnings).isEmpty();
@@ -85,7 +85,7 @@ final class RemoteActionCacheTest {
   @Test
   void treatsCachedFailureAsCacheMiss() throws Exception {
     BuildAction action = fixture.action();
-    fakeServer.results.put(
+    fakeServer.actionCache.put(
         action.digest(), fixture.wheelResult().toBuilder().setExitCode(1).build());
     assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
   }
@@ -110,8 +110,8 @@ final class RemoteActionCacheTest {
   @Test
   void warnsAndContinuesOnCorruptBlob() throws Exception {
     BuildAction action = fixture.action();
-    fakeServer.results.put(action.digest(), fixture.wheelResult());
-    fakeServer.cas.altered = content -> new byte[content.length];
+    fakeServer.actionCache.put(action.digest(), fixture.wheelResult());
+    fakeServer.cas.downloadTransform = content -> new byte[content.length];
     assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
     assertThat(fixture.warnings).singleElement().asString().contains("hash mismatch");
     assertThat(fixture.store.has(Digest.of(RemoteServerFixture.WHEEL_BYTES))).isFalse();
@@ -120,16 +120,16 @@ final class RemoteActionCacheTest {
   @Test
   void failsWhenRequiredServerIsUnavailable() throws Exception {
     RemoteActionCache remoteCache = fixture.requiredCache(fixture.server());
-    fakeServer.fail("GetActionResult", Status.UNAVAILABLE);
+    fakeServer.failCalls("GetActionResult", Status.UNAVAILABLE);
     assertThat(fixture.expectServerError(() -> remoteCache.get(fixture.action())))
         .contains("does not answer");
-    assertThat(fakeServer.count("GetActionResult")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("GetActionResult")).isEqualTo(5);
   }
 
   @Test
   void warnsOnceWhenServerDeniesUploads() throws Exception {
     RemoteActionCache remoteCache = fixture.optionalCache(fixture.server());
-    fakeServer.fail("UpdateActionResult", Status.PERMISSION_DENIED.withDescription("read only"));
+    fakeServer.failCalls("UpdateActionResult", Status.PERMISSION_DENIED.withDescription("read only"));
     for (int i = 0; i < 3; i++) {
       remoteCache.put(fixture.action().withSalt("" + i), successfulResult());
     }
@@ -138,21 +138,21 @@ final class RemoteActionCacheTest {
         .asString()
         .startsWith("build results will not be uploaded to the remote cache: ")
         .contains("permission denied: read only");
-    assertThat(fakeServer.count("UpdateActionResult")).isEqualTo(1);
+    assertThat(fakeServer.countCalls("UpdateActionResult")).isEqualTo(1);
     // Uploads are now disabled, but lookups still reach the server.
     assertThat(remoteCache.get(fixture.action())).isEmpty();
-    assertThat(fakeServer.count("GetActionResult")).isEqualTo(1);
+    assertThat(fakeServer.countCalls("GetActionResult")).isEqualTo(1);
   }
 
   @Test
   void skipsUploadToReadOnlyCache() throws Exception {
     fakeServer.capabilities =
         capabilitiesWith(
-            FakeServer.usual().getCacheCapabilities().toBuilder()
+            FakeServer.defaultCapabilities().getCacheCapabilities().toBuilder()
                 .setActionCacheUpdateCapabilities(
                     ActionCacheUpdateCapabilities.getDefaultInstance()));
     fixture.optionalCache(fixture.server()).put(fixture.action(), successfulResult());
-    assertThat(fakeServer.calls).containsExactly("GetCapabilities");
+    assertThat(fakeServer.calledMethods).containsExactly("GetCapabilities");
   }
 
   @Test
@@ -160,7 +160,7 @@ final class RemoteActionCacheTest {
     BuildActionResult failedResult =
         new BuildActionResult(List.of(), 1, fixture.store.put("log".getBytes(UTF_8)), "bwrap", 1);
     fixture.optionalCache(fixture.server()).put(fixture.action(), failedResult);
-    assertThat(fakeServer.calls).containsExactly("GetCapabilities");
+    assertThat(fakeServer.calledMethods).containsExactly("GetCapabilities");
   }
 
   @Test
@@ -170,21 +170,21 @@ final class RemoteActionCacheTest {
             CacheCapabilities.newBuilder().addDigestFunctions(DigestFunction.Value.UNKNOWN)),
         "does not support SHA-256;");
     assertRejected(
-        FakeServer.usual().toBuilder().clearExecutionCapabilities().build(),
+        FakeServer.defaultCapabilities().toBuilder().clearExecutionCapabilities().build(),
         "is only a cache, and cannot run builds; pass its URL to `--remote-cache` instead");
     assertRejected(
-        FakeServer.usual().toBuilder()
+        FakeServer.defaultCapabilities().toBuilder()
             .setExecutionCapabilities(ExecutionCapabilities.newBuilder().setExecEnabled(true))
             .build(),
         "does not support SHA-256 for remote builds");
     assertRejected(
-        FakeServer.usual().toBuilder().setLowApiVersion(SemVer.newBuilder().setMajor(3)).build(),
+        FakeServer.defaultCapabilities().toBuilder().setLowApiVersion(SemVer.newBuilder().setMajor(3)).build(),
         "does not support version 2 of the Remote Execution API");
   }
 
   @Test
   void acceptsCacheServerWithoutExecutionSupport() throws Exception {
-    fakeServer.capabilities = FakeServer.usual().toBuilder().clearExecutionCapabilities().build();
+    fakeServer.capabilities = FakeServer.defaultCapabilities().toBuilder().clearExecutionCapabilities().build();
     try (RemoteBuildClient client = fixture.connectForCaching(fixture.connectionOptions())) {
       assertThat(client.executesActions()).isFalse();
       assertThat(client.actionCache().get(fixture.action())).isEmpty();
@@ -193,16 +193,16 @@ final class RemoteActionCacheTest {
 
   private void assertRejected(ServerCapabilities capabilities, String reason) {
     fakeServer.capabilities = capabilities;
-    fakeServer.calls.clear();
+    fakeServer.calledMethods.clear();
     assertThat(
             fixture.expectServerError(
                 () -> fixture.connectForExecution(fixture.connectionOptions()).close()))
         .contains(reason);
-    assertThat(fakeServer.calls).containsExactly("GetCapabilities");
+    assertThat(fakeServer.calledMethods).containsExactly("GetCapabilities");
   }
 
   private static ServerCapabilities capabilitiesWith(CacheCapabilities.Builder cache) {
-    return FakeServer.usual().toBuilder().setCacheCapabilities(cache).build();
+    return FakeServer.defaultCapabilities().toBuilder().setCacheCapabilities(cache).build();
   }
 
   private BuildActionResult successfulResult() {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.FakeCas;
+import org.asaman.testing.FakeBlobStorage;
 import org.asaman.testing.FakeServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,13 +45,13 @@ final class RemoteBuildResultDownloaderTest {
       strings = {"../../x", "/etc/x", "out/../x", "out//x", "out/./x", "", "out/", "out/a\0b"})
   void rejectsUnsafeOutputPath(String path) throws Exception {
     Digest wheel = fakeServer.cas.put("other".getBytes(UTF_8));
-    fakeServer.work = _ -> RemoteServerFixture.resultWithFile(path, wheel);
+    fakeServer.actionRunner = _ -> RemoteServerFixture.resultWithFile(path, wheel);
     assertRejected("an output file has the unsafe path");
     MerkleTreeDirectory directory =
         new MerkleTreeDirectory(
             new TreeMap<>(Map.of(path, new MerkleTreeDirectory.Node.File(wheel))));
     if (!path.equals("out//x") && !path.startsWith("out/")) {
-      fakeServer.work = _ -> resultWithDirectory(directory.toBytes());
+      fakeServer.actionRunner = _ -> resultWithDirectory(directory.toBytes());
       assertRejected("an output file has the unsafe path");
     }
   }
@@ -60,20 +60,20 @@ final class RemoteBuildResultDownloaderTest {
   @ValueSource(strings = {"", "abc", "../../../etc/passwd", "ABCDEF"})
   void rejectsMalformedDigest(String hash) throws Exception {
     var invalidDigest = Reapi.Digest.newBuilder().setHash(hash).build();
-    fakeServer.work =
+    fakeServer.actionRunner =
         _ ->
             ActionResult.newBuilder()
                 .addOutputFiles(OutputFile.newBuilder().setPath("out/a").setDigest(invalidDigest))
                 .build();
     assertRejected("a file's hash or size is malformed");
-    fakeServer.work =
+    fakeServer.actionRunner =
         _ ->
             ActionResult.newBuilder()
                 .addOutputDirectories(
                     OutputDirectory.newBuilder().setPath("out").setTreeDigest(invalidDigest))
                 .build();
     assertRejected("a file's hash or size is malformed");
-    fakeServer.work = _ -> ActionResult.newBuilder().setStdoutDigest(invalidDigest).build();
+    fakeServer.actionRunner = _ -> ActionResult.newBuilder().setStdoutDigest(invalidDigest).build();
     assertRejected("a file's hash or size is malformed");
   }
 
@@ -81,16 +81,16 @@ final class RemoteBuildResultDownloaderTest {
   void rejectsMalformedOutputTree() throws Exception {
     byte[] garbage = {-1, -1, -1, 7};
     Digest tree = fakeServer.cas.put(garbage);
-    fakeServer.work =
+    fakeServer.actionRunner =
         _ ->
             ActionResult.newBuilder()
                 .addOutputDirectories(
                     OutputDirectory.newBuilder()
                         .setPath("out")
-                        .setTreeDigest(FakeCas.message(tree)))
+                        .setTreeDigest(FakeBlobStorage.toProto(tree)))
                 .build();
     assertRejected("the listing of the directory 'out' is malformed");
-    fakeServer.work = _ -> resultWithDirectory(garbage);
+    fakeServer.actionRunner = _ -> resultWithDirectory(garbage);
     assertRejected("the listing of the directory 'out' is malformed");
   }
 
@@ -100,9 +100,9 @@ final class RemoteBuildResultDownloaderTest {
     ActionResult.Builder manyOutputs = ActionResult.newBuilder();
     for (int i = 0; i < 5000; i++) {
       manyOutputs.addOutputFiles(
-          OutputFile.newBuilder().setPath("out/" + i).setDigest(FakeCas.message(smallBlob)));
+          OutputFile.newBuilder().setPath("out/" + i).setDigest(FakeBlobStorage.toProto(smallBlob)));
     }
-    fakeServer.work = _ -> manyOutputs.build();
+    fakeServer.actionRunner = _ -> manyOutputs.build();
     assertRejected("the output exceeds the limit");
     for (long size : List.of(5L << 30, Long.MAX_VALUE - 3, Long.MAX_VALUE)) {
       ActionResult oversizedResult =
@@ -111,38 +111,38 @@ final class RemoteBuildResultDownloaderTest {
                   RemoteServerFixture.resultWithFile("out/b", new Digest(smallBlob.hash(), size))
                       .getOutputFiles(0))
               .build();
-      fakeServer.work = _ -> oversizedResult;
+      fakeServer.actionRunner = _ -> oversizedResult;
       assertRejected("the output exceeds the limit");
       Digest tree = new Digest(smallBlob.hash(), size);
-      fakeServer.work =
+      fakeServer.actionRunner =
           _ ->
               ActionResult.newBuilder()
                   .addOutputDirectories(
                       OutputDirectory.newBuilder()
                           .setPath("out")
-                          .setTreeDigest(FakeCas.message(tree)))
+                          .setTreeDigest(FakeBlobStorage.toProto(tree)))
                   .build();
       assertRejected("a directory listing is larger than");
     }
-    assertThat(fakeServer.count("BatchReadBlobs") + fakeServer.count("Read")).isZero();
+    assertThat(fakeServer.countCalls("BatchReadBlobs") + fakeServer.countCalls("Read")).isZero();
   }
 
   @Test
   void readsBothInlineLogsAndLogsStoredAsBlobs() throws Exception {
     Digest logDigest = fakeServer.cas.put("said\n".getBytes(UTF_8));
-    fakeServer.work =
+    fakeServer.actionRunner =
         _ ->
             fixture.wheelResult().toBuilder()
-                .setStdoutDigest(FakeCas.message(logDigest))
+                .setStdoutDigest(FakeBlobStorage.toProto(logDigest))
                 .setStderrRaw(ByteString.copyFromUtf8("complained\n"))
                 .build();
     assertThat(fixture.readText(fixture.execute().log())).isEqualTo("said\ncomplained\n");
-    fakeServer.results.clear();
-    fakeServer.work =
+    fakeServer.actionCache.clear();
+    fakeServer.actionRunner =
         _ ->
             fixture.wheelResult().toBuilder()
                 .setStdoutRaw(ByteString.copyFromUtf8("said\n"))
-                .setStderrDigest(FakeCas.message(logDigest))
+                .setStderrDigest(FakeBlobStorage.toProto(logDigest))
                 .build();
     assertThat(fixture.readText(fixture.execute().log())).isEqualTo("said\nsaid\n");
   }
@@ -154,24 +154,24 @@ final class RemoteBuildResultDownloaderTest {
     byte[] tail = "the last words".getBytes(UTF_8);
     System.arraycopy(tail, 0, hugeLog, hugeLog.length - tail.length, tail.length);
     Digest digest = fakeServer.cas.put(hugeLog);
-    fakeServer.work =
-        _ -> fixture.wheelResult().toBuilder().setStdoutDigest(FakeCas.message(digest)).build();
+    fakeServer.actionRunner =
+        _ -> fixture.wheelResult().toBuilder().setStdoutDigest(FakeBlobStorage.toProto(digest)).build();
     String log = fixture.readText(fixture.execute().log());
     assertThat(log).hasSize(16 << 20).endsWith("xthe last words");
-    assertThat(fakeServer.cas.offsets).containsExactly("read 1000");
+    assertThat(fakeServer.cas.streamStartOffsets).containsExactly("read 1000");
   }
 
   @Test
   void clampsNegativeOrHugeExecutionDuration() throws Exception {
     for (long seconds : List.of(-5L, 7L, Long.MAX_VALUE)) {
-      fakeServer.results.clear();
+      fakeServer.actionCache.clear();
       ActionResult.Builder result =
           fixture.wheelResult().toBuilder()
               .setExecutionMetadata(
                   Reapi.ExecutedActionMetadata.newBuilder()
                       .setVirtualExecutionDuration(
                           com.google.protobuf.Duration.newBuilder().setSeconds(seconds)));
-      fakeServer.work = _ -> result.build();
+      fakeServer.actionRunner = _ -> result.build();
       assertThat(fixture.execute().seconds()).isBetween(0L, 31_536_000L);
     }
   }
@@ -180,12 +180,12 @@ final class RemoteBuildResultDownloaderTest {
     Digest tree = fakeServer.cas.put(RemoteServerFixture.encodeTree(directory));
     return ActionResult.newBuilder()
         .addOutputDirectories(
-            OutputDirectory.newBuilder().setPath("out").setTreeDigest(FakeCas.message(tree)))
+            OutputDirectory.newBuilder().setPath("out").setTreeDigest(FakeBlobStorage.toProto(tree)))
         .build();
   }
 
   private void assertRejected(String reason) throws Exception {
-    fakeServer.results.clear();
+    fakeServer.actionCache.clear();
     assertThat(fixture.expectServerError(() -> fixture.execute()))
         .contains("the server sent an invalid build result: " + reason)
         .doesNotContain("\0");

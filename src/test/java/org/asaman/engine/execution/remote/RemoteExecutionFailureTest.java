@@ -75,8 +75,8 @@ final class RemoteExecutionFailureTest {
   @Test
   void returnsResultFromHealthyServer() throws Exception {
     fixture.assertHasWheel(fixture.execute());
-    assertThat(fakeServer.count("Execute")).isEqualTo(1);
-    assertThat(fakeServer.cancelled).isEmpty();
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(1);
+    assertThat(fakeServer.cancelledOperations).isEmpty();
   }
 
   @Test
@@ -86,7 +86,7 @@ final class RemoteExecutionFailureTest {
       BuildAction action = fixture.action(Duration.ofMinutes(5), ("input " + i).getBytes(UTF_8));
       actions.put(action.digest(), action);
     }
-    fakeServer.work =
+    fakeServer.actionRunner =
         digest -> {
           BuildAction action = Objects.requireNonNull(actions.get(digest));
           boolean complete =
@@ -108,8 +108,8 @@ final class RemoteExecutionFailureTest {
           result.getValue().get().findOutput(RemoteServerFixture.WHEEL_PATH).orElseThrow().digest();
       assertThat(fixture.readText(wheel)).isEqualTo(result.getKey().toString());
     }
-    assertThat(fakeServer.count("Execute")).isEqualTo(200);
-    assertThat(fakeServer.cas.stored).doesNotHaveDuplicates();
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(200);
+    assertThat(fakeServer.cas.uploadedDigests).doesNotHaveDuplicates();
   }
 
   /// Returns true if the folder is fully uploaded to the server, including all files and
@@ -145,25 +145,25 @@ final class RemoteExecutionFailureTest {
   @Test
   void givesUpOnUnavailableServerAfterFiveAttempts() throws Exception {
     BuildActionExecutor executor = fixture.executor();
-    fakeServer.fail("Execute", Status.UNAVAILABLE.withDescription("down for a while"));
+    fakeServer.failCalls("Execute", Status.UNAVAILABLE.withDescription("down for a while"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("does not answer: down for a while");
-    assertThat(fakeServer.count("Execute")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(5);
   }
 
   @Test
   void givesUpAfterRequestTimesOutTwice() {
-    fakeServer.fail("GetCapabilities", Status.DEADLINE_EXCEEDED);
+    fakeServer.failCalls("GetCapabilities", Status.DEADLINE_EXCEEDED);
     assertThat(fixture.expectServerError(() -> fixture.executor()))
         .contains("the request timed out");
-    assertThat(fakeServer.count("GetCapabilities")).isEqualTo(2);
+    assertThat(fakeServer.countCalls("GetCapabilities")).isEqualTo(2);
   }
 
   @Test
   void timesOutWhenServerHangs() throws Exception {
     RemoteServerSession server = fixture.server(SHORT_TIMEOUTS);
     CountDownLatch unblockServer = new CountDownLatch(1);
-    fakeServer.cas.altered =
+    fakeServer.cas.downloadTransform =
         content -> {
           await(unblockServer);
           return content;
@@ -175,21 +175,21 @@ final class RemoteExecutionFailureTest {
                         server.connection, server.capabilities, fixture.store)
                     .download(List.of(digest))))
         .contains("failed to download files: the request timed out");
-    assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(2);
+    assertThat(fakeServer.countCalls("BatchReadBlobs")).isEqualTo(2);
     unblockServer.countDown();
   }
 
   @Test
   void rerunsBuildAfterServerRestart() throws Exception {
     AtomicInteger executions = new AtomicInteger();
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (request, responses) -> {
           if (executions.incrementAndGet() > 1) {
-            fakeServer.honestly(request, responses);
+            fakeServer.executeNormally(request, responses);
             return;
           }
           responses.onNext(
-              FakeServer.running(fakeServer.newName(), ExecutionStage.Value.EXECUTING));
+              FakeServer.runningOperation(fakeServer.newOperationName(), ExecutionStage.Value.EXECUTING));
           // Restarting also drops the connection.
           Thread.ofPlatform().start(fakeServer::restart);
         };
@@ -203,49 +203,49 @@ final class RemoteExecutionFailureTest {
             Duration.ofSeconds(60));
     fixture.assertHasWheel(fixture.executor(slowRetries).execute(fixture.action(), _ -> {}));
     assertThat(executions).hasValue(2);
-    assertThat(fakeServer.calls).containsSubsequence("Execute", "WaitExecution", "Execute");
+    assertThat(fakeServer.calledMethods).containsSubsequence("Execute", "WaitExecution", "Execute");
   }
 
   @Test
   void reconnectsToRunningBuildAfterConnectionError() throws Exception {
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (_, responses) -> {
-          String name = fakeServer.newName();
-          responses.onNext(FakeServer.running(name, ExecutionStage.Value.EXECUTING));
-          fakeServer.operations.put(name, FakeServer.done(name, fixture.wheelResult()));
+          String name = fakeServer.newOperationName();
+          responses.onNext(FakeServer.runningOperation(name, ExecutionStage.Value.EXECUTING));
+          fakeServer.operations.put(name, FakeServer.completedOperation(name, fixture.wheelResult()));
           responses.onError(Status.UNAVAILABLE.asException());
         };
     fixture.assertHasWheel(fixture.execute());
-    assertThat(fakeServer.count("Execute")).isEqualTo(1);
-    assertThat(fakeServer.count("WaitExecution")).isEqualTo(1);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(1);
+    assertThat(fakeServer.countCalls("WaitExecution")).isEqualTo(1);
   }
 
   @Test
   void givesUpWhenServerKeepsRestarting() throws Exception {
     BuildActionExecutor executor = fixture.executor();
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (_, responses) -> {
           responses.onNext(
-              FakeServer.running(fakeServer.newName(), ExecutionStage.Value.EXECUTING));
+              FakeServer.runningOperation(fakeServer.newOperationName(), ExecutionStage.Value.EXECUTING));
           responses.onError(Status.UNAVAILABLE.asException());
         };
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("does not answer");
-    assertThat(fakeServer.count("Execute") + fakeServer.count("WaitExecution")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Execute") + fakeServer.countCalls("WaitExecution")).isEqualTo(5);
   }
 
   @Test
   void reexecutesAfterWorkerIsLost() throws Exception {
     AtomicInteger executions = new AtomicInteger();
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (request, responses) -> {
           if (executions.incrementAndGet() > 1) {
-            fakeServer.honestly(request, responses);
+            fakeServer.executeNormally(request, responses);
             return;
           }
-          String name = fakeServer.newName();
+          String name = fakeServer.newOperationName();
           Operation failedOperation =
-              FakeServer.done(
+              FakeServer.completedOperation(
                   name,
                   ExecuteResponse.newBuilder()
                       .setStatus(
@@ -258,36 +258,36 @@ final class RemoteExecutionFailureTest {
           responses.onCompleted();
         };
     fixture.assertHasWheel(fixture.execute());
-    assertThat(fakeServer.calls)
+    assertThat(fakeServer.calledMethods)
         .containsSubsequence("Execute", "Execute")
         .doesNotContain("WaitExecution");
   }
 
   @Test
   void reconnectsIfServerClosesStreamBeforeSendingResult() throws Exception {
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (_, responses) -> {
-          String name = fakeServer.newName();
-          responses.onNext(FakeServer.running(name, ExecutionStage.Value.QUEUED));
-          fakeServer.operations.put(name, FakeServer.done(name, fixture.wheelResult()));
+          String name = fakeServer.newOperationName();
+          responses.onNext(FakeServer.runningOperation(name, ExecutionStage.Value.QUEUED));
+          fakeServer.operations.put(name, FakeServer.completedOperation(name, fixture.wheelResult()));
           responses.onCompleted();
         };
     fixture.assertHasWheel(fixture.execute());
-    assertThat(fakeServer.count("Execute")).isEqualTo(1);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(1);
   }
 
   @Test
   void reconnectsWhenStreamGoesIdle() throws Exception {
     BuildActionExecutor executor = fixture.executor(SHORT_TIMEOUTS);
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (_, responses) -> {
-          String name = fakeServer.newName();
-          responses.onNext(FakeServer.running(name, ExecutionStage.Value.EXECUTING));
-          fakeServer.operations.put(name, FakeServer.done(name, fixture.wheelResult()));
+          String name = fakeServer.newOperationName();
+          responses.onNext(FakeServer.runningOperation(name, ExecutionStage.Value.EXECUTING));
+          fakeServer.operations.put(name, FakeServer.completedOperation(name, fixture.wheelResult()));
         };
     fixture.assertHasWheel(executor.execute(fixture.action(), _ -> {}));
-    assertThat(fakeServer.count("Execute")).isEqualTo(1);
-    assertThat(fakeServer.count("WaitExecution")).isEqualTo(1);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(1);
+    assertThat(fakeServer.countCalls("WaitExecution")).isEqualTo(1);
   }
 
   @ParameterizedTest
@@ -295,10 +295,10 @@ final class RemoteExecutionFailureTest {
   void reuploadsInputThatServerEvicted(ErrorLocation errorLocation) throws Exception {
     Digest input = Digest.ofUtf8("input");
     AtomicInteger executions = new AtomicInteger();
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (request, responses) -> {
           if (executions.incrementAndGet() > 1) {
-            fakeServer.honestly(request, responses);
+            fakeServer.executeNormally(request, responses);
             return;
           }
           fakeServer.cas.blobs.remove(input);
@@ -306,7 +306,7 @@ final class RemoteExecutionFailureTest {
         };
     fixture.assertHasWheel(fixture.execute());
     assertThat(executions).hasValue(2);
-    assertThat(fakeServer.cas.stored.stream().filter(input::equals)).hasSize(2);
+    assertThat(fakeServer.cas.uploadedDigests.stream().filter(input::equals)).hasSize(2);
     assertThat(fakeServer.cas.blobs).containsKey(input);
   }
 
@@ -321,7 +321,7 @@ final class RemoteExecutionFailureTest {
         FakeServer fakeServer,
         io.grpc.stub.StreamObserver<Operation> responses,
         com.google.rpc.Status status) {
-      String name = fakeServer.newName();
+      String name = fakeServer.newOperationName();
       if (this == STREAM) {
         Metadata trailers = new Metadata();
         trailers.put(STATUS_DETAILS_KEY, status);
@@ -330,7 +330,7 @@ final class RemoteExecutionFailureTest {
       }
       responses.onNext(
           this == RESPONSE
-              ? FakeServer.done(name, ExecuteResponse.newBuilder().setStatus(status).build())
+              ? FakeServer.completedOperation(name, ExecuteResponse.newBuilder().setStatus(status).build())
               : Operation.newBuilder().setName(name).setDone(true).setError(status).build());
       responses.onCompleted();
     }
@@ -341,7 +341,7 @@ final class RemoteExecutionFailureTest {
         .setCode(Status.Code.FAILED_PRECONDITION.value())
         .setMessage("content is missing")
         .addDetails(
-            FakeServer.any(
+            FakeServer.packAny(
                 "google.rpc.PreconditionFailure",
                 PreconditionFailure.newBuilder()
                     .addViolations(
@@ -355,55 +355,55 @@ final class RemoteExecutionFailureTest {
   @Test
   void givesUpWhenServerKeepsLosingUploadedFiles() throws Exception {
     BuildActionExecutor executor = fixture.executor();
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (_, responses) ->
             ErrorLocation.STREAM.sendError(
                 fakeServer, responses, missingBlobStatus(Digest.ofUtf8("x")));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("failed to keep the build's files in the server's cache: a file was lost");
-    assertThat(fakeServer.count("Execute")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(5);
   }
 
   @Test
   void doesNotRetryWhenServerRefusesBuild() throws Exception {
     BuildActionExecutor executor = fixture.executor();
-    fakeServer.fail("Execute", Status.FAILED_PRECONDITION.withDescription("no worker has a moon"));
+    fakeServer.failCalls("Execute", Status.FAILED_PRECONDITION.withDescription("no worker has a moon"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("failed to run the build: the server rejected the request: no worker has a moon");
-    assertThat(fakeServer.count("Execute")).isEqualTo(1);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(1);
   }
 
   @Test
   void rebuildsIfOutputIsMissingFromServerCache() throws Exception {
-    fakeServer.results.put(
+    fakeServer.actionCache.put(
         fixture.action().digest(),
         RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone")));
     fixture.assertHasWheel(fixture.execute());
-    assertThat(fakeServer.executed.stream().map(request -> request.getSkipCacheLookup()))
+    assertThat(fakeServer.executeRequests.stream().map(request -> request.getSkipCacheLookup()))
         .containsExactly(false, true);
   }
 
   @Test
   void givesUpIfServerKeepsLosingBuildOutputs() throws Exception {
     BuildActionExecutor executor = fixture.executor();
-    fakeServer.work = _ -> RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone"));
+    fakeServer.actionRunner = _ -> RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("failed to keep the build's files in the server's cache: a file was lost");
-    assertThat(fakeServer.count("Execute")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(5);
   }
 
   @Test
   void rerunsBuildIfServerReturnsCachedFailure() throws Exception {
-    fakeServer.results.put(
+    fakeServer.actionCache.put(
         fixture.action().digest(), Reapi.ActionResult.newBuilder().setExitCode(1).build());
     fixture.assertHasWheel(fixture.execute());
-    assertThat(fakeServer.executed.stream().map(request -> request.getSkipCacheLookup()))
+    assertThat(fakeServer.executeRequests.stream().map(request -> request.getSkipCacheLookup()))
         .containsExactly(false, true);
   }
 
   @Test
   void doesNotRetryBuildThatExitsWithError() throws Exception {
-    fakeServer.work =
+    fakeServer.actionRunner =
         _ ->
             Reapi.ActionResult.newBuilder()
                 .setExitCode(3)
@@ -412,26 +412,26 @@ final class RemoteExecutionFailureTest {
     BuildActionResult result = fixture.execute();
     assertThat(result.exitCode()).isEqualTo(3);
     assertThat(fixture.readText(result.log())).isEqualTo("it failed");
-    assertThat(fakeServer.count("Execute")).isEqualTo(1);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(1);
   }
 
   @Test
   void cancelsRemoteBuildOnTimeout() throws Exception {
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (_, responses) ->
-            responses.onNext(FakeServer.running("slow", ExecutionStage.Value.EXECUTING));
+            responses.onNext(FakeServer.runningOperation("slow", ExecutionStage.Value.EXECUTING));
     BuildActionResult result =
         fixture.executor().execute(fixture.action(Duration.ofSeconds(1)), _ -> {});
     assertThat(result.exitCode()).isEqualTo(BuildActionExecutor.TIMED_OUT);
-    assertThat(fakeServer.cancelled).containsExactly("slow");
+    assertThat(fakeServer.cancelledOperations).containsExactly("slow");
   }
 
   @Test
   void discardsOutputsAfterServerSideTimeout() throws Exception {
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (_, responses) -> {
           responses.onNext(
-              FakeServer.done(
+              FakeServer.completedOperation(
                   "late",
                   ExecuteResponse.newBuilder()
                       .setResult(fixture.wheelResult())
@@ -449,14 +449,14 @@ final class RemoteExecutionFailureTest {
   @Test
   void resetsTimeoutWhenRemoteBuildRestarts() throws Exception {
     AtomicInteger executions = new AtomicInteger();
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (request, responses) -> {
           if (executions.incrementAndGet() > 1) {
             sleep(Duration.ofSeconds(2));
-            fakeServer.honestly(request, responses);
+            fakeServer.executeNormally(request, responses);
             return;
           }
-          responses.onNext(FakeServer.running("lost", ExecutionStage.Value.EXECUTING));
+          responses.onNext(FakeServer.runningOperation("lost", ExecutionStage.Value.EXECUTING));
           sleep(Duration.ofSeconds(2));
           responses.onError(Status.UNAVAILABLE.asException());
         };
@@ -467,9 +467,9 @@ final class RemoteExecutionFailureTest {
   @Test
   void cancelsRemoteBuildWhenThreadIsInterrupted() throws Exception {
     CountDownLatch executionStarted = new CountDownLatch(1);
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (_, responses) ->
-            responses.onNext(FakeServer.running("left", ExecutionStage.Value.EXECUTING));
+            responses.onNext(FakeServer.runningOperation("left", ExecutionStage.Value.EXECUTING));
     BuildActionExecutor executor = fixture.executor();
     CompletableFuture<Object> outcome = new CompletableFuture<>();
     Thread thread =
@@ -491,7 +491,7 @@ final class RemoteExecutionFailureTest {
     await(executionStarted);
     thread.interrupt();
     assertThat(outcome.get(60, TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
-    assertThat(fakeServer.cancelled).containsExactly("left");
+    assertThat(fakeServer.cancelledOperations).containsExactly("left");
   }
 
   @Test
@@ -506,15 +506,15 @@ final class RemoteExecutionFailureTest {
   @EnumSource
   void givesUpAfterFiveInvalidResponses(InvalidResponse invalidResponse) throws Exception {
     BuildActionExecutor executor = fixture.executor();
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (_, responses) -> {
-          responses.onNext(invalidResponse.operation(fakeServer.newName(), fixture));
+          responses.onNext(invalidResponse.operation(fakeServer.newOperationName(), fixture));
           responses.onCompleted();
         };
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("failed to run the build")
         .contains("the server's response is not a valid build result");
-    assertThat(fakeServer.count("Execute")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(5);
   }
 
   /// The kinds of invalid response that the fake server can send for a finished build.
@@ -529,17 +529,17 @@ final class RemoteExecutionFailureTest {
       String type = "build.bazel.remote.execution.v2.ExecuteResponse";
       return switch (this) {
         case NOTHING -> builder.build();
-        case NO_RESULT -> FakeServer.done(name, ExecuteResponse.getDefaultInstance());
+        case NO_RESULT -> FakeServer.completedOperation(name, ExecuteResponse.getDefaultInstance());
         case GARBAGE ->
             builder
                 .setResponse(
-                    FakeServer.any(type, ExecuteResponse.getDefaultInstance()).toBuilder()
+                    FakeServer.packAny(type, ExecuteResponse.getDefaultInstance()).toBuilder()
                         .setValue(ByteString.copyFrom(new byte[] {-1, -1, -1, 7})))
                 .build();
         case ANOTHER_TYPE ->
             builder
                 .setResponse(
-                    FakeServer.any(
+                    FakeServer.packAny(
                         "google.rpc.Status",
                         ExecuteResponse.newBuilder()
                             .setResult(
@@ -554,9 +554,9 @@ final class RemoteExecutionFailureTest {
   @Test
   void redactsCredentialsFromAuthenticationError() throws Exception {
     for (Status.Code code : List.of(Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED)) {
-      fakeServer.calls.clear();
+      fakeServer.calledMethods.clear();
       String secret = "Bearer a-very-secret-token";
-      fakeServer.fail(
+      fakeServer.failCalls(
           "GetCapabilities", code.toStatus().withDescription("'" + secret + "' is not good here"));
       RemoteConnectionOptions options =
           new RemoteConnectionOptions(
@@ -576,10 +576,10 @@ final class RemoteExecutionFailureTest {
                   : "permission denied")
           .doesNotContain("secret");
       assertThat(options.toString()).doesNotContain("secret");
-      assertThat(fakeServer.count("GetCapabilities")).isEqualTo(1);
+      assertThat(fakeServer.countCalls("GetCapabilities")).isEqualTo(1);
       assertThat(
               fakeServer
-                  .headers
+                  .requestHeaders
                   .getLast()
                   .get(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER)))
           .isEqualTo(secret);
@@ -590,16 +590,16 @@ final class RemoteExecutionFailureTest {
   void reportsExpiredCredentialsWithoutRetry() throws Exception {
     BuildActionExecutor executor = fixture.executor();
     fixture.assertHasWheel(executor.execute(fixture.action(), _ -> {}));
-    fakeServer.fail("Execute", Status.UNAUTHENTICATED.withDescription("the token has expired"));
+    fakeServer.failCalls("Execute", Status.UNAUTHENTICATED.withDescription("the token has expired"));
     assertThat(catchThrowable(() -> executor.execute(fixture.action().withSalt("other"), _ -> {})))
         .hasMessageContaining("does not accept the credentials: the token has expired")
         .hasMessageContaining("pass a valid token with `--remote-header`");
-    assertThat(fakeServer.count("Execute")).isEqualTo(2);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(2);
   }
 
   @Test
   void stripsControlCharactersFromServerErrors() throws Exception {
-    fakeServer.fail(
+    fakeServer.failCalls(
         "GetCapabilities", Status.PERMISSION_DENIED.withDescription("a\u001b[2Jb\nsecond line"));
     assertThat(fixture.expectServerError(() -> fixture.executor()))
         .doesNotContain("\u001b", "\n", "second");
@@ -609,11 +609,11 @@ final class RemoteExecutionFailureTest {
   void throttlesServerThatSendsUpdatesTooFast() throws Exception {
     AtomicInteger sentCount = new AtomicInteger();
     ByteString payload = ByteString.copyFrom(new byte[1 << 20]);
-    fakeServer.execute =
+    fakeServer.executeHandler =
         (_, responses) -> {
           var stream = (io.grpc.stub.ServerCallStreamObserver<Operation>) responses;
           Operation largeUpdate =
-              FakeServer.running("flood", ExecutionStage.Value.EXECUTING).toBuilder()
+              FakeServer.runningOperation("flood", ExecutionStage.Value.EXECUTING).toBuilder()
                   .setResponse(
                       com.google.protobuf.Any.newBuilder().setTypeUrl("x").setValue(payload))
                   .build();
@@ -671,7 +671,7 @@ final class RemoteExecutionFailureTest {
                 }
               });
       RemoteConnectionOptions options =
-          FakeServer.access("grpc://127.0.0.1:" + socket.getLocalPort());
+          FakeServer.createConnectionOptions("grpc://127.0.0.1:" + socket.getLocalPort());
       assertThat(fixture.expectServerError(() -> fixture.connectForExecution(options).close()))
           .containsAnyOf("does not answer", "failed to query the server's capabilities");
     }
@@ -679,21 +679,21 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void reportsMalformedCapabilitiesResponse() {
-    fakeServer.garbled.add("GetCapabilities");
+    fakeServer.methodsWithCorruptResponse.add("GetCapabilities");
     assertThat(
             fixture.expectServerError(
                 () -> fixture.connectForExecution(fixture.connectionOptions()).close()))
         .contains("failed to query the server's capabilities");
-    assertThat(fakeServer.calls).hasSize(3);
+    assertThat(fakeServer.calledMethods).hasSize(3);
   }
 
   @Test
   void reportsMalformedResponseToExecuteCall() throws Exception {
     BuildActionExecutor executor = fixture.executor();
-    fakeServer.garbled.add("Execute");
+    fakeServer.methodsWithCorruptResponse.add("Execute");
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("failed to run the build");
-    assertThat(fakeServer.count("Execute")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Execute")).isEqualTo(5);
   }
 
   private static void await(CountDownLatch latch) {

@@ -30,7 +30,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.testing.FakeCas;
+import org.asaman.testing.FakeBlobStorage;
 import org.asaman.testing.FakeServer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
@@ -62,7 +62,7 @@ final class RemoteServerFixture implements AutoCloseable {
   RemoteServerFixture(Path folder, FakeServer fakeServer) {
     this.fakeServer = fakeServer;
     this.store = DiskCacheStore.open(folder.resolve("store"));
-    fakeServer.work = _ -> wheelResult();
+    fakeServer.actionRunner = _ -> wheelResult();
   }
 
   /// Returns the result of a successful build. The sample wheel is listed inside an output folder,
@@ -82,7 +82,7 @@ final class RemoteServerFixture implements AutoCloseable {
         .addOutputDirectories(
             OutputDirectory.newBuilder()
                 .setPath("out")
-                .setTreeDigest(FakeCas.message(fakeServer.cas.put(encodeTree(folder.toBytes())))));
+                .setTreeDigest(FakeBlobStorage.toProto(fakeServer.cas.put(encodeTree(folder.toBytes())))));
   }
 
   /// Encodes a protobuf `Tree` message with arbitrary bytes as its root directory, so that tests
@@ -97,7 +97,7 @@ final class RemoteServerFixture implements AutoCloseable {
   /// Returns a result with one output file, whose blob need not exist on the server.
   static Reapi.ActionResult resultWithFile(String path, Digest digest) {
     return Reapi.ActionResult.newBuilder()
-        .addOutputFiles(OutputFile.newBuilder().setPath(path).setDigest(FakeCas.message(digest)))
+        .addOutputFiles(OutputFile.newBuilder().setPath(path).setDigest(FakeBlobStorage.toProto(digest)))
         .build();
   }
 
@@ -130,7 +130,7 @@ final class RemoteServerFixture implements AutoCloseable {
   }
 
   RemoteConnectionOptions connectionOptions() {
-    return FakeServer.access(fakeServer.address());
+    return FakeServer.createConnectionOptions(fakeServer.address());
   }
 
   GrpcConnection openConnection(RetryPolicy retryPolicy) {

@@ -135,7 +135,7 @@ final class RemoteTlsTest {
                   .connectForExecution(
                       connectionOptions(fixture.fakeServer, scheme, caName, clientName))
                   .close());
-      assertThat(fixture.fakeServer.count("GetCapabilities")).isZero();
+      assertThat(fixture.fakeServer.countCalls("GetCapabilities")).isZero();
       return message;
     }
   }
@@ -150,7 +150,7 @@ final class RemoteTlsTest {
                 connectionOptions(
                     fixture.fakeServer, "grpcs", Optional.of("ca"), Optional.empty()))) {
       assertThat(client.name()).startsWith("grpcs://");
-      assertThat(fixture.fakeServer.count("GetCapabilities")).isEqualTo(1);
+      assertThat(fixture.fakeServer.countCalls("GetCapabilities")).isEqualTo(1);
     }
   }
 
@@ -164,7 +164,7 @@ final class RemoteTlsTest {
                 connectionOptions(
                     fixture.fakeServer, "grpcs", Optional.of("ca"), Optional.of("client")))) {
       assertThat(client.executesActions()).isTrue();
-      assertThat(fixture.fakeServer.count("GetCapabilities")).isEqualTo(1);
+      assertThat(fixture.fakeServer.countCalls("GetCapabilities")).isEqualTo(1);
     }
   }
 

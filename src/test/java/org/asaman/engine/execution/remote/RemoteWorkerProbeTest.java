@@ -61,7 +61,7 @@ final class RemoteWorkerProbeTest {
     String json =
         "{\"folder\": \"%s\", \"files\": %s, \"network\": %s, \"answers\": %s}"
             .formatted(folder, hashesJson, network, toolOutputsJson);
-    fixture.fakeServer.work =
+    fixture.fakeServer.actionRunner =
         _ ->
             RemoteServerFixture.resultWithFile(
                 "out/answer.json", fixture.fakeServer.cas.put(json.getBytes(UTF_8)));
@@ -82,7 +82,7 @@ final class RemoteWorkerProbeTest {
     assertThat(client.toolchain(requirements).fingerprint())
         .isEqualTo("rustc: rustc 1.80.0\ncc: cc 12.2\ncc: more");
     assertThat(client.toolchain(requirements)).isEqualTo(client.toolchain(requirements));
-    assertThat(fixture.fakeServer.count("Execute")).isEqualTo(1);
+    assertThat(fixture.fakeServer.countCalls("Execute")).isEqualTo(1);
     assertThat(fixture.warnings).isEmpty();
   }
 
@@ -98,7 +98,7 @@ final class RemoteWorkerProbeTest {
             + "; or pass `--root` with a container image to build in";
     assertThat(probeError()).isEqualTo(expectedMessage);
     assertThat(probeError()).isEqualTo(expectedMessage);
-    assertThat(fixture.fakeServer.count("Execute")).isEqualTo(1);
+    assertThat(fixture.fakeServer.countCalls("Execute")).isEqualTo(1);
   }
 
   @Test
@@ -120,7 +120,7 @@ final class RemoteWorkerProbeTest {
 
   @Test
   void reportsLastLogLineIfInterpreterFailsToStart() {
-    fixture.fakeServer.work =
+    fixture.fakeServer.actionRunner =
         _ ->
             ActionResult.newBuilder()
                 .setExitCode(127)
@@ -142,7 +142,7 @@ final class RemoteWorkerProbeTest {
   @Test
   void rejectsMalformedOrMissingProbeOutput() {
     for (String report : List.of("", "[", "[]", "7")) {
-      fixture.fakeServer.work =
+      fixture.fakeServer.actionRunner =
           _ ->
               RemoteServerFixture.resultWithFile(
                   "out/answer.json", fixture.fakeServer.cas.put(report.getBytes(UTF_8)));
@@ -154,7 +154,7 @@ final class RemoteWorkerProbeTest {
         throw new IllegalStateException(e);
       }
     }
-    fixture.fakeServer.work = _ -> ActionResult.getDefaultInstance();
+    fixture.fakeServer.actionRunner = _ -> ActionResult.getDefaultInstance();
     assertThat(probeError()).contains("failed to inspect the server's workers");
   }
 
@@ -189,7 +189,7 @@ final class RemoteWorkerProbeTest {
     byte[] actionBytes =
         fixture.fakeServer.cas.blobs.get(
             DigestProtobufConverter.fromProto(
-                fixture.fakeServer.executed.getFirst().getActionDigest()));
+                fixture.fakeServer.executeRequests.getFirst().getActionDigest()));
     assertThat(new String(actionBytes, UTF_8))
         .contains(SandboxExecutionSettings.ROOTFS_DIGEST, rootfs.digest().toString());
   }
@@ -222,7 +222,7 @@ final class RemoteWorkerProbeTest {
             "/usr/bin/p0", PythonLdLibraryPath.NONE, List.of(), Optional.of(rootfs));
     assertThat(catchThrowable(() -> client.toolchain(requirements)))
         .hasMessageContaining("its files were changed in the cache");
-    assertThat(fixture.fakeServer.count("Execute")).isZero();
+    assertThat(fixture.fakeServer.countCalls("Execute")).isZero();
   }
 
   @Test

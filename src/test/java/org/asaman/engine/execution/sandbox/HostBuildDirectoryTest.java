@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,7 +44,7 @@ final class HostBuildDirectoryTest {
 
   @Test
   void rejectsParentDirectoryOwnedByAnotherUser() throws Exception {
-    Needed.require(SandboxLauncher.canSwitchUser(), "root, to give a folder away");
+    TestPrerequisites.require(SandboxLauncher.canSwitchUser(), "root, to give a folder away");
     Files.setAttribute(Files.createDirectory(buildsDirectory()), "unix:uid", 65534);
     assertThatThrownBy(() -> acquire("demo-1.0")).isInstanceOf(AsamanException.class);
     assertThat(buildsDirectory()).isEmptyDirectory();

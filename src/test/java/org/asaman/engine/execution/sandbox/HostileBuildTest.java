@@ -19,8 +19,8 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.Needed;
-import org.asaman.testing.Writable;
+import org.asaman.testing.TestPrerequisites;
+import org.asaman.testing.WorldWritableFiles;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -131,9 +131,9 @@ final class HostileBuildTest {
   @ParameterizedTest
   @MethodSource("launchModesWithMounts")
   void cannotWriteToSubmountOfReadOnlyMount(LaunchMode mode) throws Exception {
-    Needed.require(SandboxLauncher.canSwitchUser(), "root, to mount a disk");
+    TestPrerequisites.require(SandboxLauncher.canSwitchUser(), "root, to mount a disk");
     Path mountSource = FilePermissions.createPublicFolder(folder.resolve("usr local"));
-    Path submount = Writable.folder(mountSource.resolve("a disk"));
+    Path submount = WorldWritableFiles.createFolder(mountSource.resolve("a disk"));
     runOnHost("mount", "-t", "tmpfs", "-o", "mode=0777,nosuid", "decoy", submount.toString());
     try {
       binds.add(new BindMount(mountSource, "/opt/it's shown"));
@@ -182,7 +182,7 @@ final class HostileBuildTest {
   @ParameterizedTest
   @MethodSource("launchModes")
   void cannotUseSyscallsThatEscapeNamespaces(LaunchMode mode) throws Exception {
-    Needed.require(
+    TestPrerequisites.require(
         System.getProperty("os.arch").equals("amd64"), "the numbers of an x86-64 machine");
     String perlScript =
         """
@@ -287,7 +287,7 @@ final class HostileBuildTest {
   }
 
   private List<String> sandboxCommand(LaunchMode mode, String script) throws Exception {
-    Writable.make(folder);
+    WorldWritableFiles.makeWorldWritable(folder);
     Path scratch = Files.createTempDirectory(folder, "run");
     FilePermissions.makeTraversable(scratch);
     List<Sandbox> candidates =
@@ -295,7 +295,7 @@ final class HostileBuildTest {
             Map.of("PATH", Sandbox.TRUSTED_PATH),
             limits,
             FilePermissions.createPublicFolder(scratch.resolve("program")));
-    Needed.require(!candidates.isEmpty(), mode.kind.toString());
+    TestPrerequisites.require(!candidates.isEmpty(), mode.kind.toString());
     SeccompFilter.installInCurrentProcess();
     candidates.getFirst().prepare();
     List<String> command = new ArrayList<>();
@@ -310,7 +310,7 @@ final class HostileBuildTest {
         new SandboxSpec(
             candidates.getFirst().hasMounts()
                 ? "/tmp/work"
-                : Writable.folder(scratch.resolve("work")).toString(),
+                : WorldWritableFiles.createFolder(scratch.resolve("work")).toString(),
             /* systemBinds= */ List.of(),
             binds,
             new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),

@@ -20,7 +20,7 @@ import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.resource.ClasspathResources;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,7 +90,7 @@ final class LandlockSandboxTest {
   }
 
   private List<String> findPermittedOperations(Optional<LaunchMode> mode) throws Exception {
-    Needed.require(
+    TestPrerequisites.require(
         System.getProperty("os.arch").equals("amd64"), "the numbers of an x86-64 machine");
     boolean asRoot = mode.filter(LaunchMode::asRoot).isPresent();
     Path outsideDirectory = Files.createDirectories(folder.resolve("outside"));

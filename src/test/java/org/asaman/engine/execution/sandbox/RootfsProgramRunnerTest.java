@@ -14,7 +14,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProgramRunner.Mount;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.HostRoot;
+import org.asaman.testing.HostRootfsBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ class RootfsProgramRunnerTest {
   @BeforeEach
   void createRunner() throws IOException {
     store = DiskCacheStore.open(folder.resolve("store"));
-    Path rootfs = HostRoot.withoutPython(folder.resolve("root"));
+    Path rootfs = HostRootfsBuilder.createWithoutPython(folder.resolve("root"));
     runner =
         RootfsProgramRunner.create(
             store,

@@ -13,7 +13,7 @@ import org.asaman.engine.execution.sandbox.SystemLibraryInspector.SystemPackage;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +23,7 @@ final class SystemLibraryInspectorTest {
 
   @Test
   void findsDebianPackageOfLibraryViaSymlinkedPath() throws IOException {
-    Needed.require(Files.exists(Path.of("/usr/bin/dpkg-query")), "dpkg-query");
+    TestPrerequisites.require(Files.exists(Path.of("/usr/bin/dpkg-query")), "dpkg-query");
     Files.createDirectories(rootfs.resolve("usr/lib"));
     Files.createSymbolicLink(rootfs.resolve("lib"), Path.of("usr/lib"));
     Files.writeString(rootfs.resolve("usr/lib/libold.so.1.2"), "old");

@@ -27,9 +27,9 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.testing.OtherUser;
-import org.asaman.testing.PathStyle;
-import org.asaman.testing.Writable;
+import org.asaman.testing.FileOwnerChanger;
+import org.asaman.testing.FileSystemStyle;
+import org.asaman.testing.WorldWritableFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,8 +56,8 @@ final class DiskCacheStoreTest {
 
   @ParameterizedTest
   @EnumSource
-  void keepsEntriesAfterReopeningOnWindowsAndUnix(PathStyle style) throws IOException {
-    Path root = style.newFolder().resolve("store");
+  void keepsEntriesAfterReopeningOnWindowsAndUnix(FileSystemStyle style) throws IOException {
+    Path root = style.createInMemoryFolder().resolve("store");
     Digest key = Digest.ofUtf8("question");
     try (DiskCacheStore store = DiskCacheStore.open(root)) {
       Path file = Files.writeString(store.createTempFolder("made").resolve("file"), "hello");
@@ -75,14 +75,14 @@ final class DiskCacheStoreTest {
       assertThat(folder.resolve("plain")).content().isEqualTo("hello");
       assertThat(folder.resolve("program")).content().isEqualTo("hello");
       assertThat(FilePermissions.isExecutable(folder.resolve("program")))
-          .isEqualTo(style != PathStyle.WINDOWS);
+          .isEqualTo(style != FileSystemStyle.WINDOWS);
     }
   }
 
   @ParameterizedTest
   @EnumSource
-  void atomicWriteReplacesFileOnEveryOs(PathStyle style) throws IOException {
-    Path file = Files.writeString(style.newFolder().resolve("file"), "old");
+  void atomicWriteReplacesFileOnEveryOs(FileSystemStyle style) throws IOException {
+    Path file = Files.writeString(style.createInMemoryFolder().resolve("file"), "old");
     AtomicFile.write(file, out -> out.write("new".getBytes(UTF_8)));
     assertThat(file).content().isEqualTo("new");
     assertThat(file.getParent()).isDirectoryNotContaining("glob:*.tmp");
@@ -92,7 +92,7 @@ final class DiskCacheStoreTest {
   void atomicWriteIsSafeIfTempFileIsReplacedBySymlink() throws IOException {
     Path secret = Files.createFile(folder.resolve("secret"));
     FilePermissions.set(secret, "rw-------");
-    Path sharedFolder = Writable.folder(folder.resolve("shared"));
+    Path sharedFolder = WorldWritableFiles.createFolder(folder.resolve("shared"));
     try {
       AtomicFile.writeWorldReadable(
           sharedFolder.resolve("file"),
@@ -115,7 +115,7 @@ final class DiskCacheStoreTest {
   void atomicWriteIsSafeIfAttackerReplacesTempFolder(boolean useSymlink) throws IOException {
     Path secret = Files.createFile(folder.resolve("secret"));
     FilePermissions.set(secret, "rw-------");
-    Path sharedFolder = Writable.folder(folder.resolve("shared"));
+    Path sharedFolder = WorldWritableFiles.createFolder(folder.resolve("shared"));
     AtomicFile.writeWorldReadable(
         sharedFolder.resolve("file"),
         out -> {
@@ -165,8 +165,8 @@ final class DiskCacheStoreTest {
   /// This test uses an in-memory file system where every folder belongs to another user.
   @Test
   void atomicReplaceSkipsChmodInFolderOwnedByAnotherUser() throws IOException {
-    Path file = Files.createFile(PathStyle.LINUX.newFolder().resolve("file"));
-    Writable.make(file);
+    Path file = Files.createFile(FileSystemStyle.LINUX.createInMemoryFolder().resolve("file"));
+    WorldWritableFiles.makeWorldWritable(file);
     AtomicFile.replace(file, out -> out.write("new".getBytes(UTF_8)));
     assertThat(file).content().isEqualTo("new");
     assertThat(mode(file)).isEqualTo("rw-r--r--");
@@ -321,7 +321,7 @@ final class DiskCacheStoreTest {
   @Test
   void makesCacheFoldersOwnerOnly() throws Exception {
     Path newFolder = folder.resolve("made");
-    Path existingFolder = Writable.folder(folder.resolve("was"));
+    Path existingFolder = WorldWritableFiles.createFolder(folder.resolve("was"));
     for (Path cacheRoot : List.of(newFolder, existingFolder)) {
       DiskCacheStore.open(cacheRoot).close();
       assertThat(mode(cacheRoot)).isEqualTo("rwx------");
@@ -431,7 +431,7 @@ final class DiskCacheStoreTest {
     Path otherUsersCache = folder.resolve("theirs");
     DiskCacheStore.open(otherUsersCache).close();
     Path canaryFile = createAbandonedRunFile(otherUsersCache.resolve("tmp"));
-    OtherUser.owns(otherUsersCache);
+    FileOwnerChanger.assignToOtherUser(otherUsersCache);
     assertRejected(
         otherUsersCache,
         "it belongs to another user;",
@@ -446,7 +446,7 @@ final class DiskCacheStoreTest {
     try (DiskCacheStore store = DiskCacheStore.open(link)) {
       assertThat(store.root()).isEqualTo(cacheRoot);
     }
-    OtherUser.owns(link);
+    FileOwnerChanger.assignToOtherUser(link);
     assertRejected(link, "it is another user's symlink");
   }
 
@@ -454,13 +454,13 @@ final class DiskCacheStoreTest {
   /// folders are common on CI systems.
   @Test
   void reportsParentFolderThatOtherUsersCanModify() throws Exception {
-    Path ancestor = Writable.folder(folder.resolve("above"));
+    Path ancestor = WorldWritableFiles.createFolder(folder.resolve("above"));
     assertThat(unsafeAncestorOf(folder.resolve("store"))).isEmpty();
     assertThat(unsafeAncestorOf(ancestor.resolve("one/store"))).contains(ancestor);
     assertThat(unsafeAncestorOf(ancestor.resolve("one/store"))).as("it is no new one").isEmpty();
     Files.setAttribute(ancestor, "unix:mode", 01777);
     assertThat(unsafeAncestorOf(ancestor.resolve("two/store"))).isEmpty();
-    OtherUser.owns(ancestor);
+    FileOwnerChanger.assignToOtherUser(ancestor);
     assertThat(unsafeAncestorOf(ancestor.resolve("three/store"))).contains(ancestor);
   }
 

@@ -3,7 +3,7 @@ package org.asaman.engine.host.files;
 import java.nio.file.Path;
 import org.asaman.engine.host.cache.ChildJvmLauncher;
 import org.asaman.engine.host.cache.SymlinkRaceSimulator;
-import org.asaman.testing.Writable;
+import org.asaman.testing.WorldWritableFiles;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,7 +18,7 @@ final class RecursiveDeleterTest {
   @ValueSource(booleans = {false, true})
   void doesNotFollowSymlinkThatReplacesFolderMidDeletion(boolean unprivileged) throws Exception {
     FilePermissions.makeTraversable(folder);
-    Path workFolder = Writable.folder(folder.resolve("work"));
+    Path workFolder = WorldWritableFiles.createFolder(folder.resolve("work"));
     Process process =
         ChildJvmLauncher.prepareIn(folder)
             .start(unprivileged, SymlinkRaceSimulator.class, workFolder, ROUNDS);

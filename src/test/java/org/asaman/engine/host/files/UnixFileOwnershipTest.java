@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.testing.OtherUser;
+import org.asaman.testing.FileOwnerChanger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,10 +32,10 @@ final class UnixFileOwnershipTest {
   void trustsOtherUsersFileOutsideSharedTmpFolder(int mode) throws IOException {
     Files.setAttribute(folder, "unix:mode", mode);
     Files.setAttribute(configFile, "unix:mode", 0666);
-    OtherUser.owns(configFile);
+    FileOwnerChanger.assignToOtherUser(configFile);
     assertThatNoException()
         .isThrownBy(() -> UnixFileOwnership.requireTrusted(configFile, requirementsFile));
-    OtherUser.owns(folder);
+    FileOwnerChanger.assignToOtherUser(folder);
     assertThatNoException()
         .isThrownBy(() -> UnixFileOwnership.requireTrusted(configFile, requirementsFile));
   }
@@ -44,7 +44,7 @@ final class UnixFileOwnershipTest {
   void rejectsFileInTmpSubfolderOwnedByAnotherUser() throws IOException {
     Path otherUsersFolder = Files.createDirectory(folder.resolve("theirs"));
     Path nestedFile = Files.createFile(otherUsersFolder.resolve("file"));
-    OtherUser.owns(otherUsersFolder);
+    FileOwnerChanger.assignToOtherUser(otherUsersFolder);
     assertThatNoException()
         .isThrownBy(() -> UnixFileOwnership.requireTrusted(nestedFile, requirementsFile));
     Files.setAttribute(folder, "unix:mode", 01777);

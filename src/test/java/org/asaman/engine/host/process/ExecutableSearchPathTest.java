@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.asaman.testing.PathStyle;
+import org.asaman.testing.FileSystemStyle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +35,7 @@ class ExecutableSearchPathTest {
 
   @Test
   void findsExeAndCmdFilesOnWindows() throws IOException {
-    Path binFolder = PathStyle.WINDOWS.newFolder();
+    Path binFolder = FileSystemStyle.WINDOWS.createInMemoryFolder();
     Path python = Files.createFile(binFolder.resolve("python.exe"));
     Path tool = Files.createFile(binFolder.resolve("Tool.CMD"));
     Files.createFile(binFolder.resolve("text"));

@@ -12,8 +12,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.testing.PathStyle;
-import org.asaman.testing.Tls;
+import org.asaman.testing.FileSystemStyle;
+import org.asaman.testing.SelfSignedCertificate;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +27,9 @@ class CaCertificatesTest {
 
   @BeforeAll
   static void createCertificates(@TempDir Path folder) throws Exception {
-    firstPem = Files.readString(Tls.create(folder).certificate());
+    firstPem = Files.readString(SelfSignedCertificate.create(folder).certificateFile());
     Files.delete(folder.resolve("identity.p12"));
-    secondPem = Files.readString(Tls.create(folder).certificate());
+    secondPem = Files.readString(SelfSignedCertificate.create(folder).certificateFile());
   }
 
   private static X509Certificate parseCertificate(String pem) throws Exception {
@@ -49,8 +49,8 @@ class CaCertificatesTest {
 
   @ParameterizedTest
   @EnumSource
-  void choosesCaBundleFromPipConfigThenEnvironmentThenSystem(PathStyle style) throws Exception {
-    Path folder = style.newFolder();
+  void choosesCaBundleFromPipConfigThenEnvironmentThenSystem(FileSystemStyle style) throws Exception {
+    Path folder = style.createInMemoryFolder();
     Path systemBundle = folder.getRoot().resolve("etc/ssl/cert.pem");
     Files.createDirectories(systemBundle.getParent());
     Files.writeString(systemBundle, secondPem);
@@ -64,12 +64,12 @@ class CaCertificatesTest {
     assertThat(acceptedIssuers(CaCertificates.DEFAULT, environment, folder))
         .containsExactly(parseCertificate(firstPem));
     assertThat(acceptedIssuers(CaCertificates.DEFAULT, Map.of(), folder))
-        .isEqualTo(style == PathStyle.WINDOWS ? List.of() : List.of(parseCertificate(secondPem)));
+        .isEqualTo(style == FileSystemStyle.WINDOWS ? List.of() : List.of(parseCertificate(secondPem)));
   }
 
   @Test
   void combinesWindowsTrustStoreWithPipBundle() throws Exception {
-    Path folder = PathStyle.WINDOWS.newFolder();
+    Path folder = FileSystemStyle.WINDOWS.createInMemoryFolder();
     Path pipBundle = Files.writeString(folder.resolve("cacert.pem"), secondPem);
     CaCertificates caCertificates = new CaCertificates(Optional.empty(), Optional.of(pipBundle));
 
@@ -93,7 +93,7 @@ class CaCertificatesTest {
 
   @Test
   void rejectsServersWhenNoCaCertificatesExist() throws Exception {
-    Path emptyFolder = PathStyle.LINUX.newFolder();
+    Path emptyFolder = FileSystemStyle.LINUX.createInMemoryFolder();
     ServerCertificateVerifier verifier =
         new ServerCertificateVerifier(
             Optional.of(

@@ -29,7 +29,7 @@ final class CondaChannelClientTest {
   void localProxyServesRepodataOfPasswordProtectedMirror(String urlTemplate, @TempDir Path cache)
       throws IOException {
     try (FakeIndex mirror =
-            new FakeIndex().requiring(HttpProxySelector.basicAuthHeader("user:secret"));
+            new FakeIndex().requireAuthorization(HttpProxySelector.basicAuthHeader("user:secret"));
         DiskCacheStore store = DiskCacheStore.open(cache)) {
       String shardsUrl = urlTemplate.replace("%s", mirror.authority());
       ByteArrayOutputStream index = new ByteArrayOutputStream();
@@ -39,7 +39,7 @@ final class CondaChannelClientTest {
                 .getBytes(ISO_8859_1));
       }
       mirror.add("any", CondaShardedRepodata.FILE_NAME, index.toByteArray());
-      mirror.page("/elsewhere/abc.msgpack.zst", "text/plain", "a shard");
+      mirror.addPage("/elsewhere/abc.msgpack.zst", "text/plain", "a shard");
       CondaChannelClient channel =
           new CondaChannelClient(
               "http://user:secret@" + mirror.authority(),

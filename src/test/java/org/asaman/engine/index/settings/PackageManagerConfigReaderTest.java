@@ -20,7 +20,7 @@ import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,11 +36,11 @@ class PackageManagerConfigReaderTest {
           .add("foo", "foo-9.tar.gz", new byte[1])
           .add("bar", "bar-1.tar.gz", new byte[1]);
   private final FakeIndex privateIndex =
-      new FakeIndex().add("foo", "foo-1.tar.gz", new byte[1]).requiring("Basic bWU6c2VjcmV0");
+      new FakeIndex().add("foo", "foo-1.tar.gz", new byte[1]).requireAuthorization("Basic bWU6c2VjcmV0");
   private final Map<String, String> environment =
       new HashMap<>(
           Map.of(
-              "PIP_CONFIG_FILE", "/dev/null", "UV_DEFAULT_INDEX", publicIndex.index().toString()));
+              "PIP_CONFIG_FILE", "/dev/null", "UV_DEFAULT_INDEX", publicIndex.indexUrl().toString()));
 
   @AfterEach
   void close() {
@@ -57,12 +57,12 @@ class PackageManagerConfigReaderTest {
             /* noIndex= */ false,
             List.of(),
             PackageManagerSettings.readIndexes(
-                folder.resolve(lockName), environment, Map.of(), publicIndex::index));
+                folder.resolve(lockName), environment, Map.of(), publicIndex::indexUrl));
     return new PackageIndexClient(
         options,
         () ->
             PipConfiguration.of(Optional.empty(), environment, FileDependentResultCache.disabled())
-                .resolve(options, publicIndex::index),
+                .resolve(options, publicIndex::indexUrl),
         environment);
   }
 
@@ -84,7 +84,7 @@ class PackageManagerConfigReaderTest {
         settings
             .replace(';', '\n')
             .replace("OWN", privateIndex.authority() + "/simple")
-            .replace("OPEN", publicIndex.index().toString()));
+            .replace("OPEN", publicIndex.indexUrl().toString()));
     environment.put("TOKEN", "secret");
     for (String prefix : List.of("UV_INDEX", "POETRY_HTTP_BASIC")) {
       environment.put(prefix + "_MY_OWN_USERNAME", "me");
@@ -96,17 +96,17 @@ class PackageManagerConfigReaderTest {
         .extracting(DistributionFile::filename)
         .containsExactly("foo-1.tar.gz");
     assertThat(index.findProject(BAR)).isPresent();
-    assertThat(publicIndex.requestsFor("/simple/foo/")).isZero();
+    assertThat(publicIndex.countRequests("/simple/foo/")).isZero();
     assertThat(publicIndex.requests())
         .allMatch(request -> request.header("Authorization").isEmpty());
     assertThat(index.describeLocations())
-        .contains(privateIndex.index() + " for f")
+        .contains(privateIndex.indexUrl() + " for f")
         .doesNotContain("secret");
   }
 
   @Test
   void failsOnMissingCredentialsWithoutTryingNextIndex() {
-    environment.put("UV_INDEX", privateIndex.index().toString());
+    environment.put("UV_INDEX", privateIndex.indexUrl().toString());
     assertThatThrownBy(() -> createClient("uv.lock").findProject(FOO))
         .isInstanceOf(MachineSetupException.class)
         .hasMessageContaining("status 401");
@@ -117,8 +117,8 @@ class PackageManagerConfigReaderTest {
   @Test
   void triesNextIndexIfAnonymousRequestGets403() {
     try (FakeIndex bucket =
-        new FakeIndex().failing("/simple/bar/", new FakeIndex.Fault.Status(403, Map.of()))) {
-      environment.put("UV_INDEX", bucket.index().toString());
+        new FakeIndex().injectFaults("/simple/bar/", new FakeIndex.Fault.Status(403, Map.of()))) {
+      environment.put("UV_INDEX", bucket.indexUrl().toString());
       assertThat(createClient("uv.lock").findProject(BAR)).isPresent();
     }
   }
@@ -128,11 +128,11 @@ class PackageManagerConfigReaderTest {
     Path tools = folder.resolve("tools");
     Map<String, String> installEnvironment = new HashMap<>(System.getenv());
     installEnvironment.put(
-        "UV_DEFAULT_INDEX", Needed.configuredIndex().indexes().getFirst().url().toString());
+        "UV_DEFAULT_INDEX", TestPrerequisites.readConfiguredIndexes().indexes().getFirst().url().toString());
     run(
         installEnvironment,
         "",
-        Needed.uv().toString(),
+        TestPrerequisites.findUv().toString(),
         "pip",
         "install",
         "--target",
@@ -156,7 +156,7 @@ class PackageManagerConfigReaderTest {
         "secret\n",
         tools.resolve("bin/keyring").toString(),
         "set",
-        privateIndex.index().toString(),
+        privateIndex.indexUrl().toString(),
         "me");
 
     assertThat(createClient("uv.lock").findProject(FOO).orElseThrow().location())

@@ -34,7 +34,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.testing.OtherUser;
+import org.asaman.testing.FileOwnerChanger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,7 +131,7 @@ final class BuildLockReaderTest {
     Path requirements = Files.createFile(folder.resolve("r.txt"));
     assertThat(BuildLockFile.read(requirements)).isEmpty();
     Path lock = Files.createFile(BuildLockFile.pathFor(requirements));
-    OtherUser.owns(lock);
+    FileOwnerChanger.assignToOtherUser(lock);
     Files.setAttribute(folder, "unix:mode", 01777);
     assertThatThrownBy(() -> BuildLockFile.read(requirements))
         .isInstanceOf(AsamanException.class)

@@ -21,7 +21,7 @@ import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.InstallerBuildSettings;
-import org.asaman.testing.LockField;
+import org.asaman.testing.LockFileField;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,7 +43,7 @@ final class LockFieldsTest {
         fields.stream()
             .filter(field -> fields.stream().noneMatch(other -> other.startsWith(field + ".")))
             .toList();
-    assertThat(LockField.all()).map(LockField::name).containsExactlyInAnyOrderElementsOf(leaves);
+    assertThat(LockFileField.readAll()).map(LockFileField::name).containsExactlyInAnyOrderElementsOf(leaves);
   }
 
   private static List<String> keyPrefixes(BuildLockTomlSchema table) {
@@ -133,7 +133,7 @@ final class LockFieldsTest {
     }
     assertThat(documentedFields)
         .containsExactlyInAnyOrderElementsOf(
-            LockField.all().stream().filter(LockField::free).map(LockField::name).toList());
+            LockFileField.readAll().stream().filter(LockFileField::free).map(LockFileField::name).toList());
   }
 
   private static Stream<String> findAll(String pattern, String text) {

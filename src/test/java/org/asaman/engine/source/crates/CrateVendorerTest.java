@@ -35,7 +35,7 @@ import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class CrateVendorerTest {
 
   @BeforeEach
   void setUp() throws Exception {
-    Needed.require(new ProcessBuilder("cargo", "--version").start().waitFor() == 0, "cargo");
+    TestPrerequisites.require(new ProcessBuilder("cargo", "--version").start().waitFor() == 0, "cargo");
     store = DiskCacheStore.open(folder.resolve("store"));
   }
 
@@ -191,7 +191,7 @@ class CrateVendorerTest {
                 ""));
 
     assertThat(error).isPresent();
-    assertThat(untrustedServer.requestsFor("/files/trap-1.0.0.crate")).isEqualTo(2);
+    assertThat(untrustedServer.countRequests("/files/trap-1.0.0.crate")).isEqualTo(2);
     assertThat(untrustedServer.requests()).noneMatch(request -> request.path().startsWith("/evil"));
   }
 
@@ -199,11 +199,11 @@ class CrateVendorerTest {
   /// its registry.
   private Path serveFromRegistry(byte[] crateArchive) throws IOException {
     untrustedServer.add("trap", "trap-1.0.0.crate", crateArchive);
-    untrustedServer.page(
+    untrustedServer.addPage(
         "/index/config.json",
         "text/plain",
         "{\"dl\":\"" + untrustedServer.url("/files/") + "{crate}-{version}.crate\"}");
-    untrustedServer.page(
+    untrustedServer.addPage(
         "/index/tr/ap/trap",
         "text/plain",
         """

@@ -69,7 +69,7 @@ class SourceFetcherTest {
     int requestCount = honestIndex.requests().size();
 
     assertThat(fetchUploadTime(honestIndex)).contains(REAL_UPLOAD_TIME);
-    assertThat(honestIndex.requestsFor(SDIST_PATH)).isOne();
+    assertThat(honestIndex.countRequests(SDIST_PATH)).isOne();
     assertThat(honestIndex.requests()).hasSize(requestCount);
   }
 
@@ -80,7 +80,7 @@ class SourceFetcherTest {
         new SourceFetcher(
             store,
             new PackageIndexClient(
-                IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(index.index()), Map.of()),
+                IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(index.indexUrl()), Map.of()),
             _ -> PrereleaseMode.IF_NEEDED,
             Version.parse("3.12"));
     return sourceFetcher.findUploadTime(

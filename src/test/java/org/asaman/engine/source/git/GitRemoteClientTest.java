@@ -21,7 +21,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
-import org.asaman.testing.Tls;
+import org.asaman.testing.SelfSignedCertificate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,19 +34,19 @@ class GitRemoteClientTest {
   private static final String TOKEN = "made-up-token";
   private static final String BASIC_CREDENTIALS =
       Base64.getEncoder().encodeToString(("x-access-token:" + TOKEN).getBytes(UTF_8));
-  private static Tls tls;
+  private static SelfSignedCertificate tls;
   @TempDir Path folder;
   private FakeGitServer server;
   private DiskCacheStore store;
 
   @BeforeAll
   static void createCertificate(@TempDir Path keyFolder) throws Exception {
-    tls = Tls.create(keyFolder);
+    tls = SelfSignedCertificate.create(keyFolder);
   }
 
   @BeforeEach
   void setUp() throws Exception {
-    server = FakeGitServer.withTls(folder, tls.context());
+    server = FakeGitServer.withTls(folder, tls.sslContext());
     store = DiskCacheStore.open(folder.resolve("cache"));
     server.commit("o/demo", Map.of("a", "public"));
   }
@@ -65,7 +65,7 @@ class GitRemoteClientTest {
     Map<String, String> environment = new HashMap<>(gitServer.createEnvironment(""));
     environment.put("GIT_CONFIG_COUNT", "1");
     environment.put("GIT_CONFIG_KEY_0", "http.sslCAInfo");
-    environment.put("GIT_CONFIG_VALUE_0", tls.certificate().toString());
+    environment.put("GIT_CONFIG_VALUE_0", tls.certificateFile().toString());
     environment.put("GIT_TRACE2", folder.resolve("trace").toString());
     environment.put("GIT_TRACE2_CONFIG_PARAMS", "http.*");
     environment.put(GitHostTokens.ENVIRONMENT_VARIABLE, tokens);

@@ -17,7 +17,7 @@ import org.asaman.formats.archive.CanonicalZipWriter.Content;
 import org.asaman.formats.archive.CanonicalZipWriter.Item;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.testing.PathStyle;
+import org.asaman.testing.FileSystemStyle;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,8 +68,8 @@ class SdistReaderTest {
 
   @ParameterizedTest
   @EnumSource
-  void readsSdistOnUnixAndWindowsFileSystems(PathStyle style) throws IOException {
-    Path styledFolder = style.newFolder();
+  void readsSdistOnUnixAndWindowsFileSystems(FileSystemStyle style) throws IOException {
+    Path styledFolder = style.createInMemoryFolder();
     Path sdist = new SdistBuilder("demo", "1.0").file("sub/folder/file", "x").write(styledFolder);
     try (DiskCacheStore styledStore = DiskCacheStore.open(styledFolder.resolve("store"))) {
       SourceTree tree =

@@ -48,7 +48,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.Version;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -448,7 +448,7 @@ final class CondaDependencyResolverTest {
 
   private PackageIndexClient createIndex(DiskCacheStore store, String options) throws IOException {
     SharedBuildResources resources =
-        new SharedBuildResources("asaman", Needed.uv(), store, System.getenv());
+        new SharedBuildResources("asaman", TestPrerequisites.findUv(), store, System.getenv());
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);
     return PackageIndexClients.of(

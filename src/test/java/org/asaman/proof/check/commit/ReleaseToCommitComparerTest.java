@@ -34,7 +34,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,7 +69,7 @@ class ReleaseToCommitComparerTest {
         "[url \"file://%s/\"]\ninsteadOf = https://github.com/\ninsteadOf = https://\n"
             .formatted(repository));
     service =
-        new WheelBuildService(tempDir.resolve("store"), "a test", Needed.uv(), System.getenv());
+        new WheelBuildService(tempDir.resolve("store"), "a test", TestPrerequisites.findUv(), System.getenv());
     clone = openFreshClone();
     addToCommitAndRelease("src/tool/__init__.py", "# one = 1\n");
   }

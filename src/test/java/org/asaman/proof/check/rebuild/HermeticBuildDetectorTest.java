@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.asaman.engine.lock.file.ToolchainLockParsingTest;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,7 +21,7 @@ class HermeticBuildDetectorTest {
   })
   void usesLockedToolchainOnlyForCompatibleNativeWheels(
       String tag, boolean hasMachineCode, boolean isLockExpectedToApply) {
-    Needed.require(LinuxTargetPlatform.BUILD_HOST.isCurrent(), "x86-64 Linux");
+    TestPrerequisites.require(LinuxTargetPlatform.BUILD_HOST.isCurrent(), "x86-64 Linux");
     var builds =
         HermeticBuildDetector.findCandidateSettings(
             ToolchainLockParsingTest.read(ToolchainLockParsingTest.LOCK),

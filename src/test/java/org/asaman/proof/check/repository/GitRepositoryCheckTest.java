@@ -111,7 +111,7 @@ class GitRepositoryCheckTest {
     Release release = Release.parse("demo==" + version);
     PackageIndexClient index =
         new PackageIndexClient(
-            IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(fakeIndex.index()), Map.of());
+            IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(fakeIndex.indexUrl()), Map.of());
     DistributionFile file =
         index.findProject(release.name()).orElseThrow().files().stream()
             .filter(candidate -> candidate.filename().equals("demo-" + version + ".tar.gz"))
@@ -280,7 +280,7 @@ class GitRepositoryCheckTest {
   void prefersConfiguredOrAttestedRepositoryUrlToMetadata() throws Exception {
     commit(ORIGINAL_CODE);
     runGit("tag 1.0");
-    fakeIndex.page(
+    fakeIndex.addPage(
         "/attested",
         "application/json",
 """
@@ -324,7 +324,7 @@ class GitRepositoryCheckTest {
     String statement =
         "{\"subject\": [{\"name\": \"%s\", \"digest\": {\"sha256\": \"%s\"}}]}"
             .formatted(name, hash);
-    fakeIndex.page(
+    fakeIndex.addPage(
         "/attested",
         "application/json",
         """
@@ -372,7 +372,7 @@ class GitRepositoryCheckTest {
   @Test
   void failsWhenAttestationDownloadReturnsServerError() throws Exception {
     publishAttested();
-    fakeIndex.failing(
+    fakeIndex.injectFaults(
         "/attested",
         Collections.nCopies(6, new FakeIndex.Fault.Status(502, Map.of()))
             .toArray(FakeIndex.Fault[]::new));
@@ -383,7 +383,7 @@ class GitRepositoryCheckTest {
   void reportsMissingMalformedOrMismatchedAttestation() throws Exception {
     publishAttested();
     assertFallsBackToMetadata("missing or forbidden");
-    fakeIndex.page("/attested", "text/html", "<html>");
+    fakeIndex.addPage("/attested", "text/html", "<html>");
     assertFallsBackToMetadata("malformed");
 
     attest(REPOSITORY_NAME, "demo-1.0.tar.gz", "0".repeat(64));

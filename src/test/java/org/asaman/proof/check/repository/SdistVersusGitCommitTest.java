@@ -434,7 +434,7 @@ class SdistVersusGitCommitTest {
         KeyStore.getInstance(tempDir.resolve(commitId).toFile(), "secret".toCharArray())
             .getCertificate("a")
             .getEncoded();
-    attestationServer.page(
+    attestationServer.addPage(
         "/" + commitId,
         "application/json",
         """
@@ -498,7 +498,7 @@ class SdistVersusGitCommitTest {
       PackageIndexClient index =
           new PackageIndexClient(
               IndexOptionsFixture.DEFAULT,
-              () -> IndexConfiguration.of(fakeIndex.index()),
+              () -> IndexConfiguration.of(fakeIndex.indexUrl()),
               Map.of());
       IndexProjectPage project = index.findProject(release.name()).orElseThrow();
       GitRepositoryConfig config =

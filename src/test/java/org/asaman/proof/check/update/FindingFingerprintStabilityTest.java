@@ -60,7 +60,7 @@ class FindingFingerprintStabilityTest {
       "; check the network and pip's configuration (index-url, proxy)";
 
   private final FakeIndex server = new FakeIndex();
-  private final IndexConfiguration configuration = IndexConfiguration.of(server.index());
+  private final IndexConfiguration configuration = IndexConfiguration.of(server.indexUrl());
   @TempDir Path tempDir;
   private DiskCacheStore store;
 
@@ -147,7 +147,7 @@ class FindingFingerprintStabilityTest {
     Runnable lookup =
         () ->
             new SdistFinder(createFetcher().index()).findPinned(FOO, PREVIOUS.version(), List.of());
-    String notFound = ": not found in " + server.index() + "; ";
+    String notFound = ": not found in " + server.indexUrl() + "; ";
     assertErrorFingerprintUsesText(
         lookup, "foo" + notFound + "check its name and which index is configured");
     publish("2", "a.py", "");
@@ -179,7 +179,7 @@ class FindingFingerprintStabilityTest {
                     + " try again later, or use another --index-url")
         .forEach((status, text) -> {
           FakeIndex.Fault fault = new FakeIndex.Fault.Status(status, Map.of());
-          server.failing(path, fault, fault);
+          server.injectFaults(path, fault, fault);
           assertErrorFingerprintUsesText(() -> createFetcher().download(wheel), text);
         });
   }
@@ -221,7 +221,7 @@ class FindingFingerprintStabilityTest {
     "application/vnd.pypi.simple.v1+json, {}, it lists no files"
   })
   void keepsFingerprintsOfIndexParsingErrorsStable(String contentType, String body, String reason) {
-    server.page("/simple/foo/", contentType, body);
+    server.addPage("/simple/foo/", contentType, body);
     assertErrorFingerprintUsesText(
         () -> createFetcher().index().listFiles(FOO),
         server.url("/simple/foo/")
@@ -314,7 +314,7 @@ class FindingFingerprintStabilityTest {
   }
 
   private void attest(String version, String repository) {
-    server.page(
+    server.addPage(
         "/provenance/" + version,
         "application/json",
         """

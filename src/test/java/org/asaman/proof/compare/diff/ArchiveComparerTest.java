@@ -13,7 +13,7 @@ import java.util.Map;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.result.ArchiveDifference;
-import org.asaman.testing.PathStyle;
+import org.asaman.testing.FileSystemStyle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,8 +49,8 @@ final class ArchiveComparerTest {
 
   @ParameterizedTest
   @EnumSource
-  void comparesWheelsOnWindowsAndUnixFileSystems(PathStyle style) throws IOException {
-    Path directory = style.newFolder();
+  void comparesWheelsOnWindowsAndUnixFileSystems(FileSystemStyle style) throws IOException {
+    Path directory = style.createInMemoryFolder();
     Path left = TestArchiveBuilder.forMinimalWheel().writeWheel(directory.resolve("a"));
     Path right =
         TestArchiveBuilder.forMinimalWheel()

@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.testing.SampleRecord;
+import org.asaman.testing.SampleBuildRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class BuildInputComparerTest {
-  private final BuildRecord record = SampleRecord.of("gcc 12");
+  private final BuildRecord record = SampleBuildRecord.withCompiler("gcc 12");
 
   @TempDir Path tempDir;
 

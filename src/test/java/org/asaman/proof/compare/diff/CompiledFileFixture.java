@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 
 /// Compiles shared libraries with the installed GCC, and corrupts files at random for robustness
 /// tests.
@@ -40,7 +40,7 @@ public final class CompiledFileFixture {
 
   /// Compiles C code to the shared library `x.so` in `directory`, and returns the library's bytes.
   static byte[] compileLibrary(Path directory, String code, String... options) throws Exception {
-    Needed.require(isInstalled("gcc"), "gcc");
+    TestPrerequisites.require(isInstalled("gcc"), "gcc");
     Files.createDirectories(directory);
     Files.writeString(directory.resolve("x.c"), code);
     List<String> command =

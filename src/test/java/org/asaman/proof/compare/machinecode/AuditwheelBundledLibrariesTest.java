@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause;
-import org.asaman.testing.Needed;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +33,7 @@ final class AuditwheelBundledLibrariesTest {
 
   @BeforeAll
   static void compile() throws Exception {
-    Needed.require(
+    TestPrerequisites.require(
         ExecutableSearchPath.of(System.getenv()).find("patchelf").isPresent(), "patchelf");
     rebuiltModule =
         ElfLibraryPairFixture.compileAsRebuilt(tempDir, SOURCE, compileDependency(2, "FEE_1"));

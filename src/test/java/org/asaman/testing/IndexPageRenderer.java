@@ -6,17 +6,17 @@ import org.jsoup.nodes.Document;
 import org.jsoup.nodes.Element;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Writes the entries of a project page in the two forms of the simple repository API.
-final class PageWriter {
-  private PageWriter() {}
+/// Renders a project page for [FakeIndex] in the JSON or HTML format of the simple repository API.
+final class IndexPageRenderer {
+  private IndexPageRenderer() {}
 
-  static String json(String project, List<Map<String, Object>> entries) {
+  static String renderJson(String project, List<Map<String, Object>> entries) {
     return JsonMapper.shared()
         .writeValueAsString(
             Map.of("meta", Map.of("api-version", "1.1"), "name", project, "files", entries));
   }
 
-  static String html(List<Map<String, Object>> entries) {
+  static String renderHtml(List<Map<String, Object>> entries) {
     Document page = Document.createShell("");
     page.head()
         .appendElement("meta")
@@ -29,8 +29,8 @@ final class PageWriter {
               ? "#sha256=" + hashes.get("sha256")
               : "";
       link.attr("href", entry.get("url") + fragment);
-      if (entry.get("requires-python") instanceof String python) {
-        link.attr("data-requires-python", python);
+      if (entry.get("requires-python") instanceof String requiresPython) {
+        link.attr("data-requires-python", requiresPython);
       }
       if (entry.containsKey("yanked")) {
         link.attr("data-yanked", String.valueOf(entry.get("yanked")));

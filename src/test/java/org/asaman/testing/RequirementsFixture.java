@@ -9,10 +9,10 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
 
-/// Reads requirements files.
-public final class Requirements {
-  /// The markers of a usual machine.
-  public static final Map<String, String> LINUX =
+/// Parses requirements files for tests, and provides sample environment markers.
+public final class RequirementsFixture {
+  /// The environment markers of CPython 3.11 on x86-64 Linux.
+  public static final Map<String, String> LINUX_MARKERS =
       Map.ofEntries(
           Map.entry("implementation_name", "cpython"),
           Map.entry("implementation_version", "3.11.7"),
@@ -26,15 +26,17 @@ public final class Requirements {
           Map.entry("python_version", "3.11"),
           Map.entry("sys_platform", "linux"));
 
-  private Requirements() {}
+  private RequirementsFixture() {}
 
-  /// @param workingFolder where relative paths of archives begin
-  /// @throws AsamanException with all that is wrong in the file
+  /// Parses a requirements file.
+  ///
+  /// @param workingFolder the folder against which relative archive paths are resolved
+  /// @throws AsamanException if the file is invalid; the exception lists every problem found
   public static RequirementsFile read(
       Path file, Map<String, String> environment, Path workingFolder) {
     List<Problem> problems = new ArrayList<>();
-    RequirementsFile read = new RequirementsReader(environment, workingFolder).read(file, problems);
+    RequirementsFile requirements = new RequirementsReader(environment, workingFolder).read(file, problems);
     AsamanException.throwIfAny(problems);
-    return read;
+    return requirements;
   }
 }

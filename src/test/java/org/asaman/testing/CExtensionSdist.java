@@ -2,15 +2,16 @@ package org.asaman.testing;
 
 import java.nio.file.Path;
 
-/// An sdist with one module in C, which its own backend compiles with `cc` and debug information.
+/// A test sdist with one C extension module. Its in-tree build backend compiles the module with
+/// `cc`, including debug information.
 ///
-/// @param declarations C before the module's one function, `answer()`
-/// @param expression what that gives, as a C expression of type `long`
-/// @param before lines of Python that run before the compiler does
-/// @param link what is linked, as arguments of `cc`
-public record NativeSdist(
-    String name, String declarations, String expression, String before, String link) {
-  private static final String BACKEND =
+/// @param cDeclarations C code to insert before the module's only function, `answer()`
+/// @param returnExpression the C expression of type `long` that `answer()` returns
+/// @param preBuildScript Python code that the backend runs before compiling
+/// @param linkerFlags space-separated arguments for `cc`, such as `-lbz2`
+public record CExtensionSdist(
+    String name, String cDeclarations, String returnExpression, String preBuildScript, String linkerFlags) {
+  private static final String BACKEND_TEMPLATE =
       """
       import base64, hashlib, os, shlex, subprocess, sys, sysconfig, zipfile
 
@@ -43,7 +44,7 @@ public record NativeSdist(
           return wheel
       """;
 
-  private static final String MODULE =
+  private static final String C_MODULE_TEMPLATE =
       """
       #define _GNU_SOURCE
       #include <Python.h>
@@ -54,12 +55,12 @@ public record NativeSdist(
       PyMODINIT_FUNC PyInit_%1$s(void) { return PyModule_Create(&module); }
       """;
 
-  /// Writes the sdist into a folder.
+  /// Writes the sdist into `folder` and returns its path.
   public Path write(Path folder) {
-    String arguments = link.isEmpty() ? "[]" : "['" + link.replace(" ", "', '") + "']";
+    String linkerFlagsAsPythonList = linkerFlags.isEmpty() ? "[]" : "['" + linkerFlags.replace(" ", "', '") + "']";
     return new SdistBuilder(name, "1.0")
-        .file("module.c", MODULE.formatted(name, declarations, expression))
-        .file("backend/own.py", BACKEND.formatted(name, before.indent(4), arguments))
+        .file("module.c", C_MODULE_TEMPLATE.formatted(name, cDeclarations, returnExpression))
+        .file("backend/own.py", BACKEND_TEMPLATE.formatted(name, preBuildScript.indent(4), linkerFlagsAsPythonList))
         .write(folder);
   }
 }

@@ -2,13 +2,15 @@ package org.asaman.testing;
 
 import java.nio.file.Path;
 
-/// An sdist whose own backend is deterministic but for what is put into it on purpose.
+/// A test sdist whose build is deterministic, except for any variation that `buildScript` adds.
 ///
-/// The backend asks for something that is never installed, in words of its own, as flit does.
+/// Like flit, the in-tree backend reports a build dependency that is not in normalized form. Its
+/// marker never matches, so the dependency is never installed.
 ///
-/// `code` are lines of Python that put texts into `files` by name, or modes into `modes`.
-public record Suspect(String name, String code) {
-  private static final String BACKEND =
+/// @param buildScript Python code that runs during the build. It can add file contents to the dict
+///   `files` and permissions to the dict `modes`, both keyed by path in the wheel.
+public record ScriptedSdist(String name, String buildScript) {
+  private static final String BACKEND_TEMPLATE =
       """
       import base64, getpass, hashlib, json, locale, os, pwd, random, socket, sys, tempfile, time, uuid, zipfile
 
@@ -39,18 +41,19 @@ public record Suspect(String name, String code) {
           return wheel
       """;
 
-  /// Writes the sdist into a folder.
+  /// Writes the sdist into `folder` and returns its path.
   public Path write(Path folder) {
     SdistBuilder sdist = new SdistBuilder(name, "1.0");
     for (String file : new String[] {"b", "a", "d", "c", "e"}) {
       sdist.file("data/" + file, file);
     }
-    return sdist.file("backend/own.py", BACKEND.formatted(name, code.indent(4))).write(folder);
+    return sdist.file("backend/own.py", BACKEND_TEMPLATE.formatted(name, buildScript.indent(4))).write(folder);
   }
 
-  /// Writes the sdist with a backend that asks for a build tool.
-  public Path requiring(String tool, Path folder) {
-    String backend = BACKEND.formatted(name, code.indent(4)).replaceFirst("Other_Name[^\"]*", tool);
+  /// Writes the sdist with a backend that requests `requirement` as a build dependency, and returns
+  /// its path.
+  public Path writeWithBuildDependency(String requirement, Path folder) {
+    String backend = BACKEND_TEMPLATE.formatted(name, buildScript.indent(4)).replaceFirst("Other_Name[^\"]*", requirement);
     return new SdistBuilder(name, "1.0").file("backend/own.py", backend).write(folder);
   }
 }

@@ -14,16 +14,16 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PipConfiguration;
 
-/// What tests need of the machine.
-public final class Needed {
-  private Needed() {}
+/// Locates the tools and package indexes that tests need, and skips a test if one is missing.
+public final class TestPrerequisites {
+  private TestPrerequisites() {}
 
-  /// The uv that the launcher fetched into the checkout.
-  public static Path uv() {
+  /// Returns the path of the uv binary that the `./asaman` launcher downloaded into `.tools`.
+  public static Path findUv() {
     Optional<Path> binary = Optional.empty();
     if (Files.isDirectory(Path.of(".tools"))) {
       try (Stream<Path> files =
-          Files.find(Path.of(".tools"), 4, (p, a) -> p.endsWith("uv") && a.isRegularFile())) {
+          Files.find(Path.of(".tools"), 4, (path, attributes) -> path.endsWith("uv") && attributes.isRegularFile())) {
         binary = files.filter(Files::isExecutable).findFirst().map(Path::toAbsolutePath);
       } catch (IOException e) {
         fail(e);
@@ -33,19 +33,19 @@ public final class Needed {
     return binary.orElseThrow();
   }
 
-  /// What a test needs of the machine: without it a test is skipped, but never on CI.
-  public static void require(boolean there, String what) {
-    if (!there && "true".equals(System.getenv("CI"))) {
-      fail("not there: " + what);
+  /// Skips the current test if a prerequisite is unavailable. On CI, fails the test instead.
+  public static void require(boolean isAvailable, String description) {
+    if (!isAvailable && "true".equals(System.getenv("CI"))) {
+      fail("not there: " + description);
     }
-    assumeTrue(there, () -> "not there: " + what);
+    assumeTrue(isAvailable, () -> "not there: " + description);
   }
 
-  /// The indexes that this machine is configured to use.
-  public static IndexConfiguration configuredIndex() {
+  /// Returns the package indexes that this machine is configured to use.
+  public static IndexConfiguration readConfiguredIndexes() {
     return PipConfiguration.of("python3", System.getenv())
         .resolve(
             IndexOptionsFixture.DEFAULT,
-            new DefaultIndexUrlSupplier(uv(), FileDependentResultCache.disabled()));
+            new DefaultIndexUrlSupplier(findUv(), FileDependentResultCache.disabled()));
   }
 }

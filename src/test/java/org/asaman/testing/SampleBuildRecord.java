@@ -6,12 +6,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// A record with one of each kind of input.
-public final class SampleRecord {
-  private SampleRecord() {}
+/// Creates a sample [BuildRecord] for tests, with one build input of each kind.
+public final class SampleBuildRecord {
+  private SampleBuildRecord() {}
 
-  /// The record of a wheel that a compiler took part in.
-  public static BuildRecord of(String compiler) {
+  /// Returns the build record of a wheel that was built with the given C compiler, such as `gcc
+  /// 12`.
+  public static BuildRecord withCompiler(String compiler) {
     return new BuildRecord(
         new BuildRecord.WheelFile(
             "demo-1.0-py3-none-any.whl", "00", 7, /* pure= */ false, /* canonical= */ true),

@@ -1,0 +1,76 @@
+package org.asaman.testing;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.engine.host.process.ProgramRunner;
+import org.asaman.engine.plan.PythonDiscoveryTestHelper;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+
+/// Caches the results of probing this machine's Python interpreters, and shares them between tests.
+/// Probing again in every test would take about a third of the tests' run time.
+public final class PythonProbeCache {
+  private static final String ACTION_CACHE_FOLDER = "ac";
+  private static final Map<Map<String, String>, Map<Path, byte[]>> CACHE_FILES_BY_ENVIRONMENT =
+      new ConcurrentHashMap<>();
+
+  private PythonProbeCache() {}
+
+  /// Creates an asaman cache directory that already contains the probe results. Does nothing if
+  /// `cacheDirectory` exists.
+  public static void populateNewCache(Path cacheDirectory, Map<String, String> environment) {
+    if (Files.exists(cacheDirectory)) {
+      return;
+    }
+    // Each test has a different index URL, which does not affect the probe results.
+    Map<String, String> environmentWithoutIndex = new HashMap<>(environment);
+    environmentWithoutIndex.remove("PIP_INDEX_URL");
+    Map<Path, byte[]> files = CACHE_FILES_BY_ENVIRONMENT.computeIfAbsent(environmentWithoutIndex, PythonProbeCache::probeInterpreters);
+    DiskCacheStore.open(cacheDirectory).close();
+    files.forEach((relativePath, content) -> {
+      try {
+        Path file = cacheDirectory.resolve(ACTION_CACHE_FOLDER).resolve(relativePath);
+        Files.createDirectories(file.getParent());
+        Files.write(file, content);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
+  }
+
+  private static Map<Path, byte[]> probeInterpreters(Map<String, String> environment) {
+    try {
+      Path folder = Files.createTempDirectory("answers");
+      try {
+        try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
+          FileDependentResultCache resultCache = FileDependentResultCache.backedBy(store);
+          var _ = PythonInterpreter.probe("python3", environment, ProgramRunner.HOST, resultCache);
+          PythonDiscoveryTestHelper.probeAll(environment, resultCache);
+        }
+        return readFilesRecursively(folder.resolve("store").resolve(ACTION_CACHE_FOLDER));
+      } finally {
+        RecursiveDeleter.delete(folder);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Map<Path, byte[]> readFilesRecursively(Path folder) throws IOException {
+    Map<Path, byte[]> files = new HashMap<>();
+    try (Stream<Path> paths = Files.walk(folder)) {
+      for (Path file : (Iterable<Path>) paths.filter(Files::isRegularFile)::iterator) {
+        files.put(folder.relativize(file), Files.readAllBytes(file));
+      }
+    }
+    return files;
+  }
+}
