@@ -1,4 +1,4 @@
-"""Writes a project, and releases of it whose wheel or sdist is changed at random.
+"""Generates a test project, and releases of that project with a randomly tampered wheel or sdist.
 
 Usage: changed_releases.py FOLDER FIRST_SEED COUNT
 FOLDER gets `commit`, the release `honest`, a release for each seed, and the wheels of `dependencies`.
@@ -40,7 +40,7 @@ MARKERS = ['implementation_version == "3.*"', f'implementation_version != "3.{sy
 
 
 def unusual_forms(dice):
-    """Edits that a lenient reader overlooks: escapes, odd white space, control characters and folded lines."""
+    """Returns (old, new) metadata edits that a lenient parser could miss: escapes, unusual whitespace, control characters, folded lines."""
     odd = dice.choice([*ODD, "\n ", "\n\t", "\r\n "])
     return [('"more"', dice.choice([r'"\x6dore"', r'"\155ore"', r'"mo\u0072e"', f'"more{odd}"'])), ("guard", "=?utf-8?q?guard?="),
             ("guard", r'guard; os_name != "\x70osix"'), ("guard", f"guard{odd}"), (": guard", f":{odd}guard"), ("; extra", f";{odd}extra"),
@@ -59,7 +59,7 @@ def change_metadata(dice, text):
 
 
 def change(dice, files, packages, metadata):
-    """Make one change, and return its description."""
+    """Applies one random change to the files of a wheel or sdist, and returns a description of the change."""
     kind = dice.choice(["content", "add", "drop", "rename", "mode", "link", "folder", "order", "record", "metadata", "metadata", "metadata"])
     name = metadata if kind == "metadata" and metadata in files else dice.choice(sorted(files))
     content, mode, system = files[name]

@@ -1,6 +1,8 @@
-"""Runs a command without some features of the kernel, and changes no setting of the machine. The numbers are those of x86-64.
+"""Runs a command under a seccomp filter that disables namespaces or Landlock, without changing any system setting.
 
-Usage: deny.py namespaces|landlock COMMAND... Namespaces are refused as Docker's default profile does it.
+Usage: deny.py namespaces|landlock COMMAND...
+
+The filter blocks namespaces as Docker's default seccomp profile does. The system call numbers are for x86-64.
 """
 
 import ctypes
@@ -18,7 +20,7 @@ def refuse(number, error):
     return step(0x15, number, 0, 1) + step(6, 0x50000 | error)
 
 
-# clone3, then unshare, mount, setns and pivot_root, then clone with the flag of any namespace.
+# These rules block clone3, unshare, mount, setns and pivot_root, and also clone if any namespace flag is set.
 NAMESPACES = refuse(435, errno.ENOSYS) + b"".join(refuse(number, errno.EPERM) for number in (272, 165, 308, 155))
 NAMESPACES += step(0x15, 56, 0, 3) + step(0x20, 16) + step(0x45, 0x7E020000, 0, 1) + step(6, 0x50000 | errno.EPERM)
 program = step(0x20, 0) + {"namespaces": NAMESPACES, "landlock": refuse(444, errno.ENOSYS)}[sys.argv[1]] + step(6, 0x7FFF0000)

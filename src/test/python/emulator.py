@@ -1,7 +1,7 @@
-"""Runs pairs of x86-64 functions in Unicorn, and tells whether both do the same.
+"""Runs pairs of x86-64 functions in the Unicorn emulator, and reports whether the two behave identically.
 
 Each line of input has two functions in hexadecimal. Each line of output is `same`, or the first difference.
-Unicorn checks no alignment and keeps no flags of floating point, so this sees neither.
+Unicorn does not check alignment or track floating-point flags, so this script cannot detect differences in either.
 """
 
 import functools
@@ -12,7 +12,7 @@ from typing import Any
 import unicorn
 from unicorn import x86_const as x86
 
-# The addresses of X86FunctionFixture.java.
+# These addresses must match those in X86FunctionFixture.java.
 CODE = 0x7654_0000
 HELPER = CODE + 0x2_0000
 CONSTANTS = range(CODE + 0x3_0000, CODE + 0x3_1000)
@@ -47,7 +47,7 @@ def numbers(seed: int) -> list[int]:
 
 
 class Machine:
-    """All memory beside the code is a device, so every address works and every access is seen."""
+    """An emulated CPU. All memory except the code is memory-mapped I/O, so every address is valid and every access can be recorded."""
 
     def __init__(self) -> None:
         self.cpu: Any = unicorn.Uc(unicorn.UC_ARCH_X86, unicorn.UC_MODE_64)
@@ -105,7 +105,7 @@ class Machine:
         self.cpu.emu_stop()
 
     def call(self, target: int) -> None:
-        """The callee changes all that it may, and all memory."""
+        """Simulates a function call that overwrites all memory and every register that the callee may clobber."""
         reads, writes = (named("rdi"), named("rax rcx eflags")) if target == HELPER else (ARGUMENTS, SCRATCH)
         self.events.append(("call", hex(target), self.values(reads + named("rsp"))))
         self.seed += STATES
@@ -113,7 +113,7 @@ class Machine:
         self.fill(writes, self.seed)
 
     def run(self, code: bytes, seed: int) -> tuple[list[Event], bool]:
-        """The events, and whether the function came to its end."""
+        """Runs a function, and returns the recorded events and whether the function finished within the step limit."""
         self.cpu.context_restore(self.states[seed])
         self.events, self.memory, self.seed, self.steps = [], {}, seed, 0
         start = CODE
@@ -127,7 +127,7 @@ class Machine:
             target = self.cpu.reg_read(x86.UC_X86_REG_RIP)
             opcode = code[self.last].lstrip(PREFIXES)
             if opcode[0] == 0xE8 or (opcode[0] == 0xFF and opcode[1] >> 3 & 7 == 2):
-                # The return address differs.
+                # Ignore the call's push of the return address, which differs between the two functions.
                 self.events[self.before :] = [event for event in self.events[self.before :] if event[0] != "store"]
                 self.call(target)
                 if self.last.stop == len(code):
@@ -146,7 +146,7 @@ class Machine:
 
 
 def verdict(machine: Machine, one: bytes, other: bytes) -> str:
-    """Of a run that does not end, only the events so far count."""
+    """Returns `same`, or the first difference between two functions. A run that hits the step limit is compared only up to that point."""
     for seed, ((ours, we_end), (theirs, they_end)) in enumerate(zip(machine.runs(one), machine.runs(other), strict=True)):
         for our, their in zip(ours + [("end",)] * we_end, theirs + [("end",)] * they_end, strict=False):
             if our != their:

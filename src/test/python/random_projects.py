@@ -1,8 +1,8 @@
-"""Writes random projects, and builds them with the real backend, for BuildBackendSimulatorPropertyTest.
+"""Generates random projects and builds them with a real build backend, for BuildBackendSimulatorPropertyTest.
 
 Usage: random_projects.py BACKEND SEED COUNT FOLDER
 
-Each project gets its files, an honest sdist, a changed sdist, and the wheel that each of the three gives.
+For each project, the script writes the source tree, an unmodified sdist, a tampered sdist, and a wheel built from each of the three.
 """
 
 import importlib
@@ -40,7 +40,7 @@ def toml(value):
 
 
 def options(**all_options):
-    """About half of them."""
+    """Returns a random subset of about half of the options, with hyphens instead of underscores in their names."""
     return {key.replace("_", "-"): value for key, value in all_options.items() if random.random() < 0.5}
 
 
@@ -173,7 +173,7 @@ def project(backend):
 
 
 def call(backend, hook, source, out):
-    """Runs a hook in a process of its own. Returns whether it succeeded."""
+    """Runs a build backend hook in a forked process, and returns True if the hook succeeded."""
     if os.fork() == 0:
         try:
             os.chdir(source)
@@ -203,7 +203,7 @@ def build(backend, source, out):
 
 
 def change(tree, files):
-    """Adds, drops, moves or swaps a file, or edits what the uploader generates."""
+    """Tampers with an unpacked sdist: deletes, renames, overwrites or adds a random file. Adding a file also rewrites SOURCES.txt."""
     path = random.choice(sorted(path for path in tree.rglob("*") if path.is_file()))
     other = random.choice(sorted(files))
     how = random.randrange(5)
@@ -249,7 +249,7 @@ def main(name, seed, count, out):
     backend = importlib.import_module(MODULES[name])
     for number in range(int(count)):
         folder = Path(out, str(number))
-        # A backend refuses some random settings.
+        # The backend rejects some combinations of random settings, so retry with another project.
         for attempt in range(20):
             random.seed(f"{seed} {number} {attempt}")
             shutil.rmtree(folder, ignore_errors=True)

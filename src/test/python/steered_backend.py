@@ -1,4 +1,4 @@
-"""A tiny build backend that much of a source can steer: lines, links, modes, folders and stray files."""
+"""A tiny build backend for tampering tests. Its output depends on the source's contents, symlinks, modes, folders and stray files."""
 
 import base64
 import hashlib
@@ -18,7 +18,7 @@ def record(files):
 
 
 def write(path, files):
-    """Write a wheel of `(content, mode, system)` by name."""
+    """Writes a wheel. `files` maps each member's name to its content, its mode and its ZIP `create_system` value."""
     with zipfile.ZipFile(path, "w") as wheel:
         for name, (content, mode, system) in {**files, INFO + "RECORD": (record(files).encode(), 0o100644, 3), **files}.items():
             member = zipfile.ZipInfo(name)
@@ -36,7 +36,7 @@ def collect(root):
             files[name + "/"] = (b"", 0o40755, 3)
     texts = {f"tool/{patch.stem}.py": patch.read_text() for patch in sorted(root.glob("*/*.patch"))}
     texts["tool/config.py"] = (root / "config.py.in").read_text().replace("@DEBUG@", str((root / "debug").is_dir()))
-    # Like hatchling, it prefers the metadata of an sdist.
+    # Like hatchling, this backend prefers the sdist's metadata file if there is one.
     texts[INFO + "METADATA"] = next(path for path in (root / "PKG-INFO", root / "fields.txt") if path.exists()).read_text()
     texts[INFO + "WHEEL"] = "Wheel-Version: 1.0\nGenerator: steered\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
     texts[INFO + "entry_points.txt"] = "[console_scripts]\ntool3.11 = tool:main\n"

@@ -1,6 +1,7 @@
-"""Runs the pip of a folder once for each line of input, in a fork, so that it is imported only once.
+"""Runs pip in a forked process for each line of standard input, so that pip is imported only once.
 
-A line holds a log file and pip's arguments, separated by tabs. The answer is pip's exit code.
+The script's argument is the directory that contains the pip package.
+Each input line has the path of a log file and pip's arguments, separated by tabs. The script prints pip's exit code for each line.
 """
 
 import gc
