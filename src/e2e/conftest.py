@@ -1,7 +1,8 @@
-"""The fixtures of all tests. In a command, `asaman` and `uv` are those of this checkout, and $CHECKOUT is its folder."""
+"""Fixtures for all tests. Their commands find this checkout's `asaman` and `uv` on PATH, and its directory in $CHECKOUT."""
 
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -9,18 +10,20 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from harness import CHECKOUT, needs
+from harness import CHECKOUT, needs, resident_client, seed
+from harness.checkouts import find_built_program
 from harness.index import Index
 from harness.project import AUTHOR, Project
 from harness.shared import Shared
 
-pytest_plugins = ["harness.parts", "harness.progress", "harness.browser"]
+pytest_plugins = ["harness.parts", "harness.progress", "harness.browser", "harness.resident_jvm"]
 pytest.register_assert_rewrite("installation.installations", "installation.emulation", "hermetic.frozen_samples")
-RUN = "E2E_FOLDER"  # set it to keep all folders, and to use the shared things of an earlier run
+# Set this environment variable to keep the tests' directories after the run, and to reuse the shared files of an earlier run.
+RUN_FOLDER_VARIABLE = "E2E_FOLDER"
 
 
-def new_folder(name, parent=None):
-    """Tests also run commands as other users, who cannot enter pytest's own temporary folders."""
+def create_public_folder(name, parent=None):
+    """Creates a temporary directory that all users can enter. Tests run commands as other users, who cannot enter pytest's tmp_path."""
     folder = Path(tempfile.mkdtemp(prefix=f"{name}-", dir=parent))
     folder.chmod(0o755)
     return folder
@@ -29,12 +32,17 @@ def new_folder(name, parent=None):
 def pytest_configure(config):
     for name in needs.MARKERS:
         config.addinivalue_line("markers", f"{name}(optional=False): needs {name}")
-    if RUN not in os.environ:
-        os.environ.update({RUN: str(new_folder("asaman")), "E2E_CLEAN": "1"})
-        config.add_cleanup(lambda: remove(os.environ[RUN]))
+    if RUN_FOLDER_VARIABLE not in os.environ:
+        os.environ.update({RUN_FOLDER_VARIABLE: str(create_public_folder("asaman")), "E2E_CLEAN": "1"})
+        config.add_cleanup(lambda: remove_unless_kept(os.environ[RUN_FOLDER_VARIABLE]))
 
 
-def remove(folder):
+def pytest_terminal_summary(terminalreporter, config):
+    if not config.option.collectonly:
+        terminalreporter.write_line(f"to repeat the random tests of this run, set E2E_SEED={seed()}")
+
+
+def remove_unless_kept(folder):
     if "E2E_CLEAN" in os.environ:
         subprocess.run(["sh", "-c", 'chmod -Rf u+w "$0"; rm -rf --one-file-system "$0"', folder])
 
@@ -48,57 +56,67 @@ def pytest_runtest_makereport():
 
 
 def pytest_runtest_setup(item):
-    for name in filter(needs.lacks, needs.of(item)):
+    for name in filter(needs.is_missing, needs.declared_by(item)):
         if not item.get_closest_marker(name).kwargs.get("optional"):
             pytest.skip(f"needs {name}")
 
 
 def share_jdk(shared):
-    """tools/mvn downloads a JDK into your cache if you have none. Other users cannot read it there."""
+    """Copies a JDK that tools/mvn has downloaded out of the user's cache, because tests run asaman as users who cannot read that cache."""
     version = shared.create_once("maven", '"$CHECKOUT/tools/mvn" -B --version > version') / "version"
     if downloaded := re.search(r"runtime: (.*/asaman-tools/.*)/lib/jvm", version.read_text()):
         shared.directory.env["JAVA_HOME"] = str(shared.create_once("jdk", f'cp -R "{downloaded[1]}/." .; chmod -R a+rX .') / "lib/jvm")
 
 
+def install_commands(folder):
+    """Fills the directory that comes first on the PATH of the tests."""
+    for program in ("asaman", "asaman-generate"):
+        folder.write({program: f'#!/bin/sh\nexec python3 -I -S {shlex.quote(resident_client.__file__)} {program} "$@"\n'})
+        (folder / program).chmod(0o755)
+    for program in ("uv", "uvx"):
+        (folder / program).symlink_to(find_built_program().uv.with_name(program))
+
+
 @pytest.fixture(scope="session")
 def shared():
-    """What is made once in a run, beginning with the program."""
-    for name in ("PYTHONPATH", "VIRTUAL_ENV", "COLUMNS", "LINES"):  # these are for pytest, and no command may see them
+    """Builds asaman if necessary, and returns the provider of the files that all tests share."""
+    for name in ("PYTHONPATH", "VIRTUAL_ENV", "COLUMNS", "LINES"):  # These variables are meant for pytest, and would affect the tests' commands.
         os.environ.pop(name, None)
     env = os.environ | AUTHOR | {"CHECKOUT": str(CHECKOUT), "UV_PYTHON_DOWNLOADS": "never"}
-    if "/shims/" in shutil.which("python3"):  # pyenv's shim takes longer than most commands
+    if "/shims/" in shutil.which("python3"):  # pyenv's shim takes longer to start than most commands take to run.
         env["PATH"] = f"{sys.prefix}/bin:{env['PATH']}"
-    made = Shared(Project(Path(os.environ[RUN], "shared"), env))
-    share_jdk(made)
-    made.directory.run([CHECKOUT / "asaman", "--version"])
-    links = made.create_once("bin", 'ln -s "$CHECKOUT"/{asaman,asaman-generate,".tools/$(sed -n 2p "$CHECKOUT/.tools/current")"/uv{,x}} .')
-    made.directory.env["PATH"] = f"{links}:{env['PATH']}"
-    return made
+    shared_files = Shared(Project(Path(os.environ[RUN_FOLDER_VARIABLE], "shared"), env))
+    share_jdk(shared_files)
+    shared_files.directory.run([CHECKOUT / "asaman", "--version"])
+    shared_files.directory.env["PATH"] = f"{shared_files.create_once('bin', install_commands)}:{env['PATH']}"
+    return shared_files
 
 
 @pytest.fixture(scope="module")
-def workspace(shared, request):
-    """A folder for the tests of one file, with their cache."""
-    folder = new_folder(request.path.stem.removeprefix("test_"), os.environ[RUN])
-    yield shared.directory.at(folder, XDG_CACHE_HOME=str(shared.conda_cache if request.node.get_closest_marker("conda") else folder / "cache"))
-    remove(folder)
+def workspace(shared, resident_jvm, request):
+    """Provides a directory and an asaman cache that the tests of one file share."""
+    folder = create_public_folder(request.path.stem.removeprefix("test_"), os.environ[RUN_FOLDER_VARIABLE])
+    cache = shared.conda_cache if request.node.get_closest_marker("conda") else folder / "cache"
+    needs_cold_jvm = request.config.option.cold_jvm or request.node.get_closest_marker("cold_jvm")
+    yield Project(folder, shared.directory.env | {"XDG_CACHE_HOME": str(cache)}, None if needs_cold_jvm else resident_jvm)
+    remove_unless_kept(folder)
 
 
 @pytest.fixture
 def project(workspace):
-    """An empty folder in the workspace. Its parent belongs to this test too."""
-    return workspace.at(new_folder("test", workspace) / "project")
+    """Provides an empty project directory. The test may also use its parent directory, which no other test shares."""
+    return workspace.at(create_public_folder("test", workspace) / "project")
 
 
 @pytest.fixture
 def asaman(project):
-    """Runs asaman in the project: asaman("build --raw", "an expected text", code=2)."""
+    """Provides a function that runs asaman in the project, as in asaman("build --raw", "an expected text", code=2)."""
     return lambda line, *expected, **options: project.run(f"asaman {line}", *expected, **options)
 
 
 @pytest.fixture
 def index(project):
-    """An empty index, which the commands of the project use."""
+    """Starts an empty package index, and makes it the default index of pip, uv and asaman in the project."""
     with Index() as server:
         project.env |= dict.fromkeys(["PIP_INDEX_URL", "UV_DEFAULT_INDEX"], server.url) | {"PIP_FIND_LINKS": None}
         yield server
@@ -106,7 +124,7 @@ def index(project):
 
 @pytest.fixture
 def repository(project):
-    """repository(NAME) is a folder to commit in. The commands of the project find it at https://code.example/team/NAME."""
+    """Provides a function that returns the directory of a git repository NAME. git maps https://code.example/team/NAME to that directory."""
     host = project.at(project.path.with_name("host"))
     host.write({"gitconfig": f'[protocol "file"]\nallow = always\n[url "file://{host}/"]\ninsteadOf = https://code.example/team/\n'})
     project.env["GIT_CONFIG_GLOBAL"] = str(host / "gitconfig")

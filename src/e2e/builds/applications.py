@@ -42,19 +42,19 @@ def build_sdist(folder, config_settings=None):
             archive.add(file, f"{name}-{version}/{file}")
     return os.path.basename(archive.name)
 '''
-POETRY = '[[tool.poetry.source]]\nname = "local"\nurl = "INDEX"\n'
+POETRY_SOURCE_TOML = '[[tool.poetry.source]]\nname = "local"\nurl = "INDEX"\n'
 # This command prints 'ours' if the installed `web` package was built from source, and 'published' if it is the index's wheel.
-ORIGIN = "python -c 'import web; print(web.ORIGIN)'"
-SITE = ".venv/lib/python3*/site-packages"
+PRINT_ORIGIN_COMMAND = "python -c 'import web; print(web.ORIGIN)'"
+SITE_PACKAGES_GLOB = ".venv/lib/python3*/site-packages"
 
 
-def source_files(name, requires=(), version='version = "1"', more=""):
+def make_source_files(name, requires=(), version='version = "1"', more=""):
     """Returns the files of a project that builds with BACKEND. `requires` lists its build dependencies."""
     build_system = IN_TREE_BACKEND.replace("[]", str(list(requires)))
     return {"backend.py": BACKEND, "pyproject.toml": f'{build_system}[project]\nname = "{name}"\n{version}\n{more}'}
 
 
-def published_wheel(name, version):
+def make_published_wheel(name, version):
     """Creates the wheel that the index serves for a release. Its module sets ORIGIN to 'published', while a source build sets 'ours'."""
     files = {f"{name}.py": "ORIGIN = 'published'\n"} | ({"web_old.py": ""} if name == "web" else {})
     return make_wheel(name, version, files, "Requires-Dist: member\n" if name == "wrapper" else "")
@@ -64,9 +64,9 @@ def set_up_application(shared, project, index):
     """Publishes the test packages on the index, puts the lock tools (such as Poetry and PDM) on the project's PATH, and returns the project."""
     index.html = True
     for release in "web-1 lint-1 closed-1 tool-1 tool-2 helper-1 helper-2 member-9 cloned-9 wrapper-1".split():
-        index.publish(published_wheel(*release.split("-")))
+        index.publish(make_published_wheel(*release.split("-")))
     for name, requires in {"web": ["tool"], "lint": [], "helper": [], "user": ["cloned"]}.items():
-        index.publish(make_sdist(name, "1", source_files(name, requires) | {"PKG-INFO": f"Metadata-Version: 2.2\nName: {name}\nVersion: 1\n"}))
+        index.publish(make_sdist(name, "1", make_source_files(name, requires) | {"PKG-INFO": f"Metadata-Version: 2.2\nName: {name}\nVersion: 1\n"}))
     project.env = locktools.tool_environment(shared, project, index)
     return project
 

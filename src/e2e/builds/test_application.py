@@ -5,7 +5,7 @@ import re
 import shutil
 
 import pytest
-from builds.applications import ORIGIN, POETRY, SITE, set_up_application, source_files, write_pyproject
+from builds.applications import POETRY_SOURCE_TOML, PRINT_ORIGIN_COMMAND, SITE_PACKAGES_GLOB, make_source_files, set_up_application, write_pyproject
 from harness import CHECKOUT
 from harness.packages import file_hashes, read_archive
 from harness.project import wrapped_text
@@ -46,7 +46,7 @@ def assert_built_wheels_replace_published(app, lock, tool_command):
     check_command = output.partition("To check the environment: ")[2]
     app.run(check_command, "the published wheel is installed, not the one in wheels", code=1)
     app.run(extract_install_commands(output), "not built from source: closed 1")
-    app.run(f"{tool_command} {ORIGIN}", "ours")
+    app.run(f"{tool_command} {PRINT_ORIGIN_COMMAND}", "ours")
     app.run(check_command, "2 of 2 installed packages", "not built by asaman: closed 1")
     assert app.read(lock) == original_lock
 
@@ -70,9 +70,9 @@ def test_uv_run_does_not_replace_wheels_built_from_source(app, asaman):
 
 @pytest.mark.heavy
 def test_poetry_install_does_not_replace_wheels_built_from_source(app):
-    write_pyproject(app, ["web", "closed"], POETRY)
+    write_pyproject(app, ["web", "closed"], POETRY_SOURCE_TOML)
     app.run("touch app.py; python3 -m venv .venv; poetry install")
-    (app.find_one(SITE) / "pip-1.virtualenv").touch()  # Environments created by Poetry contain this marker file.
+    (app.find_one(SITE_PACKAGES_GLOB) / "pip-1.virtualenv").touch()  # Environments created by Poetry contain this marker file.
     assert_built_wheels_replace_published(app, "poetry.lock", "poetry install; poetry run")
 
 
@@ -101,7 +101,7 @@ def test_pip_and_documented_dockerfile_install_wheels_built_from_source(app, asa
 def test_build_applies_uv_build_settings_like_uv(app, asaman):
     write_pyproject(app, ["web", "helper==1"], UV_BUILD_SETTINGS)
     app.run("uv sync")
-    module_built_by_uv = app.read(f"{SITE}/web.py")
+    module_built_by_uv = app.read(f"{SITE_PACKAGES_GLOB}/web.py")
     assert "['helper 1', 'tool 1'], 'small'" in module_built_by_uv
     app.run(extract_install_commands(app.run("asaman lock; asaman build")))
     assert read_main_module(app.find_one("wheels/web*.whl")) == module_built_by_uv
@@ -127,11 +127,11 @@ def test_dependency_groups_and_extras_are_built_only_on_request(app, asaman):
 def test_git_dependency_is_built_from_locked_commit_for_every_lock_format(app, asaman, repository):
     repository("data").write({"table": ""}).commit()
     library = repository("library")
-    library.at("sub").write(source_files("cloned", version='dynamic = ["version"]'))
+    library.at("sub").write(make_source_files("cloned", version='dynamic = ["version"]'))
     library.run("git init -qb main; git submodule add https://code.example/team/data sub/data")
     requirement = f"cloned @ git+https://code.example/team/library@{library.commit('v3')}#subdirectory=sub"
     library.write({"sub/later": ""}).commit()
-    write_pyproject(app, [requirement, "user"], POETRY + PDM_SETTINGS)
+    write_pyproject(app, [requirement, "user"], POETRY_SOURCE_TOML + PDM_SETTINGS)
     app.env["POETRY_SYSTEM_GIT_CLIENT"] = "true"
     app.write({"requirements.txt": requirement}).run("uv venv --no-project; uv export -o pylock.toml; poetry lock; pdm lock")
 
@@ -147,7 +147,7 @@ def test_git_dependency_is_built_from_locked_commit_for_every_lock_format(app, a
 
     app.run("uv venv --clear")
     # Rewriting pyproject.toml removes the table that `asaman sync` added, so `asaman build` prints the installer's commands.
-    write_pyproject(app, [requirement, "user"], POETRY + PDM_SETTINGS)
+    write_pyproject(app, [requirement, "user"], POETRY_SOURCE_TOML + PDM_SETTINGS)
     shutil.rmtree(library)
     app.run(extract_install_commands(asaman("build --bundle bundle.tar --cache-dir third", "--no-sync")), "+ cloned==3")
 
@@ -155,12 +155,12 @@ def test_git_dependency_is_built_from_locked_commit_for_every_lock_format(app, a
 @pytest.mark.heavy
 def test_build_dependency_on_workspace_member_is_not_taken_from_index(app, asaman):
     app.write({"pyproject.toml": '[tool.uv.workspace]\nmembers = ["libs/**"]\n[tool.uv]\nbuild-constraint-dependencies = ["tool<2"]\n'})
-    app.at("outer").write(source_files("outer", ["cloned<9"], more='[tool.uv.sources]\ncloned = { path = "../inner" }\n'))
-    app.at("inner").write(source_files("cloned"))
-    app.at("libs/deep/member").write(source_files("member", ["outer"], more='[tool.uv.sources]\nouter = { path = "../../../outer" }\n'))
-    direct = app.at("libs/direct").write(source_files("direct", ["member", "tool"], more="[tool.uv.sources]\nmember = { workspace = true }\n"))
-    app.at("libs/indirect").write(source_files("indirect", ["wrapper"]))
-    app.at("libs/unpinned").write(source_files("unpinned", ["lint"], more='[tool.uv.sources]\nlint = { git = "file:///nowhere" }\n'))
+    app.at("outer").write(make_source_files("outer", ["cloned<9"], more='[tool.uv.sources]\ncloned = { path = "../inner" }\n'))
+    app.at("inner").write(make_source_files("cloned"))
+    app.at("libs/deep/member").write(make_source_files("member", ["outer"], more='[tool.uv.sources]\nouter = { path = "../../../outer" }\n'))
+    direct = app.at("libs/direct").write(make_source_files("direct", ["member", "tool"], more="[tool.uv.sources]\nmember = { workspace = true }\n"))
+    app.at("libs/indirect").write(make_source_files("indirect", ["wrapper"]))
+    app.at("libs/unpinned").write(make_source_files("unpinned", ["lint"], more='[tool.uv.sources]\nlint = { git = "file:///nowhere" }\n'))
     app.commit()
     app.run("asaman lock libs/direct; asaman build libs/direct --release -o dist; asaman build libs/indirect")
     assert "['member 1', 'tool 1']" in read_main_module(app.find_one("dist/direct*.whl"))

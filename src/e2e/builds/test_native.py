@@ -5,7 +5,7 @@ import re
 import pytest
 from harness.packages import example_pins, file_hashes, make_sdist, read_archive
 from harness.project import as_user
-from harness.small_root import small_root
+from harness.small_root import create_small_rootfs
 
 pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.cargo, pytest.mark.faketime, pytest.mark.slow, pytest.mark.heavy]
 # This project links against libffi like cffi does, but compiles much faster.
@@ -80,6 +80,6 @@ def test_repair_reports_glibc_symbol_too_new_for_requested_tag(project, asaman, 
 
 def test_repaired_wheels_work_on_system_without_libffi(project, shared, repaired_wheels):
     python = "chroot . env -i PATH=/usr/bin:/bin HOME=/ python3"
-    project.run(f"tar -xf {small_root(shared)}; cp -r {repaired_wheels} wheels")
+    project.run(f"tar -xf {create_small_rootfs(shared)}; cp -r {repaired_wheels} wheels")
     project.run(f"{python} -m pip install --break-system-packages --no-index --find-links /wheels bcrypt cffi markupsafe")
     project.run(f"rm usr/lib/*/libffi.*; {python} -", input=SMOKE_TEST_SCRIPT)

@@ -15,7 +15,7 @@ PYTHON_OPERATORS = {"&&": "and", "||": "or", "==": "==", "!=": "!=", "!cancelled
 INHERITED_VARIABLES = re.compile(r"(PIP|UV|SSL|GIT)_.*|.*_proxy|JAVA_HOME|XDG_CACHE_HOME|CHECKOUT")
 
 
-def ci_tool(shared, name):
+def install_ci_tool(shared, name):
     """Returns the path of a program such as yamllint or pre-commit, and installs these tools on first use."""
     install_command = f"uv venv -q --python python3 env; uv pip install -q --python env {TOOL_PINS}"
     return shared.create_once("ci", install_command, f"{CHECKOUT} {sys.prefix} {sys.version} {TOOL_PINS}") / "env/bin" / name
@@ -24,7 +24,7 @@ def ci_tool(shared, name):
 @functools.cache
 def parse_yaml(shared, text):
     code = "import json, sys, yaml; print(json.dumps(yaml.safe_load(sys.stdin)))"
-    return json.loads(shared.directory.run([ci_tool(shared, "python"), "-c", code], input=text))
+    return json.loads(shared.directory.run([install_ci_tool(shared, "python"), "-c", code], input=text))
 
 
 def url_with_hash(wheel):

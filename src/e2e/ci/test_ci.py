@@ -6,7 +6,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ci.runners import Action, ci_tool, read_ci_example, with_runner_environment
+from ci.runners import Action, install_ci_tool, read_ci_example, with_runner_environment
 from harness import CHECKOUT
 from harness.packages import example_pins
 
@@ -40,7 +40,7 @@ def action(shared, runner_project, action_after_build):
 
 def test_ci_yaml_files_pass_yamllint(shared, project):
     rules = "{extends: default, rules: {line-length: {max: 130}, document-start: disable, truthy: {check-keys: false}}}"
-    project.at(CHECKOUT).run([ci_tool(shared, "yamllint"), "-s", "-d", rules, "action.yml", ".pre-commit-hooks.yaml", "examples/ci"])
+    project.at(CHECKOUT).run([install_ci_tool(shared, "yamllint"), "-s", "-d", rules, "action.yml", ".pre-commit-hooks.yaml", "examples/ci"])
 
 
 def test_action_scripts_interpolate_no_inputs_and_only_verify_step_gets_token(shared, project):
@@ -109,7 +109,8 @@ def test_gitlab_build_job_creates_declared_artifact_and_cache_paths(shared, runn
 @pytest.mark.heavy
 def test_pre_commit_hook_rejects_outdated_verified_requirements(shared, runner_project):
     runner_project.write({".pre-commit-config.yaml": json.dumps(read_ci_example(shared, "pre-commit-config.yaml", shared.wheel_with_java()))})
-    runner_project.run(f"git init -q; '{ci_tool(shared, 'pre-commit')}' install; git add -A; git commit -qm x", "Passed", "hashes are not checked")
+    pre_commit = install_ci_tool(shared, "pre-commit")
+    runner_project.run(f"git init -q; '{pre_commit}' install; git add -A; git commit -qm x", "Passed", "hashes are not checked")
     runner_project.write({"requirements.txt": IDNA_PIN + example_pins("six")})
     runner_project.run("git commit -qam x", "six==1.16.0", code=1)
     verified = runner_project.read("verified-requirements.txt")

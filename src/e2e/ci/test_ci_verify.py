@@ -5,7 +5,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ci.runners import Action, ci_tool, read_ci_example, with_runner_environment
+from ci.runners import Action, install_ci_tool, read_ci_example, with_runner_environment
 from harness import CHECKOUT
 from harness.packages import example_pins
 
@@ -121,5 +121,5 @@ def test_pre_commit_verify_hook_rejects_added_package_without_source(shared, pro
     clone = with_runner_environment(shared, project).write(
         {".pre-commit-config.yaml": json.dumps(config), "requirements.txt": example_pins("six")}
     )
-    clone.run(f"'{ci_tool(shared, 'pre-commit')}' install; git add -A; git commit -qm x", "Passed")
+    clone.run(f"'{install_ci_tool(shared, 'pre-commit')}' install; git add -A; git commit -qm x", "Passed")
     clone.write({"requirements.txt": example_pins("six") + REQUIREMENT_WITHOUT_SOURCE}).run("git commit -qam x", "private", code=1)

@@ -60,7 +60,7 @@ def send_endless_page(request):
 
 
 def send_truncated_response(request):
-    body = request.server.files.get(f"files/{request.name}") or request.server.page(request.name)
+    body = request.server.files.get(f"files/{request.name}") or request.server.render_json_page(request.name)
     request.send(body[: len(body) // 2], JSON_PAGE, Content_Length=len(body))
     request.close_connection = True
 
@@ -68,11 +68,11 @@ def send_truncated_response(request):
 def send_wrong_content(request):
     """Responds with the wrong content type for a project page, or with another project's sdist for a file."""
     index = request.server
-    request.send(index.page(request.name) if request.name in index.projects else index.files["files/usual-1.0.tar.gz"], "image/png")
+    request.send(index.render_json_page(request.name) if request.name in index.projects else index.files["files/usual-1.0.tar.gz"], "image/png")
 
 
 def send_modified_page(request, **changes):
-    request.send(request.server.page(request.name, **changes), JSON_PAGE)
+    request.send(request.server.render_json_page(request.name, **changes), JSON_PAGE)
 
 
 @pytest.fixture
@@ -229,7 +229,6 @@ def corrupt_cache_files(store, count, rng):
 @pytest.mark.heavy
 def test_corrupted_cache_never_yields_wrong_wheel_and_can_be_repaired(project, reference_build):
     """The corrupted files are chosen at random and a run may not need any of them, so the exit code varies."""
-    print(f"E2E_SEED={seed()}")
     rng = random.Random(seed())
     project.run(f"cp -a {reference_build}/store .")
     for _ in range(2):

@@ -12,6 +12,7 @@ import shutil
 
 import pytest
 from harness import CHECKOUT, seed
+from harness.checkouts import find_built_program
 
 pytestmark = pytest.mark.heavy
 
@@ -32,13 +33,13 @@ def pytest_generate_tests(metafunc):
 @pytest.fixture(scope="module")
 def compiled_fuzz_targets(workspace):
     """Compiles the fuzz targets against the built asaman.jar, in a separate directory because Maven may be running in the checkout."""
-    app, _, jdk = (CHECKOUT / ".tools/current").read_text().splitlines()
+    program = find_built_program()
     download_command = '"$CHECKOUT/tools/mvn" -q -B -ntp -DoutputDirectory=jazzer dependency:copy -Dartifact=com.code-intelligence'
     workspace.run('ln -s "$CHECKOUT/src" .; cp -R "$CHECKOUT"/{pom.xml,.mvn} .')
     workspace.run(f"{download_command}:jazzer:{JAZZER_VERSION};"
                   f" {download_command}:jazzer-api:{JAZZER_VERSION} dependency:build-classpath -Dmdep.outputFile=libraries")
-    classpath = f"jazzer/*:classes:src/test/resources:{CHECKOUT}/.tools/{app}/asaman.jar:{workspace.read('libraries')}"
-    fuzz_dir = workspace.at(CLASSPATH=classpath, PATH=f"{jdk}/bin:{workspace.env['PATH']}")
+    classpath = f"jazzer/*:classes:src/test/resources:{program.folder}/asaman.jar:{workspace.read('libraries')}"
+    fuzz_dir = workspace.at(CLASSPATH=classpath, PATH=f"{program.jdk}/bin:{workspace.env['PATH']}")
     fuzz_dir.run("javac -J-XX:TieredStopAtLevel=1 -proc:none -d classes -sourcepath src/test/java"
               " src/test/java/org/asaman/{fuzz/FuzzerEntryPoint,proof/compare/diff/ElfFuzzSeedGenerator}.java")
     # Install the Python reference parser's dependencies now, so that their installation does not use up the fuzzing time.

@@ -69,7 +69,7 @@ def test_interrupted_build_leaves_no_partial_wheel_and_next_build_succeeds(proje
     """SIGKILL goes only to the asaman process. The other signals go to its whole process group, as they do from a terminal."""
     expected, seconds = reference_run
     delay = random.Random(seed() + request.node.name).uniform(0.1, 1) * seconds
-    print(f"E2E_SEED={seed()}: after {delay:.1f} of {seconds:.1f} seconds")
+    print(f"interrupting after {delay:.1f} of {seconds:.1f} seconds")
     with start_asaman(project, BUILD_ARGUMENTS) as process:
         time.sleep(delay)
         (os.kill if signal_name == "SIGKILL" else os.killpg)(process.pid, signal.Signals[signal_name])

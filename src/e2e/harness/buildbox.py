@@ -1,4 +1,4 @@
-"""buildbox-casd, a server of the Remote Execution API with storage, action cache and execution in one process."""
+"""Runs buildbox-casd, a Remote Execution API server that has storage, an action cache and a worker in one process."""
 
 import contextlib
 
@@ -6,18 +6,18 @@ from harness import CHECKOUT
 from harness.project import free_port
 
 FUNCTIONS = '. "$CHECKOUT/tools/buildbox.sh"; '
-# With these options an action sees the programs of this machine.
-HOST = [f"--runner-arg=--ro-bind-mount={mount}" for mount in ("/usr:/usr", "/usr/bin:/bin", "/usr/lib:/lib", "/usr/lib64:/lib64")]
+# These server options mount the host's /usr into each build, so that builds can use its Python and compilers.
+HOST_MOUNT_OPTIONS = [f"--runner-arg=--ro-bind-mount={mount}" for mount in ("/usr:/usr", "/usr/bin:/bin", "/usr/lib:/lib", "/usr/lib64:/lib64")]
 
 
 @contextlib.contextmanager
-def build_server(shared, project, *options, port=None):
-    """Yields the address. The server stores everything in the folder of `project`, and is killed at the end."""
+def run_build_server(shared, project, *options, port=None):
+    """Starts a build server that stores its data in `project`, and yields its URL. The server is killed when the `with` block ends."""
     programs = shared.create_once("buildbox", FUNCTIONS + 'buildbox_install "$PWD/bin"', (CHECKOUT / "tools/buildbox.sh").read_text()) / "bin"
     port = port or free_port()
-    words = ["buildbox-casd", f"--bind=127.0.0.1:{port}", f"--buildbox-run={programs}/buildbox-run", "--jobs=2", "--log-level=warning"]
+    command = ["buildbox-casd", f"--bind=127.0.0.1:{port}", f"--buildbox-run={programs}/buildbox-run", "--jobs=2", "--log-level=warning"]
     try:
-        with project.at(PATH=f"{programs}:{project.env['PATH']}").start([*words, *options, project], port):
+        with project.at(PATH=f"{programs}:{project.env['PATH']}").start([*command, *options, project], port):
             yield f"grpc://127.0.0.1:{port}"
     finally:
         project.run(FUNCTIONS + 'unmount "$PWD/"')

@@ -1,17 +1,43 @@
-"""Copies of this checkout."""
+"""Finds the program that ./asaman has built, and copies this checkout."""
 
 import shutil
+from pathlib import Path
+from typing import NamedTuple
 
 from harness import CHECKOUT
 
 
+class BuiltProgram(NamedTuple):
+    """The files that the first run of ./asaman has put into .tools, and the home of the JDK that it used."""
+
+    folder: Path
+    uv: Path
+    jdk: str
+
+    @property
+    def class_path(self):
+        return f"{self.folder}/asaman.jar:{self.folder}/lib/*"
+
+
+def find_built_program():
+    program_folder, uv_folder, jdk = (CHECKOUT / ".tools/current").read_text().splitlines()
+    return BuiltProgram(CHECKOUT / ".tools" / program_folder, CHECKOUT / ".tools" / uv_folder / "uv", jdk)
+
+
+def compile_java_helper(shared, class_name):
+    """Compiles one class of src/test/java against the built program, and returns the directory to add to the class path."""
+    program, source = find_built_program(), CHECKOUT / f"src/test/java/{class_name.replace('.', '/')}.java"
+    return shared.create_once(class_name, [f"{program.jdk}/bin/javac", "-J-XX:TieredStopAtLevel=1", "-cp", program.class_path, "-d", ".", source])
+
+
 def copy_checkout(folder, built=False):
-    """What the program and its Python package are made of. With `built`, also what a first start made of it."""
+    """Copies asaman's sources and build scripts into `folder`. With `built`, it also copies the compiled program, so the copy starts quickly."""
     folder.run('cp -Rp "$CHECKOUT"/{asaman,asaman-generate,package,pom.xml,pyproject.toml,.mvn,.gitignore,tools,README.md,CHANGELOG.md,LICENSE} .')
     folder.at("src").run('cp -Rp "$CHECKOUT"/src/{main,python} .')
     if built:
-        for name in (CHECKOUT / ".tools/current").read_text().splitlines()[:2]:
-            # A class archive is large, and works only where it was made.
-            shutil.copytree(CHECKOUT / ".tools" / name, folder / ".tools" / name, ignore=shutil.ignore_patterns("*.jsa"))
+        program = find_built_program()
+        for source in (program.folder, program.uv.parent):
+            # The JVM's class archive (*.jsa) is large, and works only at the path where it was created.
+            shutil.copytree(source, folder / ".tools" / source.name, ignore=shutil.ignore_patterns("*.jsa"))
         shutil.copy2(CHECKOUT / ".tools/current", folder / ".tools")
     return folder

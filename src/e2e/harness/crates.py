@@ -1,4 +1,4 @@
-"""A registry of Rust crates on loopback."""
+"""A Cargo registry for tests, which serves Rust crates on the loopback interface."""
 
 import hashlib
 import json
@@ -14,7 +14,10 @@ class Registry(Index):
         self.cargo_config = f'[source.crates-io]\nreplace-with = "own"\n[source.own]\nregistry = "sparse+{self.root}/"\n'
 
     def add(self, name, version, published, needs=None, code="", **fields):
-        """The name must have four letters or more. `needs` maps crates to requirements, and `fields` go into the index."""
+        """Publishes a crate, whose name must have at least four letters.
+
+        `needs` maps the name of each dependency to its version requirement. `fields` are added to the crate's entry in the index.
+        """
         needs = needs or {}
         manifest = f'[package]\nname = "{name}"\nversion = "{version}"\n[dependencies]\n' + "".join(f'{need} = "{needs[need]}"\n' for need in needs)
         crate = pack_tarball(f"{name}-{version}", {"Cargo.toml": manifest, "src/lib.rs": code})

@@ -1,11 +1,11 @@
-"""A team with wheels for x86-64 and for Arm. It is synced once in a run."""
+"""A sample project that is synced for both x86-64 and Arm, for the tests of cross-compilation."""
 
 import hashlib
 
 from harness.packages import make_sdist, tiny
 
 BOTH_PLATFORMS = "--platform linux-x86_64 --platform linux-aarch64"
-# Like many builds, this one asks for the processor, runs a test program, and imports its own module in a script.
+# Like many real setup scripts, this one queries the CPU architecture, runs a compiled probe, and imports the module that it built.
 SETUP = r"""import os, platform, subprocess, sys, sysconfig
 from setuptools import Extension, setup
 from setuptools.command.build_ext import build_ext
@@ -49,11 +49,16 @@ def format_requirements(archives, marker=""):
 
 
 def cross_built_project(shared):
-    """`fast` has a library, `plain` is pure, and only Arm gets `armonly`. The file `said` has what its first sync printed."""
+    """Returns the directory of the synced sample project. Its file `first-sync.log` holds the output of the sync.
 
-    def make(folder):
-        everywhere, on_arm = make_sdist("fast", "1.0", project_files("fast")) | tiny("plain"), tiny("armonly")
-        folder.write(everywhere | on_arm | {"requirements.txt": format_requirements(everywhere) + format_requirements(on_arm, "; platform_machine == 'aarch64'")})
-        folder.at(XDG_CACHE_HOME=shared.conda_cache).run(f"asaman sync {BOTH_PLATFORMS} --python 3.11 --no-install > said 2>&1 || {{ cat said; false; }}")
+    The package `fast` has a C extension that links libyaml, `plain` is pure Python, and `armonly` is required only on Arm.
+    """
 
-    return shared.create_once("cross-team", make)
+    def sync_project(folder):
+        common_sdists, arm_sdists = make_sdist("fast", "1.0", project_files("fast")) | tiny("plain"), tiny("armonly")
+        requirements = format_requirements(common_sdists) + format_requirements(arm_sdists, "; platform_machine == 'aarch64'")
+        folder.write(common_sdists | arm_sdists | {"requirements.txt": requirements})
+        output = folder.at(XDG_CACHE_HOME=shared.conda_cache).run(f"asaman sync {BOTH_PLATFORMS} --python 3.11 --no-install")
+        folder.write({"first-sync.log": output})
+
+    return shared.create_once("cross-project", sync_project)

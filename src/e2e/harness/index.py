@@ -1,4 +1,4 @@
-"""The HTTP server of all tests: a package index on loopback, which also serves other files and can be told to fail."""
+"""A package index for tests, on the loopback interface. It can also serve plain files and simulate failures."""
 
 import collections
 import hashlib
@@ -14,7 +14,7 @@ JSON_PAGE = "application/vnd.pypi.simple.v1+json"
 
 
 class Request(http.server.BaseHTTPRequestHandler):
-    """`name` is the last part of the path. `earlier_requests` says how often this path was asked for before."""
+    """One HTTP request. `name` is the last segment of its path, and `earlier_requests` counts the previous requests for that path."""
 
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
@@ -29,8 +29,8 @@ class Request(http.server.BaseHTTPRequestHandler):
             return
         if path == f"simple/{self.name}" and self.name in index.projects:
             if index.html or JSON_PAGE not in self.headers.get("Accept", ""):
-                return self.send_with_etag(index.links(self.name), "text/html")
-            return self.send_with_etag(index.page(self.name), JSON_PAGE)
+                return self.send_with_etag(index.render_html_page(self.name), "text/html")
+            return self.send_with_etag(index.render_json_page(self.name), JSON_PAGE)
         if path in index.files:
             return self.send_with_etag(index.files[path])
         if index.folder and ".." not in Path(path).parts and (index.folder / path).is_file():
@@ -44,7 +44,7 @@ class Request(http.server.BaseHTTPRequestHandler):
         return self.send(b"", kind, 304, ETag=tag) if self.headers["If-None-Match"] == tag else self.send(body, kind, ETag=tag)
 
     def send(self, body=b"", kind="application/octet-stream", status=200, **headers):
-        """Returns True, so that `answer` can return what this does. Write Retry_After for Retry-After."""
+        """Sends a response, and returns True so that an `answer` callback can return this call. The keyword Retry_After sets Retry-After."""
         self.server.statuses.append(status)
         self.send_response(status)
         for header, value in ({"Content_Type": kind, "Content_Length": len(body)} | headers).items():
@@ -59,7 +59,10 @@ class Request(http.server.BaseHTTPRequestHandler):
 
 
 class Index(http.server.ThreadingHTTPServer):
-    """Serves what is published, then `files` by path, then `folder`. `answer` sees each request first, and says whether it answered."""
+    """Serves the published packages, the contents in the dictionary `files`, and the files below `folder`, in that order.
+
+    The callback `answer` gets each request first. If it returns True, it has sent the response itself.
+    """
 
     request_queue_size = 1000
 
@@ -74,7 +77,7 @@ class Index(http.server.ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
     def publish(self, files, uploaded="2024-01-01T00:00:00Z"):
-        """Takes distributions by file name. Returns the requirements that pin them."""
+        """Adds {file name: bytes} to the index, and returns requirement lines that pin these files by hash."""
         pins = collections.defaultdict(str)
         for file, content in files.items():
             name, version = re.match(r"(.+?)-(\d[^-]*?)(?:-|\.tar\.gz|\.zip)", file).groups()
@@ -85,16 +88,16 @@ class Index(http.server.ThreadingHTTPServer):
             pins[f"{name}=={version}"] += f" --hash=sha256:{sha256}"
         return "".join(f"{release}{hashes}\n" for release, hashes in pins.items())
 
-    def page(self, name, **changes):
+    def render_json_page(self, name, **changes):
         files = [entry | changes for entry in self.projects[name].values()]
         return json.dumps({"meta": {"api-version": "1.1"}, "name": name, "files": files}).encode()
 
-    def links(self, name):
+    def render_html_page(self, name):
         links = [f'<a href="{entry["url"]}#sha256={entry["hashes"]["sha256"]}">{file}</a>' for file, entry in self.projects[name].items()]
         return "\n".join(["<!DOCTYPE html>", *links]).encode()
 
     def handle_error(self, *details):
-        """A client may go away."""
+        """Ignores connection errors, because tests kill clients in the middle of a request."""
         if not isinstance(sys.exception(), OSError):
             super().handle_error(*details)
 

@@ -1,4 +1,4 @@
-"""Provides pip, Poetry, PDM and Pipenv, and asks asaman what it selects from their locks. bench/locks.py uses this too."""
+"""Installs pip, Poetry, PDM and Pipenv, and queries which packages asaman selects from their locks. bench/locks.py uses this too."""
 
 import json
 import os
@@ -6,40 +6,43 @@ import re
 import sys
 from pathlib import Path
 
-from harness import CHECKOUT
+from harness.checkouts import compile_java_helper, find_built_program
 
 PYTHON = Path(sys.executable).resolve()
-# This PDM does not work with hishel 2.
+# hishel is pinned because this version of PDM does not work with hishel 2.
 PINS = ["poetry==2.5.3", "pdm==2.29.4", "hishel==1.4.0", "pipenv==2026.14.2", "pip==26.3.1"]
 
 
 def install_programs(shared, name, packages):
-    """The folder `bin` of an environment with these packages."""
+    """Installs packages into a virtual environment that all tests share, and returns its `bin` directory."""
 
-    def make(folder):
+    def install(folder):
         folder.run(["uv", "venv", "--no-project", "--python", PYTHON, "."])
         folder.run(["uv", "pip", "install", "--python", "bin/python", *packages])
 
-    return shared.create_once(name, make) / "bin"
+    return shared.create_once(name, install) / "bin"
 
 
 def tool_environment(shared, project, index=None):
-    """The variables to run the tools with, without any setting of the user. Their own Python and pip are in $TOOLS."""
+    """Returns environment variables that put the package managers on PATH, and hide the user's own configuration from them.
+
+    $TOOLS is the `bin` directory of their virtual environment, which also has `python` and `pip`.
+    """
     tools = install_programs(shared, "lock-tools", PINS)
     links = shared.create_once("lock-tools-bin", f'ln -s "{tools}"/{{poetry,pdm,pipenv,virtualenv}} .')
-    kept = {name: value for name, value in project.env.items() if name.startswith(("GIT_", "JAVA_HOME", "XDG_CACHE_HOME"))}
+    inherited = {name: value for name, value in project.env.items() if name.startswith(("GIT_", "JAVA_HOME", "XDG_CACHE_HOME"))}
     if index:
-        kept |= dict.fromkeys(["UV_DEFAULT_INDEX", "PIP_INDEX_URL", "PDM_PYPI_URL", "PIPENV_PYPI_MIRROR"], index.url)
-    return kept | {
+        inherited |= dict.fromkeys(["UV_DEFAULT_INDEX", "PIP_INDEX_URL", "PDM_PYPI_URL", "PIPENV_PYPI_MIRROR"], index.url)
+    return inherited | {
         "PATH": f"{links}:{project.env['PATH']}", "TOOLS": tools, "HOME": project.path.parent, "LC_ALL": "C.UTF-8", "COLUMNS": "200",
         "PIP_CONFIG_FILE": os.devnull, "PIP_DISABLE_PIP_VERSION_CHECK": "1", "PDM_CHECK_UPDATE": "false",
         "UV_PYTHON": PYTHON, "UV_PYTHON_DOWNLOADS": "never", "PYTHON_KEYRING_BACKEND": "keyring.backends.null.Keyring",
-        "PDM_NO_CACHE": "1",  # on a busy machine, PDM's threads lock each other out of its cache
+        "PDM_NO_CACHE": "1",  # On a busy machine, PDM's threads time out while they wait for the lock of its cache.
     }
 
 
 def download_wheels(shared, folder, *requirements):
-    """Fetches published wheels."""
+    """Downloads published wheels from the real package index into `folder`."""
     tools = install_programs(shared, "lock-tools", PINS)
     folder.run([tools / "pip", "--python", tools / "python", "download", "--no-deps", "--only-binary", ":all:", *requirements])
 
@@ -49,20 +52,18 @@ def normalize_pins(pairs):
 
 
 def run_with_markers(project, code, text=""):
-    """Runs code that can use packaging.markers."""
+    """Runs Python code with `json`, `sys` and all names of `packaging.markers` imported, and with `text` as its input."""
     return project.run([project.env["TOOLS"] / "python", "-c", "import json, sys\nfrom packaging.markers import *\n" + code], input=text)
 
 
 def select_from_locks(shared, project, queries):
-    """An answer for each pair of a lock and options, such as "--group dev --extra fast" or "--all"."""
-    app, _, jdk = (CHECKOUT / ".tools/current").read_text().splitlines()[:3]
-    jars = f"{CHECKOUT}/.tools/{app}/asaman.jar:{CHECKOUT}/.tools/{app}/lib/*"
-    source = CHECKOUT / "src/test/java/org/asaman/formats/applock/LockSelection.java"
-    classes = shared.create_once("lock-selection", [f"{jdk}/bin/javac", "-J-XX:TieredStopAtLevel=1", "-cp", jars, "-d", ".", source])
+    """Returns asaman's selection of packages for each query. A query is a lock file and options, such as "--group dev" or "--all"."""
+    program, helper_class = find_built_program(), "org.asaman.formats.applock.LockSelection"
+    class_path = f"{compile_java_helper(shared, helper_class)}:{program.class_path}"
     markers, lines = json.loads(run_with_markers(project, "print(json.dumps(default_environment()))")), []
     for lock, options in queries:
         groups, extras = re.findall(r"--group (\w+)", options), re.findall(r"--extra (\w+)", options)
         lines.append(json.dumps({"lock": str(lock), "markers": markers, "groups": groups, "extras": extras, "all": options == "--all"}))
-    java = [f"{jdk}/bin/java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx512m", "-cp", f"{classes}:{jars}"]
-    printed = project.run([*java, "org.asaman.formats.applock.LockSelection"], input="\n".join(lines))
-    return [json.loads(line) for line in printed.splitlines() if line.startswith("{")]
+    java = [f"{program.jdk}/bin/java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx512m", "-cp", class_path]
+    output = project.run([*java, helper_class], input="\n".join(lines))
+    return [json.loads(line) for line in output.splitlines() if line.startswith("{")]

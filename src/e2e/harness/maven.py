@@ -2,32 +2,28 @@
 
 import contextlib
 import io
-import re
 import shlex
 import shutil
 from xml.etree import ElementTree
 
 import pytest
 
-from harness import CHECKOUT
+from harness import seed
 
 MAX_ERROR_LINES = 60
-WITHOUT_HEAVY, ONLY_HEAVY = "-DexcludedGroups=heavy", "-Dgroups=heavy"  # the tests with @Heavy
+# SystemPathsTest needs this form of string concatenation. All runs use it, because they share the compiled classes.
+COMMON_OPTIONS = ["-B", "-ntp", "-Dstyle.color=never", "-Dconcat=indyWithConstants"]
 
 
-def quick_tests():
-    """The paths of the test classes that tools/fast-tests.txt selects, such as org/asaman/ArchitectureTest."""
-    sources = CHECKOUT / "src/test/java"
-    patterns = re.findall(r"(?m)^[^#\n].*", (CHECKOUT / "tools/fast-tests.txt").read_text())
-    files = {file for pattern in patterns if not pattern.startswith("!") for file in sources.glob(f"{pattern}.java")}
-    classes = {str(file.relative_to(sources).with_suffix("")) for file in files}
-    return sorted(name for name in classes if f"!{name}" not in patterns)
+def select_tests(patterns):
+    """Returns the Maven option that runs only the test classes that match these patterns."""
+    return f"-Dtest={','.join(patterns)}"
 
 
 def run_maven(checkout, target, goals):
-    """Writes Maven's output to a log file. A failure shows only the errors, and the warnings because of -Werror."""
+    """Runs Maven with its output in a log file. A failure shows only Maven's errors and warnings, since -Werror makes warnings fail too."""
     log = checkout.at(target) / "maven.log"
-    command = shlex.join(["tools/mvn", "-B", "-ntp", "-Dstyle.color=never", f"-Dtarget={checkout / target}", *goals])
+    command = shlex.join(["tools/mvn", *COMMON_OPTIONS, f"-Dseed={seed()}", f"-Dtarget={checkout / target}", *goals])
     print(f"$ {command}\nMaven's full output is in {log}")
     with contextlib.redirect_stdout(io.StringIO()):
         output = checkout.run(f"{command} 2>&1 | tee {shlex.quote(str(log))}", code=(0, 1))
@@ -38,6 +34,7 @@ def run_maven(checkout, target, goals):
 
 
 def run_tests(checkout, subtests, target, *goals):
+    """Runs Maven with the build directory `target`, and reports the result of each Java test as a subtest."""
     reports = checkout / target / "surefire-reports"
     shutil.rmtree(reports, ignore_errors=True)
     with subtests.test("the build"):

@@ -1,4 +1,4 @@
-"""What a test may need of the machine. Each name is a marker. All tests need Python, GCC and git."""
+"""Checks for the programs that tests need, and installs missing ones with apt. A test declares each need with a marker of that name."""
 
 import functools
 import os
@@ -7,12 +7,12 @@ import subprocess
 
 import pytest
 
-# Each has the command that finds it, and the Debian packages that bring it.
+# Each table maps a need to a shell command that succeeds if the machine meets it, and to the Debian packages that provide it.
 ALWAYS = {
     "gcc": ("command -v gcc", "gcc"),
     "git": ("command -v git", "git"),
-    }
-# Only the tests of plain ./check do without these.
+}
+# All tests need these, except those of plain ./check and of ./check fast.
 USUAL = {
     "bubblewrap": ("command -v bwrap", "bubblewrap"),
     "venv": ("/usr/bin/python3 -c 'import ensurepip'", "python3-venv"),
@@ -33,22 +33,22 @@ MARKERS = {
 NEEDS = ALWAYS | USUAL | MARKERS
 
 
-def of(test):
+def declared_by(test):
     return {marker.name for marker in test.iter_markers()} & set(MARKERS)
 
 
 @functools.cache
-def lacks(name):
+def is_missing(name):
     return subprocess.run(NEEDS[name][0], shell=True, capture_output=True).returncode != 0
 
 
-def provide(tests, install):
-    """Names all that these tests lack, and ends the run if they would only fail."""
+def check_prerequisites(tests, install):
+    """Reports each need of these tests that the machine does not meet. Ends the run if all tests would fail without it."""
     basic = set(ALWAYS if all(test.get_closest_marker("main") or test.get_closest_marker("fast") for test in tests) else ALWAYS | USUAL)
-    names = sorted(basic.union(*map(of, tests)))
+    names = sorted(basic.union(*map(declared_by, tests)))
     if install:
         apt_install(names)
-    if missing := list(filter(lacks, names)):
+    if missing := list(filter(is_missing, names)):
         packages = " ".join(NEEDS[name][1] for name in missing).split()
         line = f"this machine lacks {', '.join(missing)}" + (f" (on Debian: apt install {' '.join(packages)})" if packages else "")
         if basic.intersection(missing):
@@ -57,12 +57,12 @@ def provide(tests, install):
 
 
 def apt_install(names):
-    """Only root can, on a system with apt."""
-    packages = " ".join(NEEDS[name][1] for name in names if lacks(name)).strip()
+    """Installs the Debian packages for these needs. Does nothing unless the tests run as root on a system with apt."""
+    packages = " ".join(NEEDS[name][1] for name in names if is_missing(name)).strip()
     if packages and os.geteuid() == 0 and shutil.which("apt-get"):
         apt = f"DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends {packages}"
         print(f"check: installing {packages}", flush=True)
         code, output = subprocess.getstatusoutput(f"exec < /dev/null; {apt} || (apt-get update -qq && {apt})", errors="replace")
         if code:
             pytest.exit(f"apt-get could not install {packages}:\n{output}", pytest.ExitCode.INTERNAL_ERROR)
-        lacks.cache_clear()
+        is_missing.cache_clear()

@@ -1,4 +1,4 @@
-"""Makes and reads tiny distributions. Files are dictionaries from a name to text or bytes."""
+"""Creates and reads small sdists and wheels. A set of files is a dictionary that maps each file name to text or bytes."""
 
 import base64
 import gzip
@@ -37,7 +37,7 @@ def make_sdist(name, version, files):
 
 
 def pack_wheel(files):
-    """The bytes of a wheel with these files, and with a RECORD that fits them."""
+    """Returns the bytes of a wheel that contains these files and a matching RECORD."""
     record = next(path for path in files if re.fullmatch(r"[^/]+\.dist-info/WHEEL", path)).removesuffix("WHEEL") + "RECORD"
     files = {path: as_bytes(content) for path, content in files.items() if path != record}
     sums = {path: base64.urlsafe_b64encode(hashlib.sha256(content).digest()).decode().rstrip("=") for path, content in files.items()}
@@ -55,17 +55,18 @@ def make_wheel(name, version, files, more_metadata="", tag="py3-none-any"):
 
 
 def tiny(*names):
-    """An sdist for each name, of version 1.0, whose build needs no tools."""
-    made = {}
+    """Returns {file name: bytes} with an sdist of version 1.0 for each name. These sdists have no build dependencies."""
+    sdists = {}
     for name in names:
         ((file, content),) = make_wheel(name, "1.0", {f"{name}.py": "value = 1\n"}).items()
         backend = f"def build_wheel(folder, *_, **__):\n    open(folder + '/{file}', 'wb').write({content})\n    return '{file}'\n"
-        made |= make_sdist(name, "1.0", {"pyproject.toml": f'[project]\nname = "{name}"\nversion = "1.0"\n{IN_TREE_BACKEND}', "backend.py": backend})
-    return made
+        pyproject = f'[project]\nname = "{name}"\nversion = "1.0"\n{IN_TREE_BACKEND}'
+        sdists |= make_sdist(name, "1.0", {"pyproject.toml": pyproject, "backend.py": backend})
+    return sdists
 
 
 def read_archive(archive):
-    """The files of a zip or tar archive."""
+    """Returns {path: bytes} for the regular files in a zip or tar archive."""
     if not str(archive).endswith((".tar", ".tar.gz")):
         with zipfile.ZipFile(archive) as opened:
             return {name: opened.read(name) for name in opened.namelist() if not name.endswith("/")}
@@ -78,18 +79,18 @@ def sha256(file):
 
 
 def built_wheel_hashes(project):
-    """The hashes of the wheels that a project has so far, perhaps none."""
+    """Returns {file name: SHA-256} for the wheels in the project's `wheels` directory, which may be empty or missing."""
     return {file.name: sha256(file) for file in project.path.glob("wheels/*.whl")}
 
 
 def file_hashes(folder, pattern="*.whl"):
-    """Fails on an empty folder, so that two of them are never equal."""
-    found = {file.name: sha256(file) for file in Path(folder).glob(pattern)}
-    assert found, f"{folder} has no {pattern}"
-    return found
+    """Returns {file name: SHA-256} for the matching files. Fails if there are none, so that comparing two empty directories cannot pass."""
+    digests = {file.name: sha256(file) for file in Path(folder).glob(pattern)}
+    assert digests, f"{folder} has no {pattern}"
+    return digests
 
 
 def example_pins(*names, file="requirements.txt"):
-    """The pins of these projects in a file of examples/."""
+    """Returns the requirement lines, with hashes, that a file in examples/ has for these packages."""
     text = (CHECKOUT / "examples" / file).read_text()
     return "".join(re.search(rf"(?m)^{name}==(.*\\\n)*.*\n", text)[0] for name in names)

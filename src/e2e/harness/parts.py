@@ -1,4 +1,4 @@
-"""Chooses tests for ./check. The part NAME is the file test_NAME.py, with every test_NAME_*.py."""
+"""Selects tests by the arguments of ./check. The argument NAME selects test_NAME.py and every test_NAME_*.py, which form a "part"."""
 
 import itertools
 import os
@@ -7,23 +7,25 @@ import pytest
 
 from harness import needs
 
-# The names that choose the tests of each set.
+# Each test belongs to one of three sets. This table maps each set to the arguments of ./check that select it.
 SETS = {"main": {"main", "all"}, "ci": {"ci", "rest", "all"}, "all": {"heavy", "rest", "all"}}
 
 
-def part_of(file):
+def part_name(file):
     return file.stem.split("_")[1]
 
 
-def set_of(test):
-    """A file names its heavy fixtures in HEAVY."""
+def set_name(test):
+    """Returns the key in SETS for a test. A test is also heavy if it uses a fixture that its module lists in HEAVY."""
     heavy = test.get_closest_marker("heavy") or set(test.fixturenames) & getattr(test.module, "HEAVY", set())
     return "all" if heavy else "main" if test.get_closest_marker("main") else "ci"
 
 
-def names_of(test):
-    """The name ci means the set, so it chooses no heavy test of test_ci.py."""
-    return {*SETS[set_of(test)], *({part_of(test.path)} - {"ci"}), *(marker.name for marker in test.iter_markers("fast"))}
+def selecting_arguments(test):
+    """Returns the arguments of ./check that select this test. The argument `ci` always means CI's set, and never the file test_ci.py."""
+    if any(marker.kwargs.get("only") for marker in test.iter_markers("fast")):
+        return {"fast"}
+    return {*SETS[set_name(test)], *({part_name(test.path)} - {"ci"}), *(marker.name for marker in test.iter_markers("fast"))}
 
 
 def pytest_addoption(parser):
@@ -34,7 +36,7 @@ def pytest_addoption(parser):
 
 
 def pytest_xdist_auto_num_workers():
-    """A test waits for a third of its time."""
+    """Starts three workers for every two processors, because a typical test is idle for a third of its time."""
     return (len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()) * 3 // 2
 
 
@@ -53,17 +55,18 @@ def pytest_cmdline_main(config):
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config, items):
-    items[:] = [test for test in items if names_of(test) & set(config.option.part)]
+    items[:] = [test for test in items if selecting_arguments(test) & set(config.option.part)]
     items.sort(key=lambda test: not test.get_closest_marker("slow"))
     if config.option.needs:
         if items:
-            needs.provide(items, install=config.option.part != ["fast"])
+            needs.check_prerequisites(items, install=config.option.part != ["fast"])
         items.clear()
     if config.option.list:
         for file, group in itertools.groupby(sorted(items, key=lambda test: test.path), lambda test: test.path):
             tests = list(group)
-            needed, sets = ", ".join(sorted(set().union(*map(needs.of, tests)))), ",".join(name for name in SETS if name in map(set_of, tests))
-            print(f"{part_of(file):13}{sets:9}{tests[0].module.__doc__.splitlines()[0]}{needed and f' Needs {needed}.'}")
+            needed = ", ".join(sorted(set().union(*map(needs.declared_by, tests))))
+            sets = ",".join(name for name in SETS if name in map(set_name, tests))
+            print(f"{part_name(file):13}{sets:9}{tests[0].module.__doc__.splitlines()[0]}{needed and f' Needs {needed}.'}")
         items.clear()
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 import pytest
 
-CRASH_PHASE = "???"  # xdist reports this phase, and no teardown, for a test whose worker died
+CRASH_PHASE = "???"  # If a worker crashes, xdist reports this phase for its test, and no teardown.
 
 
 def pytest_addoption(parser):
@@ -20,11 +20,11 @@ def pytest_sessionstart(session):
         config.pluginmanager.register(Progress(config))
 
 
-def file_of(nodeid):
+def path_from_nodeid(nodeid):
     return nodeid.partition("::")[0]
 
 
-def time_since(start):
+def format_elapsed_time(start):
     seconds = round(time.monotonic() - start)
     return f"{seconds}s" if seconds < 120 else f"{seconds // 60}m{seconds % 60:02}s"
 
@@ -41,7 +41,7 @@ class Progress:
         self.terminal = config.pluginmanager.get_plugin("terminalreporter")
         self.terminal.showfspath = False
         self.collected_tests, self.finished_tests = set(), set()
-        self.running_tests = {}  # the start time of each
+        self.running_tests = {}  # Maps the ID of each running test to its start time.
         self.results = defaultdict(FileResult)
         self.last_output = time.monotonic()
         self.output_lock, self.end_of_run = threading.Lock(), threading.Event()
@@ -66,18 +66,18 @@ class Progress:
     def pytest_report_teststatus(self):
         category, letter, word = yield
         if not self.end_of_run.is_set():
-            return category, "", ""  # pytest counts such a result, but does not print it
-        # The summary labels all skips with the word of the first, which would include a subtest's name.
+            return category, "", ""  # With an empty letter, pytest counts the result but prints nothing.
+        # pytest's summary gives all skipped tests the label of the first one, and that label could contain a subtest's name.
         return category, letter, "SKIPPED" if category == "skipped" else word
 
     def pytest_runtest_logstart(self, nodeid):
         self.running_tests[nodeid] = time.monotonic()
-        self.results.setdefault(file_of(nodeid), FileResult())
+        self.results.setdefault(path_from_nodeid(nodeid), FileResult())
 
     def pytest_runtest_logreport(self, report):
         category, _, _ = self.config.hook.pytest_report_teststatus(report=report, config=self.config)
         if category:
-            self.results[file_of(report.nodeid)].outcomes[category] += 1
+            self.results[path_from_nodeid(report.nodeid)].outcomes[category] += 1
         if report.failed:
             subtest = f" [{report.context.msg}]" if isinstance(report, pytest.SubtestReport) else ""
             self.print_line(f"{category.upper()} {report.nodeid}{subtest}", red=True)
@@ -87,17 +87,17 @@ class Progress:
     def finish_test(self, nodeid):
         self.running_tests.pop(nodeid, None)
         self.finished_tests.add(nodeid)
-        file = file_of(nodeid)
-        if file not in map(file_of, self.collected_tests - self.finished_tests):
+        file = path_from_nodeid(nodeid)
+        if file not in map(path_from_nodeid, self.collected_tests - self.finished_tests):
             result = self.results[file]
             counts = ", ".join(f"{count} {category}" for category, count in sorted(result.outcomes.items()))
-            self.print_line(f"{file}  {counts} in {time_since(result.start)}")
+            self.print_line(f"{file}  {counts} in {format_elapsed_time(result.start)}")
 
     def print_heartbeats(self):
-        """Names the running tests after a long silence, so that a slow test does not look like a hang."""
+        """Lists the running tests after a long silence, so that a slow test does not look like a hang."""
         interval = self.config.getini("progress_interval")
         while not self.end_of_run.wait(interval / 10):
-            tests = [f"{nodeid} ({time_since(start)})" for nodeid, start in self.running_tests.copy().items()]
+            tests = [f"{nodeid} ({format_elapsed_time(start)})" for nodeid, start in self.running_tests.copy().items()]
             if tests and time.monotonic() - self.last_output >= interval:
                 self.print_line(f"still running: {', '.join(tests)}")
 

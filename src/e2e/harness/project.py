@@ -1,4 +1,4 @@
-"""A folder in which a test types commands."""
+"""Runs the commands of a test in a directory, and checks their exit codes and output."""
 
 import contextlib
 import os
@@ -11,24 +11,27 @@ import time
 from pathlib import Path
 
 CRASH = re.compile(r"a bug in asaman \(|\n\tat org\.asaman\.")
-# The whole output is one error, with its indented causes and its hints.
+# Matches output that consists of exactly one error, with its indented causes and its hints.
 ONE_ERROR = re.compile(r"\Aerror: .*\n(  .*\n)*(hint: .*\n)+\Z")
-AUTHOR = {f"GIT_{who}_{what}": text for who in ("AUTHOR", "COMMITTER") for what, text in {"NAME": "demo", "EMAIL": "demo@example.org"}.items()}
-# These lie below the ports that the kernel picks for clients, and for mocks that ask for port 0.
+AUTHOR = {f"GIT_{role}_{field}": text for role in ("AUTHOR", "COMMITTER") for field, text in {"NAME": "demo", "EMAIL": "demo@example.org"}.items()}
+# This range lies below the kernel's ephemeral ports, so no client socket or mock server takes one of these ports by chance.
 PORTS = range(12_000, 16_000)
 
 
 class Output(str):
-    """What a command printed on both streams, with its exit code."""
+    """The combined stdout and stderr of a command. The attribute `code` holds the exit code."""
 
     code = None
 
 
 class Project:
-    """A command is a line for the shell, or a list of words. In a line, any failing step ends it, also in a pipe."""
+    """A directory with environment variables, in which a test runs commands.
 
-    def __init__(self, path, env):
-        self.path, self.env = Path(path), dict(env)
+    A command is a list of arguments or a Bash script. A script stops at the first failure, even inside a pipeline.
+    """
+
+    def __init__(self, path, env, resident_jvm=None):
+        self.path, self.env, self.resident_jvm = Path(path), dict(env), resident_jvm
         self.path.mkdir(parents=True, exist_ok=True)
 
     def __truediv__(self, name):
@@ -40,8 +43,8 @@ class Project:
     __str__ = __fspath__
 
     def at(self, folder=".", **variables):
-        """Another folder, or other variables. None removes a variable."""
-        return Project(self / folder, self.env | variables)
+        """Returns a Project for another directory, or with changed environment variables. The value None unsets a variable."""
+        return Project(self / folder, self.env | variables, self.resident_jvm)
 
     def write(self, files):
         for name, content in files.items():
@@ -50,35 +53,39 @@ class Project:
         return self
 
     def find_one(self, pattern):
-        found = list(self.path.glob(pattern))
-        assert len(found) == 1, f"{pattern} in {self} matches {found}"
-        return found[0]
+        matches = list(self.path.glob(pattern))
+        assert len(matches) == 1, f"{pattern} in {self} matches {matches}"
+        return matches[0]
 
     def read(self, pattern):
         return self.find_one(pattern).read_text()
 
     @contextlib.contextmanager
     def start(self, command, port=None, **options):
-        """Runs a command in the background, waits for its port, and at last kills its process group. The options are Popen's."""
+        """Starts a command in the background, and waits until it listens on `port`, if given. `options` go to Popen.
+
+        When the `with` block ends, the command's process group is killed.
+        """
         print(f"{self.path.name}$ {command}", flush=True)
-        words = ["bash", "-eo", "pipefail", "-c", command] if isinstance(command, str) else list(map(str, command))
+        arguments = ["bash", "-eo", "pipefail", "-c", command] if isinstance(command, str) else list(map(str, command))
         env = {name: str(value) for name, value in self.env.items() if value is not None}
-        with subprocess.Popen(words, cwd=self.path, env=env, start_new_session=True, **{"stdin": subprocess.DEVNULL} | options) as process:
+        with subprocess.Popen(arguments, cwd=self.path, env=env, start_new_session=True, **{"stdin": subprocess.DEVNULL} | options) as process:
             try:
                 if port:
                     wait_for(lambda: process.poll() is not None or is_listening(port))
-                    assert process.poll() is None, f"it ended with {process.returncode}, before it opened port {port}"
+                    assert process.poll() is None, f"the command ended with {process.returncode}, before it opened port {port}"
                 yield process
             finally:
                 with contextlib.suppress(ProcessLookupError):
                     os.killpg(process.pid, signal.SIGKILL)
 
     def run(self, command, *expected, code=0, input="", **options):
-        """The command ends with this code (or one of a tuple), and prints each expected text or compiled pattern."""
+        """Runs a command, and asserts that it exits with `code` (a number or a tuple) and prints each expected string or regex."""
         __tracebackhide__ = True
+        variables = self.resident_jvm.prepare_command() if self.resident_jvm and "asaman" in str(command) else {}
         with tempfile.TemporaryFile() as log:
             try:
-                with self.start(command, **{"stdin": subprocess.PIPE, "stdout": log, "stderr": log} | options) as process:
+                with self.at(**variables).start(command, **{"stdin": subprocess.PIPE, "stdout": log, "stderr": log} | options) as process:
                     process.communicate(input.encode())
             finally:
                 log.seek(0)
@@ -93,7 +100,7 @@ class Project:
         return output
 
     def commit(self, tag=None):
-        """Commits all files, in a new repository if there is none. Returns the commit."""
+        """Commits all files, and returns the commit's hash. Creates the git repository first if necessary."""
         self.run("git init -qb main; git add -A; git commit -qm change --allow-empty" + (f"; git tag {tag}" if tag else ""))
         return self.run("git rev-parse HEAD").strip()
 
@@ -104,22 +111,22 @@ def wrapped_text(text):
 
 
 def as_user(number=65534):
-    """What stands before a command to run it as this user. Only root can change the user."""
+    """Returns a command prefix that runs the command with this user ID. Unless the tests run as root, the prefix does nothing."""
     return f"setpriv --reuid {number} --regid {number} --clear-groups" if os.geteuid() == 0 else "env"
 
 
 def wait_for(condition, seconds=300, pause=0.1):
-    end = time.monotonic() + seconds
-    while not (found := condition()):
-        assert time.monotonic() < end, f"waited for {seconds} seconds"
+    deadline = time.monotonic() + seconds
+    while not (value := condition()):
+        assert time.monotonic() < deadline, f"waited for {seconds} seconds"
         time.sleep(pause)
-    return found
+    return value
 
 
 def free_port():
-    """A port that no other test gets, however long its server takes to start.
+    """Returns an unused TCP port, and reserves it for as long as this process runs.
 
-    This process holds the UDP port of the same number until it ends, which keeps the other workers away.
+    The reservation is a UDP socket with the same port number, so other pytest workers skip the port even before its server has started.
     """
     for port in PORTS:
         with contextlib.suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as claim, socket.socket() as probe:

@@ -1,4 +1,4 @@
-"""An sdist whose build runs the code of a test."""
+"""Creates sdists whose build backend runs Python code that a test supplies."""
 
 from pathlib import Path
 
@@ -16,11 +16,14 @@ def build_wheel(folder, *_, **__):
 
 
 def scripted_sdist(name, code="", files=(), requires=(), version="1.0"):
-    """NAME-VERSION.tar.gz. Its wheel holds what the code calls MADE, or else has the FILES that the code sets."""
-    own = {
+    """Returns {file name: bytes} for an sdist that runs `code` when it is built.
+
+    The code can set FILES to choose the wheel's files. Otherwise the wheel has one module, whose text is the value of the variable MADE.
+    """
+    backend_files = {
         "pyproject.toml": f'[project]\nname = "{name}"\nversion = "{version}"\n' + packages.IN_TREE_BACKEND.replace("[]", str(list(requires))),
         "backend.py": BACKEND.format(name=name, version=version, code=code),
         "harness/__init__.py": "CHECKOUT = None\n",
         "harness/packages.py": Path(packages.__file__).read_text(),
     }
-    return packages.make_sdist(name, version, dict(files) | own)
+    return packages.make_sdist(name, version, dict(files) | backend_files)

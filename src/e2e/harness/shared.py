@@ -1,4 +1,4 @@
-"""What is expensive to make. The first test that asks for a thing makes it, and tests in other workers wait for it."""
+"""Files that are slow to create, and that all tests of a run share. The first test that needs one creates it, while others wait."""
 
 import contextlib
 import fcntl
@@ -17,11 +17,11 @@ ROOTS = {
 
 
 class Shared:
-    """Tests only read these things, apart from the cache."""
+    """Creates the shared files on demand. Tests must not modify them, except for `conda_cache`."""
 
     def __init__(self, directory):
         self.directory = directory
-        self.conda_cache = directory / "conda-cache"  # XDG_CACHE_HOME for tests that need conda's compilers
+        self.conda_cache = directory / "conda-cache"  # Tests with the marker `conda` use this as XDG_CACHE_HOME.
 
     @contextlib.contextmanager
     def lock(self, name):
@@ -29,11 +29,14 @@ class Shared:
             fcntl.flock(file, fcntl.LOCK_EX)
             yield
 
-    def create_once(self, name, make, kept_for=None):
-        """The folder that `make` fills, which is a command or a function of a Project. Later runs keep it for the same `kept_for`."""
+    def create_once(self, name, make, cache_key=None):
+        """Returns a directory that `make` fills once in each run. `make` is a command, or a function that takes a Project.
+
+        With `cache_key`, the directory is stored in .tools, and later runs reuse it until the key changes.
+        """
         folder = self.directory / name
-        if kept_for:
-            folder = CHECKOUT / ".tools" / f"{name}-{hashlib.sha256(kept_for.encode()).hexdigest()[:12]}"
+        if cache_key:
+            folder = CHECKOUT / ".tools" / f"{name}-{hashlib.sha256(cache_key.encode()).hexdigest()[:12]}"
         done = folder.with_name(folder.name + ".done")
         with self.lock(name):
             if not (done.exists() and folder.exists()):
@@ -43,32 +46,33 @@ class Shared:
         return folder
 
     def debian_root(self, kind):
-        """The tar of a Debian 12 with the compilers for "c" or "rust"."""
+        """Returns a tar archive of a Debian 12 root file system with compilers. `kind` is "c" or "rust"."""
         script = CHECKOUT / "tools/make-root.sh"
         return self.create_once(f"root-{kind}", [script, "root.tar", *ROOTS[kind].split()], ROOTS[kind] + script.read_text()) / "root.tar"
 
     def portable_wheel(self):
         return next(self.create_once("portable", [CHECKOUT / "package", "--portable", "."]).glob("*.whl"))
 
-    def dist(self):
-        """All that ./package makes."""
+    def release_files(self):
+        """Runs ./package, and returns a directory with asaman's sdist and wheels."""
         return self.create_once("dist", '"$CHECKOUT/package"; cp "$CHECKOUT"/dist/* .')
 
     def wheel_with_java(self):
-        return next(self.dist().glob("asaman-*linux*.whl"), None) or pytest.skip("needs a JDK whose jlink works")
+        return next(self.release_files().glob("asaman-*linux*.whl"), None) or pytest.skip("needs a JDK whose jlink works")
 
     def install_pinned(self, requirements):
-        """A folder for PYTHONPATH with the packages of this file."""
+        """Installs the packages of a requirements file, and returns the directory to put on PYTHONPATH."""
         file = CHECKOUT / requirements
         return self.create_once(f"pinned-{file.stem}", [CHECKOUT / "tools/install-pinned.sh", file, "."], sys.version + file.read_text())
 
     def install_python(self, version):
-        """A folder for PATH with one program, such as python3.14 or python3.14t, from conda-forge."""
+        """Installs a Python from conda-forge, and returns a directory for PATH that holds only its executable, such as python3.14t."""
         package = f"python-freethreading={version[:-1]}" if version.endswith("t") else f"python={version}"
         make = f'micromamba create -q -y -p "$PWD/env" -c conda-forge {package}; mkdir bin; ln -s "$PWD/env/bin/python{version}" bin'
         return self.create_once(f"python{version}", make) / "bin"
 
     def install_program(self, name, version, go_package):
-        """A program from conda-forge. Where there is no micromamba, Go builds it."""
+        """Installs a program from conda-forge, and returns its path. Without micromamba, it builds the program with Go."""
         conda = f'micromamba create -q -y -p "$PWD/env" -c conda-forge {name}={version}'
-        return self.create_once(name, conda if shutil.which("micromamba") else f"GOBIN=$PWD/env/bin go install {go_package}@v{version}") / "env/bin" / name
+        go = f"GOBIN=$PWD/env/bin go install {go_package}@v{version}"
+        return self.create_once(name, conda if shutil.which("micromamba") else go) / "env/bin" / name

@@ -1,14 +1,14 @@
-"""The root for C at half of its size, for tests that copy, compress or upload a root."""
+"""A Debian root file system with a C compiler, reduced to half its size for tests that copy, compress or upload it."""
 
-UNUSED = [
+UNUSED_FILES = [
     *("./usr/share/doc", "./usr/share/info", "./usr/share/locale", "./usr/share/man", "./var/cache/*"),
     *("perl*", "gconv", "lto1", "*lto-dump*", "lib*san.*", "libpython3*.a"),
 ]
 
 
-def small_root(shared):
-    def make(folder):
-        folder.at("files").run(["tar", "-xf", shared.debian_root("c"), *(f"--exclude={pattern}" for pattern in UNUSED)])
+def create_small_rootfs(shared):
+    def remove_unused_files(folder):
+        folder.at("files").run(["tar", "-xf", shared.debian_root("c"), *(f"--exclude={pattern}" for pattern in UNUSED_FILES)])
         folder.run("tar -cf root.tar -C files .; rm -r files")
 
-    return shared.create_once("small-root", make) / "root.tar"
+    return shared.create_once("small-root", remove_unused_files) / "root.tar"

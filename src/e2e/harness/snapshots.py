@@ -1,4 +1,4 @@
-"""Compares all that a command prints, and its exit code, with a text file. RECORD=1 writes the file instead."""
+"""Compares the output and exit code of a command with a stored snapshot. With RECORD=1, it rewrites the snapshot instead."""
 
 import difflib
 import os
@@ -12,13 +12,13 @@ from harness import CHECKOUT
 
 FOLDER = CHECKOUT / "src/e2e/output/snapshots"
 UPDATE = "RECORD=1 ./check snapshots"
-# Patterns for what differs between runs or machines, each with its replacement.
+# Maps each regex for text that varies between runs or machines to its replacement.
 MASKS = {
-    r"^running .*\n": "",  # printed each minute, so only on a busy machine
-    r"(^fetched .*\n)+": lambda lines: "".join(sorted(lines[0].splitlines(keepends=True))),  # parallel downloads end in any order
+    r"^running .*\n": "",  # asaman prints this line once a minute, so it appears only on a busy machine.
+    r"(^fetched .*\n)+": lambda lines: "".join(sorted(lines[0].splitlines(keepends=True))),  # Downloads finish in any order.
     r"(127\.0\.0\.1:|--port )\d+": r"\1[PORT]",
     r"\b(\d+m\d\d|\d+\.\d)s\b": "[TIME]",
-    r"(?<=  TIME  ) +": "",  # a longer time widens its column
+    r"(?<=  TIME  ) +": "",  # The width of the TIME column depends on the durations.
     r"(?<= )/\S*/python[\d.]*$": "[PYTHON]",
     rf"\b3\.{sys.version_info.minor}\.\d[\w+]*": "3.[X].[Y]",
     rf"\b3\.{sys.version_info.minor}\b": "3.[X]",
@@ -26,7 +26,7 @@ MASKS = {
 
 
 class Snapshots:
-    """The snapshots of one project. A mismatch fails a subtest, so the test goes on and shows every difference."""
+    """Checks commands against their snapshots. A mismatch fails only a subtest, so that one run shows all differences."""
 
     def __init__(self, project, subtests):
         self.project, self.subtests = project, subtests
@@ -39,7 +39,7 @@ class Snapshots:
             self.compare(name, command, stderr.code, stdout.read().decode(), stderr, masks)
 
     def compare(self, name, command, code, stdout, stderr, masks=None):
-        """Compares the result of a command that the test ran itself. `masks` adds to MASKS."""
+        """Compares the result of a command that has already run with NAME.txt. `masks` has replacements to apply in addition to MASKS."""
         actual = f"$ {command}\nexit code: {code}\n----- stdout -----\n{stdout}----- stderr -----\n{stderr}"
         actual = actual.replace(str(self.project.path.parent), "[TEMP]")
         for pattern, replacement in (MASKS | (masks or {})).items():

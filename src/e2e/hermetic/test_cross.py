@@ -17,7 +17,7 @@ def synced_cross_project(project, shared):
 
 
 def test_sync_builds_native_wheel_per_platform_and_pure_wheel_once(synced_cross_project, project, asaman):
-    assert "4 wheels for Python 3.11 on linux-x86_64 and linux-aarch64: 4 built" in project.read("said")
+    assert "4 wheels for Python 3.11 on linux-x86_64 and linux-aarch64: 4 built" in project.read("first-sync.log")
     assert 'platform = ["linux-x86_64", "linux-aarch64"]' in project.read("asaman.toml")
     assert "platform=linux-aarch64,builder=linux-x86_64" in project.read("requirements.build.toml")
     asaman("sync --locked", "4 kept\ninstalled and verified in .venv")

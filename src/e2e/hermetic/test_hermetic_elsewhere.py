@@ -1,7 +1,7 @@
 """Tests that a hermetic lock builds identical wheels in every sandbox, on another Debian release and on a build server."""
 
 import pytest
-from harness.buildbox import build_server
+from harness.buildbox import run_build_server
 from harness.packages import example_pins, file_hashes, sha256
 from hermetic.hermetic_projects import create_demo_release, create_locked_pure_project
 
@@ -57,7 +57,7 @@ def test_verify_passes_project_with_large_published_wheels_without_host_compiler
 
 
 def test_build_is_reproducible_on_remote_build_server(project, asaman, shared):
-    with build_server(shared, project.at("server")) as address:
+    with run_build_server(shared, project.at("server")) as address:
         asaman(f"stress app/requirements.txt --remote {address}")
 
 

@@ -8,8 +8,8 @@ import pytest
 from harness import CHECKOUT, seed
 from harness.packages import read_archive, sha256
 from harness.project import wrapped_text
-from publishing.test_evidence import judges
-from reading.test_pages import faults, steps
+from manual.test_pages import find_output_mismatches, parse_documented_commands
+from publishing.test_evidence import install_validator_python
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
 SYNC = "sync --no-install"
@@ -22,7 +22,7 @@ def run_guide_section(section, folder, name, setup="true"):
     The section's first step creates the directory `name`. The shell command `setup` runs there before the remaining steps.
     """
     page = (CHECKOUT / "docs/guides/patch.md").read_text(encoding="utf-8")
-    creation, *later_steps = steps(page.split(f"\n## {section}\n")[1].split("\n## ")[0])
+    creation, *later_steps = parse_documented_commands(page.split(f"\n## {section}\n")[1].split("\n## ")[0])
     run_guide_step(creation, folder)
     project = folder.at(name)
     project.run(setup)
@@ -34,7 +34,7 @@ def run_guide_section(section, folder, name, setup="true"):
 def run_guide_step(step, project):
     """Runs one command from the guide, and asserts that its output matches what the guide shows."""
     output = project.run(step.command, code=step.code)
-    assert not faults(step, output, step.code), output
+    assert not find_output_mismatches(step, output, step.code), output
 
 
 def test_patch_from_upstream_commit_fixes_python_code_in_wheel(project, repository):
@@ -106,7 +106,6 @@ def test_verify_rejects_pin_that_violates_libraries_setting(upgraded_clone, asam
 
 def test_verify_rejects_inconsistent_mix_of_pre_and_post_upgrade_files(upgraded_clone, pytestconfig):
     """Complements VerifyWheelsPropertyTest with the cases that need a partly upgraded lock."""
-    print(f"E2E_SEED={seed()}")
     rng = random.Random(seed())
     consistent_trees = {
         upgraded_clone.run(f"git ls-tree -r {tag} {BUILD_LOCK} {VERIFIED_REQUIREMENTS} wheels | grep -v json") for tag in ("old", "new")
@@ -137,7 +136,7 @@ def test_sbom_matches_cyclonedx_schema_and_is_readable_by_syft_and_trivy(upgrade
 
     imports = "from cyclonedx.schema import SchemaVersion as V; from cyclonedx.validation.json import JsonStrictValidator as Validator"
     validation_script = f"{imports}; assert not Validator(V.V1_6).validate_str(open('sbom.json').read())"
-    upgraded_clone.run([judges(shared), "-c", validation_script])
+    upgraded_clone.run([install_validator_python(shared), "-c", validation_script])
 
     scanner = upgraded_clone.at(SYFT_CHECK_FOR_APP_UPDATE="false")
     scanner.run(f"{shared.install_program('syft', '1.44.0', go_package=None)} convert sbom.json -o syft-json=syft.json")

@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from harness.buildbox import HOST, build_server
+from harness.buildbox import HOST_MOUNT_OPTIONS, run_build_server
 from harness.packages import example_pins, file_hashes, read_archive, sha256
 from hermetic.frozen_samples import assert_matches_frozen_sample, build_and_read_digests
 
@@ -94,7 +94,7 @@ def test_pinned_toolchain_builds_identical_wheel_in_roots_with_different_gcc(pro
 
 
 def test_pinned_toolchain_builds_identical_wheel_on_build_server(pinned_toolchain_build, project, asaman, shared):
-    with build_server(shared, project.at("server"), *HOST) as address:
+    with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS) as address:
         asaman(f"build pinned.txt --remote {address}")
     assert file_hashes(project / "wheels") == file_hashes(pinned_toolchain_build / "wheels")
     assert '"sandbox" : "remote"' in project.read("wheels/*.json")

@@ -53,7 +53,7 @@ def wheel_with_java(shared):
 
 @pytest.fixture(scope="module")
 def portable_wheel(shared):
-    return next(shared.dist().glob("asaman-*-any.whl"))
+    return next(shared.release_files().glob("asaman-*-any.whl"))
 
 
 @pytest.fixture(scope="module")

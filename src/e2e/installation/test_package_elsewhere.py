@@ -13,4 +13,4 @@ def test_package_script_is_reproducible_across_path_umask_time_zone_and_python(p
     checkout_copy = copy_checkout(project.at("another pläce"), built=True)
     checkout_copy.at(TZ="Asia/Kathmandu", PATH=f"{project}/bare/bin:{project.env['PATH']}").run("umask 077; ./package")
     for pattern in ("*.tar.gz", "*.whl"):
-        assert file_hashes(checkout_copy / "dist", pattern) == file_hashes(shared.dist(), pattern)
+        assert file_hashes(checkout_copy / "dist", pattern) == file_hashes(shared.release_files(), pattern)

@@ -32,7 +32,7 @@ MALICIOUS_PATCH = (
 )
 
 
-def judges(shared):
+def install_validator_python(shared):
     """Installs the in-toto and CycloneDX libraries into a shared virtual environment, and returns the path of its Python."""
     pins = VALIDATOR_DIRECTORY / "requirements.txt"
     install = f"uv venv -q --python python3 env; uv pip install -q --python env -r '{pins}'"
@@ -139,7 +139,8 @@ def audit_directory(shared, builders_workspace):
     """
     cosign = shared.install_program("cosign", "3.0.4", "github.com/sigstore/cosign/v3/cmd/cosign")
     folder = builders_workspace.at(
-        "auditor", PATH=f"{cosign.parent}:{builders_workspace.env['PATH']}", PYTHON=judges(shared), JUDGE=VALIDATOR_DIRECTORY / "judge.py"
+        "auditor", PATH=f"{cosign.parent}:{builders_workspace.env['PATH']}",
+        PYTHON=install_validator_python(shared), JUDGE=VALIDATOR_DIRECTORY / "judge.py",
     )
     run_asaman_as_builder(builders_workspace, "lab", f"evidence six==1.16.0 {PYTHON_OPTION} --sign key.pem -o all.zip")
     folder.at("archive").write(read_archive(builders_workspace / "lab/all.zip"))

@@ -11,7 +11,7 @@ from harness.project import Project
 from harness.shared import Shared
 from hermetic.hermetic_projects import BACKEND
 from publishing.scanners import Advisory, Grype, Trivy
-from publishing.test_evidence import judges
+from publishing.test_evidence import install_validator_python
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.micromamba, pytest.mark.heavy]
 SYNC = "asaman sync --no-install"
@@ -75,7 +75,7 @@ def test_patch_clears_scanner_alert_only_for_patched_wheel(shared: Shared, proje
     })
     project.run(f"{SYNC}; {WRITE_SBOM}")
     assert read_archive(project.find_one("wheels/web-*.whl"))["web.py"] == b"safe = True\n"
-    project.run([judges(shared), "-c", VALIDATE_SBOM_SCRIPT])
+    project.run([install_validator_python(shared), "-c", VALIDATE_SBOM_SCRIPT])
     for scanner in scanners:
         assert scanner.scan(SCAN_ARGUMENTS) == {("CVE-2099-0001", "base")}
         assert scanner.scan("sbom.json") == both_alerts
@@ -155,7 +155,7 @@ def test_published_wheel_gets_alerts_for_libraries_but_not_excluded_crates(share
     ]
     pins = index.publish(make_wheel("closed", "1.0", {"closed-1.0.dist-info/sboms/own.cdx.json": json.dumps({"components": components})}))
     project.write({"requirements.txt": pins, "asaman.toml": NON_HERMETIC_SETTINGS}).run(f"{SYNC} --only-binary closed; {WRITE_SBOM}")
-    project.run([judges(shared), "-c", VALIDATE_SBOM_SCRIPT])
+    project.run([install_validator_python(shared), "-c", VALIDATE_SBOM_SCRIPT])
     advisories = [Advisory("CVE-2099-0005", "cpe", "openssl:openssl", "< 3"), Advisory("CVE-2099-0006", "cargo", "cc", "< 2")]
     assert Grype(shared, project, advisories).scan("sbom.json") == {("CVE-2099-0005", "openssl-libs")}
     assert Trivy(shared, project, advisories).scan("sbom.json") == set()

@@ -2,7 +2,7 @@
 
 import pytest
 from harness.project import free_port
-from harness.small_root import small_root
+from harness.small_root import create_small_rootfs
 
 pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.micromamba(optional=True), pytest.mark.patchelf, pytest.mark.zstd]
 pytestmark += [pytest.mark.heavy]
@@ -37,7 +37,7 @@ rm /usr/bin/python3
 @pytest.fixture(scope="module")
 def published_wheels(workspace, shared):
     """Builds markupsafe in a chroot as a publisher would. Returns a directory with one subdirectory of wheels per build directory."""
-    workspace.at("system").run(["tar", "-xf", small_root(shared)])
+    workspace.at("system").run(["tar", "-xf", create_small_rootfs(shared)])
     workspace.run("uv venv -q --seed --python python3 venv")
     download_command = "venv/bin/pip --python venv download -q -d system/downloads"
     platform_options = "--python-version 3.11 --platform manylinux_2_17_x86_64 --platform manylinux2014_x86_64"

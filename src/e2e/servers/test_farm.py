@@ -8,7 +8,7 @@ import pytest
 from harness.packages import example_pins, file_hashes
 from harness.project import free_port, wait_for
 from harness.scripted import scripted_sdist
-from harness.small_root import small_root
+from harness.small_root import create_small_rootfs
 
 pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.heavy]
 
@@ -36,7 +36,7 @@ def wait_until_second_worker_is_busy(farm_cli, build_process):
 
 def test_cluster_builds_identical_wheels_despite_restarts_and_killed_worker(project, shared, farm_cli):
     farm_cli("install")
-    root = small_root(shared)
+    root = create_small_rootfs(shared)
     project.env["PORT"] = free_port()
     farm_cli("start 2")
     farm_cli("start", "runs already", code=1)

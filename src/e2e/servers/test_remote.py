@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 
 import pytest
-from harness.buildbox import HOST, build_server
+from harness.buildbox import HOST_MOUNT_OPTIONS, run_build_server
 from harness.packages import example_pins, file_hashes
 from harness.project import free_port, wait_for
 from harness.scripted import scripted_sdist
@@ -41,7 +41,7 @@ def read_build_results(machine):
 
 @pytest.fixture(scope="module")
 def server_url(shared, workspace):
-    with build_server(shared, workspace.at("server"), *HOST) as address:
+    with run_build_server(shared, workspace.at("server"), *HOST_MOUNT_OPTIONS) as address:
         yield address
 
 
@@ -108,23 +108,23 @@ def is_slow_build_running(workspace):
 def test_remote_build_survives_server_kills_and_data_loss(project, workspace, shared, local_build):
     port = free_port()
     with contextlib.ExitStack() as stack:
-        with build_server(shared, project.at("server"), *HOST, port=port) as server_url:
+        with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port) as server_url:
             build_process = stack.enter_context(project.start(f"asaman {FIVE_PACKAGES} -o wheels --store store --remote {server_url}"))
             wait_for(lambda: build_process.poll() is not None or is_slow_build_running(workspace))
         for _ in range(2):
-            with build_server(shared, project.at("server"), *HOST, port=port):
+            with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port):
                 time.sleep(3)  # The server is killed again before the slow build can finish.
                 assert build_process.poll() is None
-        with build_server(shared, project.at("server"), *HOST, port=port):
+        with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port):
             assert build_process.wait() == 0
     assert file_hashes(project / "wheels") == file_hashes(local_build / "wheels")
-    with build_server(shared, project.at("empty"), *HOST, port=port):
+    with run_build_server(shared, project.at("empty"), *HOST_MOUNT_OPTIONS, port=port):
         later_build = build_wheels(project.at("later"), f"-s $INPUTS/slow-1.0.tar.gz --python /usr/bin/python3 --remote {server_url}")
     assert file_hashes(later_build / "wheels") == file_hashes(local_build / "wheels", "slow-*.whl")
 
 
 def test_reports_clear_error_when_build_server_is_full_or_unreachable(project, asaman, shared):
-    with build_server(shared, project.at("server"), *HOST, "--quota-high=3M", "--reserved=0") as server_url:
+    with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, "--quota-high=3M", "--reserved=0") as server_url:
         output = asaman(f"{FIVE_PACKAGES} -o full --store first --remote {server_url}", re.compile(f"(?m)^error: {server_url}: "), code=1)
     assert "Exception" not in output and "\tat " not in output
     output = asaman(f"{FIVE_PACKAGES} -o away --store second --remote {server_url}", code=1)

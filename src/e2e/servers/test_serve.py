@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
 
 import pytest
+from harness import seed
 from harness.index import JSON_PAGE
 from harness.packages import make_wheel, tiny
 from harness.project import free_port, wait_for
@@ -142,7 +143,7 @@ def test_serve_api_conforms_to_openapi_schema(project, workspace, asaman, copied
         with pytest.raises(HTTPError) as http_error:
             urlopen(f"{server_url}/api/wheels/again", b"")
         assert json.load(http_error.value)["error"] == "unknown API route, see /openapi.json"
-        checks = "--max-examples 20 --seed 1 --checks all --exclude-checks unsupported_method"
+        checks = f"--max-examples 20 --seed {seed()} --checks all --exclude-checks unsupported_method"
         project.run(f"tools/bin/schemathesis run {server_url}/openapi.json --url {server_url} --header 'Authorization: Bearer {token}' {checks}")
     assert [json.loads(line)["event"] for line in project.read("log.json").splitlines()]
 

@@ -7,7 +7,7 @@ from harness import CHECKOUT
 from harness.packages import example_pins, file_hashes, pack_wheel, read_archive, sha256
 from harness.project import wrapped_text
 
-pytestmark = [pytest.mark.main, pytest.mark.conda]
+pytestmark = [pytest.mark.main, pytest.mark.conda, pytest.mark.cold_jvm]
 
 
 @pytest.fixture(scope="module")

@@ -3,7 +3,7 @@
 import json
 import re
 
-from builds.applications import BACKEND, POETRY
+from builds.applications import BACKEND, POETRY_SOURCE_TOML
 from harness import locktools
 from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, make_wheel
 
@@ -53,7 +53,8 @@ def lock_dependencies(app, tool, main, dev=(), extra_toml=""):
     else:
         project_table = f'[project]\nname = "app"\nversion = "1"\nrequires-python = ">=3.10"\ndependencies = {list(main)}\n{extra_toml}\n'
         groups = f"[dependency-groups]\ndev = {list(dev)}\n"
-        app.write({"pyproject.toml": project_table + groups + IN_TREE_BACKEND + (POETRY.replace("INDEX", url) if tool == "poetry" else "")})
+        poetry_source = POETRY_SOURCE_TOML.replace("INDEX", url) if tool == "poetry" else ""
+        app.write({"pyproject.toml": project_table + groups + IN_TREE_BACKEND + poetry_source})
     app.run({"pdm": "pdm lock --dev", "pip": "uv pip compile pyproject.toml --generate-hashes -o requirements.txt"}.get(tool, f"{tool} lock"))
 
 

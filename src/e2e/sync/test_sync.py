@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from builds.applications import POETRY, SITE, source_files
+from builds.applications import POETRY_SOURCE_TOML, SITE_PACKAGES_GLOB, make_source_files
 from harness.packages import format_metadata, make_wheel
 from sync.sample_projects import built_from_source, installed_origins, lock_dependencies, make_release, set_up_project
 
@@ -18,7 +18,7 @@ def uv_project(shared, project, index):
 def test_same_lock_files_support_dev_production_and_dependency_only_installs(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
     assert UV_NO_SYNC_HINT not in uv_project.run("UV_COMPILE_BYTECODE=1 asaman sync --group dev")
-    uv_project.find_one(f"{SITE}/web/v2/__pycache__/part0.*.pyc")
+    uv_project.find_one(f"{SITE_PACKAGES_GLOB}/web/v2/__pycache__/part0.*.pyc")
     uv_project.commit()
     asaman("sync --locked --no-dev", " - base==1", " - lint==1", UV_NO_SYNC_HINT)
     assert installed_origins(uv_project) == built_from_source("app-1", "web-2")
@@ -93,7 +93,7 @@ def test_sync_does_not_uninstall_poetry_or_its_dependencies(shared, project, ind
 def test_sync_repairs_partial_uninstall_reports_stray_data_and_rejects_stray_code(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==1"])
     uv_project.run("uv venv")
-    site = uv_project.at(uv_project.find_one(SITE))
+    site = uv_project.at(uv_project.find_one(SITE_PACKAGES_GLOB))
     site.write({"app.egg-link": f"{uv_project}\n.", "easy-install.pth": f"{uv_project}\n"})
     asaman("sync --no-install-project", "unchecked: app")
     uv_project.run("asaman sync; asaman verify .venv --wheels wheels", " + app==1")
@@ -114,7 +114,7 @@ def test_sync_reports_fake_local_package_and_never_deletes_through_symlink(share
     app = set_up_project(shared, project, index, "pip")
     lock_dependencies(app, "pip", ["web==2"])
     app.run("rm pyproject.toml; asaman sync")
-    site = app.at(app.find_one(SITE))
+    site = app.at(app.find_one(SITE_PACKAGES_GLOB))
     direct_url = json.dumps({"url": app.path.as_uri(), "dir_info": {}})
     record = "other.py,,\nother-1.dist-info/METADATA,,\n"
     site.at("other-1.dist-info").write({"METADATA": format_metadata("other", "1"), "direct_url.json": direct_url, "RECORD": record})
@@ -138,13 +138,13 @@ def test_sync_selects_same_dependency_groups_as_uv_for_workspace_member(uv_proje
 
 
 def test_sync_reinstalls_path_dependency_after_file_is_added(uv_project, asaman):
-    common = uv_project.at("../common").write(source_files("common"))
+    common = uv_project.at("../common").write(make_source_files("common"))
     common.write({"backend.py": common.read("backend.py").replace('os.environ.get("MODE")', "sorted(set(os.listdir()) - {'__pycache__'})")})
     lock_dependencies(uv_project, "uv", ["common", "web==2"], extra_toml='[tool.uv.sources]\ncommon = { path = "../common" }')
     asaman("sync")
     common.write({"added.py": ""})
     asaman("sync", " ~ common==1")
-    assert "added.py" in uv_project.read(f"{SITE}/common.py")
+    assert "added.py" in uv_project.read(f"{SITE_PACKAGES_GLOB}/common.py")
 
 
 def test_uv_run_uses_synced_wheels_with_centralized_project_environments(uv_project, asaman):
@@ -156,9 +156,9 @@ def test_uv_run_uses_synced_wheels_with_centralized_project_environments(uv_proj
 @pytest.mark.heavy
 def test_sync_uses_poetry_environment_and_requires_poetry_only_to_install_project(shared, project, index, asaman):
     app = set_up_project(shared, project, index, "poetry")
-    app.at("../common").write(source_files("common") | {"common.py": ""})
+    app.at("../common").write(make_source_files("common") | {"common.py": ""})
     tables = '[tool.poetry]\nname = "app"\nversion = "1"\n[tool.poetry.dependencies]\npython = "^3.10"\nweb = "2 || 3"\n'
-    tables += 'common = { path = "../common", develop = true }\n' + POETRY.replace("INDEX", index.url)
+    tables += 'common = { path = "../common", develop = true }\n' + POETRY_SOURCE_TOML.replace("INDEX", index.url)
     app.write({"pyproject.toml": tables, "poetry.toml": "[virtualenvs]\nin-project = false\n"}).run("uv venv --no-project; poetry lock")
     without_poetry = app.at(PATH=app.env["PATH"].partition(":")[2])
     assert "built" not in without_poetry.run("asaman sync", "only Poetry can install your project", code=2)

@@ -103,7 +103,6 @@ def test_sync_rejects_same_version_with_different_files_on_two_indexes(cpu_gpu_p
 
 @pytest.mark.heavy
 def test_tampering_either_fails_verify_or_leaves_both_extras_installing_correctly(cpu_gpu_project, asaman, pytestconfig):
-    print(f"E2E_SEED={seed()}")
     rng = random.Random(seed())
     cpu_gpu_project.write({"../published.whl": make_release("tensor", "2+gpu", "")["tensor-2+gpu-py3-none-any.whl"]})
     asaman("sync --no-install --all-extras" if rng.random() < 0.3 else "sync --no-install --extra cpu --extra gpu")

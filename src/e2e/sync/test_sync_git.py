@@ -5,7 +5,7 @@ import shutil
 import sys
 
 import pytest
-from ci.runners import ci_tool
+from ci.runners import install_ci_tool
 from harness import CHECKOUT
 from sync.sample_projects import LOCK_FILES, built_from_source, installed_origins, lock_dependencies, set_up_project, suggested_commands
 
@@ -77,7 +77,7 @@ def clone_with_sync_hook(shared, app, repository):
               "repos": [{"repo": str(hooks), "rev": "v1.0", "hooks": [{"id": "asaman-sync"}]}]}
     app.write({".pre-commit-config.yaml": json.dumps(config)}).commit()
     clone = clone_project(app)
-    clone.run([ci_tool(shared, "pre-commit"), "install"])
+    clone.run([install_ci_tool(shared, "pre-commit"), "install"])
     return clone
 
 

@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from builds.applications import POETRY, set_up_application, source_files, write_pyproject
+from builds.applications import POETRY_SOURCE_TOML, make_source_files, set_up_application, write_pyproject
 from harness.packages import make_wheel
 
 LOCK_FILES = {"uv": "uv.lock", "poetry": "poetry.lock", "pdm": "pdm.lock", "pipenv": "Pipfile.lock"}
@@ -13,12 +13,12 @@ PIPFILE = '[[source]]\nname = "local"\nurl = "INDEX"\nverify_ssl = false\n[packa
 @pytest.mark.parametrize("tool", ["uv", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("poetry", "pdm", "pipenv"))])
 def test_suggested_command_locks_git_repository_for_release_without_sdist(shared, project, index, repository, tool):
     source_repository = repository("sealed")
-    source_repository.write(source_files("sealed"))
+    source_repository.write(make_source_files("sealed"))
     source_repository.commit("v1")
     index.publish(make_wheel("sealed", "1", {"sealed.py": ""}, "Project-URL: Source, https://code.example/team/sealed\n"))
     set_up_application(shared, project, index).env["POETRY_SYSTEM_GIT_CLIENT"] = "true"
     app = project.at("app")
-    write_pyproject(app, ["sealed==1"], POETRY if tool == "poetry" else "")
+    write_pyproject(app, ["sealed==1"], POETRY_SOURCE_TOML if tool == "poetry" else "")
     app.write({"asaman.toml": f'[sync."{LOCK_FILES[tool]}"]\nhermetic = false\n[verify]\nrepository-hosts = ["code.example"]\n'})
     if tool == "pipenv":
         app.write({"Pipfile": PIPFILE.replace("INDEX", index.url)})

@@ -133,7 +133,6 @@ def run_random_steps(workflow, rng, pytestconfig):
 
 @pytest.mark.heavy
 def test_sync_matches_uv_with_random_uv_variables_and_conflicting_extras(shared, project, index, pytestconfig):
-    print(f"E2E_SEED={seed()}")
     rng = random.Random(seed())
     index.publish(make_release("tensor", "1", "base") | make_release("tensor", "2", ""))
     app = set_up_project(shared, project, index, "uv", 'groups = ["dev"]\nextras = ["old", "new"]\n')
@@ -142,7 +141,6 @@ def test_sync_matches_uv_with_random_uv_variables_and_conflicting_extras(shared,
 
 @pytest.mark.parametrize("tool", ["uv", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("poetry", "pdm", "pipenv"))])
 def test_package_manager_uses_synced_wheels_after_each_random_project_change(shared, project, index, pytestconfig, tool):
-    print(f"E2E_SEED={seed()}")
     rng = random.Random(f"{seed()} {tool}")
     workflow = RandomWorkflow(set_up_project(shared, project, index, tool, 'groups = ["dev"]\n'), tool, rng)
     run_random_steps(workflow, rng, pytestconfig)

@@ -5,7 +5,15 @@ Each test starts with `asaman lock`, which writes a non-hermetic build lock, so 
 """
 
 import pytest
-from builds.applications import BACKEND, ORIGIN, POETRY, SITE, published_wheel, set_up_application, write_pyproject
+from builds.applications import (
+    BACKEND,
+    POETRY_SOURCE_TOML,
+    PRINT_ORIGIN_COMMAND,
+    SITE_PACKAGES_GLOB,
+    make_published_wheel,
+    set_up_application,
+    write_pyproject,
+)
 from harness.packages import IN_TREE_BACKEND
 
 pytestmark = [pytest.mark.faketime, pytest.mark.slow]
@@ -22,16 +30,16 @@ def test_sync_updates_wheels_and_environment_when_lock_changes(application, asam
     extra_toml = '[project.optional-dependencies]\nmore = ["helper==1"]\n[dependency-groups]\ndev = ["tool"]\n'
     write_pyproject(application, ["web"], extra_toml)
     application.run("uv sync; asaman lock --extra more")
-    site = application.at(application.find_one(SITE))
+    site = application.at(application.find_one(SITE_PACKAGES_GLOB))
     asaman("sync", " ~ web==1", " + helper==1", "unchecked: tool", "installed and verified in .venv")
     assert asaman("sync").splitlines()[1:] == ["installed and verified in .venv", "  packages left unchecked: tool"]
-    application.run(f"uv run {ORIGIN}; asaman-generate --check", "ours")
+    application.run(f"uv run {PRINT_ORIGIN_COMMAND}; asaman-generate --check", "ours")
 
     write_pyproject(application, ["lint", "closed", "member"], extra_toml + '[tool.asaman.packages.web]\nenvironment = { MODE = "old" }\n')
     asaman("sync --no-install", "uv.lock: the lock file is out of date", "does not satisfy what pyproject.toml requires of lint, closed")
     application.run("uv lock")
     original_lock = application.read("uv.lock")
-    application.at("wheels").write(published_wheel("tool", "1"))
+    application.at("wheels").write(make_published_wheel("tool", "1"))
     asaman("sync --locked", "lint==1 is not locked", code=1)
     suggested_command = asaman("sync", "2 packages failed", "--only-binary closed,member", code=1).partition(
         "to use the published wheels instead, run:"
@@ -68,7 +76,7 @@ def test_sync_reuses_only_wheels_that_match_recorded_hashes(application, asaman)
     assert "??" not in clone.run("git status --short")
     clone.run("asaman-generate --check; asaman verify wheels")
 
-    application.at("wheels").write(published_wheel("web", "1"))
+    application.at("wheels").write(make_published_wheel("web", "1"))
     asaman("sync --locked", "differs from the wheel that its locked inputs produce", code=1)
     application.run("asaman sync; git diff --exit-code", "replacing a wheel that has unexpected content")
     application.run(f"sed -i '{SED_CORRUPT_HASH}' verified-uv.txt; rm -r wheels; asaman sync", "lists another hash for the same inputs", code=1)
@@ -79,7 +87,7 @@ def test_sync_reuses_only_wheels_that_match_recorded_hashes(application, asaman)
     assert "(a setting) in web" in asaman("lock") + asaman("sync --locked", "different hashes", code=1)
     assert not (application / "wheels").exists()
     asaman("sync", " ~ web==1")
-    assert "small" in application.read(f"{SITE}/web.py")
+    assert "small" in application.read(f"{SITE_PACKAGES_GLOB}/web.py")
 
     write_pyproject(application, ["web"], '[tool.asaman.packages.web]\nenvironment = { LABEL = "+cpu" }\n')
     application.run("asaman sync; asaman verify wheels; asaman verify .venv --wheels wheels", " + web==1+cpu", "removed wheels/web-1-")
@@ -99,7 +107,7 @@ def test_sync_resolves_merge_conflicts_in_generated_files(application, asaman):
     assert not (application / ".venv").exists()
     asaman("verify wheels", "3 of 3")
 
-    application.write({"wheels/web-1-9-py3-none-any.whl": published_wheel("web", "1")["web-1-py3-none-any.whl"]})
+    application.write({"wheels/web-1-9-py3-none-any.whl": make_published_wheel("web", "1")["web-1-py3-none-any.whl"]})
     asaman("sync --no-install", "wheels has files that are not your locked wheels\n  web-1-9-")
     application.run(f"sed -i '/^web/,$ {{ /inputs/d; {SED_CORRUPT_HASH} }}' verified-uv.txt")
     asaman("sync --no-install", "lists another hash for the same inputs", code=1)
@@ -109,13 +117,13 @@ def test_sync_resolves_merge_conflicts_in_generated_files(application, asaman):
 def test_sync_works_after_switching_between_poetry_pdm_pipenv_and_pip(application, index):
     """The sync must also install the project itself, and a later `poetry install` must not replace the wheels that asaman built."""
     application.write({"app.py": "", "backend.py": BACKEND})
-    write_pyproject(application, ["web"], POETRY + IN_TREE_BACKEND)
+    write_pyproject(application, ["web"], POETRY_SOURCE_TOML + IN_TREE_BACKEND)
     application.run("poetry lock; asaman lock; asaman sync", " + app==1")
     assert not (application / ".venv").exists()
-    application.run(f"poetry install; poetry run {ORIGIN}", "ours")
-    application.run(f"rm poetry.lock*; uv venv; pdm lock; asaman lock; asaman sync; pdm run {ORIGIN}", " + app==1", "ours")
+    application.run(f"poetry install; poetry run {PRINT_ORIGIN_COMMAND}", "ours")
+    application.run(f"rm poetry.lock*; uv venv; pdm lock; asaman lock; asaman sync; pdm run {PRINT_ORIGIN_COMMAND}", " + app==1", "ours")
     application.write({"Pipfile": f'[[source]]\nname = "local"\nurl = "{index.url}"\nverify_ssl = true\n[packages]\nweb = "*"\n'})
-    application.run(f"rm pdm.lock*; uv venv --clear; pipenv lock; asaman lock; asaman sync; pipenv run {ORIGIN}", " + web==1", "ours")
+    application.run(f"rm pdm.lock*; uv venv --clear; pipenv lock; asaman lock; asaman sync; pipenv run {PRINT_ORIGIN_COMMAND}", " + web==1", "ours")
     application.run("rm Pipfile*; uv pip compile - --generate-hashes -o requirements.txt", input="web\n-e .")
     application.run("uv venv ../shared; uv pip install --python ../shared tool")
     application.run("asaman lock; VIRTUAL_ENV=../shared asaman sync", " + app==1", "installed and verified in ../shared", "unchecked: tool")

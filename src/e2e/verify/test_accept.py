@@ -66,7 +66,7 @@ def test_verify_detects_yanked_or_quarantined_release_after_cache_expires(projec
     assert index.statuses == [304], "one conditional request confirms the release"
     index.answer = respond_with_bad_gateway
     project.run(verify_command_with_clock_ahead("4d"), "3 days old")
-    index.answer = lambda request: request.send_with_etag(index.page("plain", yanked="broken import"), JSON_PAGE)
+    index.answer = lambda request: request.send_with_etag(index.render_json_page("plain", yanked="broken import"), JSON_PAGE)
     project.run(verify_command_with_clock_ahead("5d"), "yanked: plain-1.0-py3-none-any.whl (broken import)")
 
     # The user cannot accept a quarantined release, and the release still fails when the index is unreachable.
@@ -86,7 +86,7 @@ def test_index_response_for_pin_without_hashes_is_cached_for_minutes(project, in
 
     def respond_as_proxy(request):
         return (
-            request.send_with_etag(index.page("loose"), JSON_PAGE)
+            request.send_with_etag(index.render_json_page("loose"), JSON_PAGE)
             if request.name == "loose"
             else request.send_with_etag(index.files[f"files/{request.name}"])
         )

@@ -22,7 +22,7 @@ def respond_as_private_index(request, download_mode):
     if mode == "neighbour":
         return request.send(status=400 if authorization else 404)
     if mode == "open" or authorization == (None if mode == "anonymous" else VALID_AUTHORIZATION):
-        return request.name == "demo" and request.send_with_etag(request.server.page("demo"), JSON_PAGE)
+        return request.name == "demo" and request.send_with_etag(request.server.render_json_page("demo"), JSON_PAGE)
     page = b"<html><a href=/help>Help</a>" + (b"<input type=password>" if mode == "form" else b"")
     return request.send(page, "text/html", int(STATUS_BY_MODE.get(mode, mode)), Location="/portal/")
 

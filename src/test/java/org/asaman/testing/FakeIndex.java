@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -82,9 +84,14 @@ public final class FakeIndex implements AutoCloseable {
 
   /// The ports of closed indexes, which new indexes reuse. A reused port gives the same index URL,
   /// and therefore the same pip configuration as in an earlier test.
-  private static final Queue<Integer> REUSABLE_PORTS = new ConcurrentLinkedQueue<>();
+  private static final Deque<Integer> REUSABLE_PORTS = new ConcurrentLinkedDeque<>();
 
   private record ProjectFile(byte[] content, Map<String, Object> entry) {}
+
+  /// The files that an index had at one moment.
+  public static final class Snapshot {
+    private final Map<String, Map<String, ProjectFile>> filesByProject = new TreeMap<>();
+  }
 
   private final HttpServer server;
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -193,6 +200,18 @@ public final class FakeIndex implements AutoCloseable {
     return this;
   }
 
+  /// Returns a snapshot of all files of this index, for [#restore].
+  public Snapshot snapshot() {
+    Snapshot snapshot = new Snapshot();
+    filesByProject.forEach((project, files) -> snapshot.filesByProject.put(project, Map.copyOf(files)));
+    return snapshot;
+  }
+
+  /// Adds the files of a snapshot, which may come from another index.
+  public void restore(Snapshot snapshot) {
+    snapshot.filesByProject.forEach((project, files) -> filesByProject.put(project, new ConcurrentHashMap<>(files)));
+  }
+
   /// Deletes a project with all its files.
   public FakeIndex remove(String project) {
     filesByProject.remove(ProjectName.of(project).value());
@@ -241,7 +260,7 @@ public final class FakeIndex implements AutoCloseable {
     int port = server.getAddress().getPort();
     executor.shutdownNow();
     server.stop(0);
-    REUSABLE_PORTS.add(port);
+    REUSABLE_PORTS.push(port);
   }
 
   private void handleRequest(HttpExchange exchange) throws IOException {

@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/// Marks a slow test, which CI leaves to `./check all`. Use it for a test that takes more than
-/// about five seconds alone, like the `heavy` marker of the end-to-end tests.
+/// Marks a test that CI leaves to `./check all`, because it needs another system or is the long
+/// form of a test that CI runs. Being slow is not a reason.
 @Tag("heavy")
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE})

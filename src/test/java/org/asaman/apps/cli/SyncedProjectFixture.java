@@ -18,6 +18,8 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
+import org.asaman.testing.DirectoryTemplate;
+import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.testing.SdistBuilder;
 
 /// A test project with three tiny dependencies, on which `asaman sync` has already run. All files,
@@ -29,6 +31,15 @@ final class SyncedProjectFixture implements AutoCloseable {
   static final String UNTRUSTED_INPUTS_TEXT = "could have put other code into the wheels";
   private static final String PACK_BUNDLE_SCRIPT =
       "(cd ../packed; tar cf ../bundle.tar $(find * -type f))";
+
+  /// The project is synced only once in each JVM. Later tests get a copy of its files, its cache
+  /// and its index.
+  private static final Map<TemplateKey, Template> TEMPLATES = new ConcurrentHashMap<>();
+
+  /// @param indexAuthority the index's host and port, which the build lock and the cache contain
+  private record TemplateKey(String indexAuthority, boolean autoBuildTag) {}
+
+  private record Template(DirectoryTemplate files, FakeIndex.Snapshot index) {}
 
   final LockAndBuildCommandFixture buildFixture;
   final Path projectDir;
@@ -42,6 +53,18 @@ final class SyncedProjectFixture implements AutoCloseable {
   SyncedProjectFixture(Path directory, boolean autoBuildTag) throws Exception {
     buildFixture = new LockAndBuildCommandFixture(directory);
     projectDir = directory.resolve("app");
+    TemplateKey key = new TemplateKey(buildFixture.index.authority(), autoBuildTag);
+    Template template = TEMPLATES.get(key);
+    if (template == null) {
+      createAndSync(directory, autoBuildTag);
+      TEMPLATES.put(key, new Template(DirectoryTemplate.of(directory), buildFixture.index.snapshot()));
+    } else {
+      template.files().copyInto(directory);
+      buildFixture.index.restore(template.index());
+    }
+  }
+
+  private void createAndSync(Path directory, boolean autoBuildTag) throws Exception {
     buildFixture.publishWheel("tool", "1.0");
     FakeIndex _ =
         buildFixture.index.add(

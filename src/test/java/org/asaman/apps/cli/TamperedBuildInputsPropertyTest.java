@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.testing.RandomSeed;
 import org.asaman.apps.cli.UntrustedBuilderFixture.BuildArtifacts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// Set the random seed with `-Dseed=N` and the number of cases with `-Dcases=N`.
 final class TamperedBuildInputsPropertyTest {
-  private static final long SEED = Long.getLong("seed", 1);
+  private static final long SEED = RandomSeed.VALUE;
   private static final int CASE_COUNT = Integer.getInteger("cases", 40);
 
   private final Random random = new Random(SEED);

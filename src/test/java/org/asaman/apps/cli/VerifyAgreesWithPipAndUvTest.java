@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.asaman.testing.RandomSeed;
 import org.asaman.apps.cli.SinglePackageIndexFixture.IndexFile;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.testing.CliTestRunner;
@@ -137,7 +138,7 @@ class VerifyAgreesWithPipAndUvTest {
 
   @Test
   void failsWheneverPipOrUvInstallsTamperedWheel() throws Exception {
-    int firstSeed = Integer.getInteger("seed", 0);
+    int firstSeed = RandomSeed.VALUE;
     List<String> failures = new ArrayList<>();
     for (int seed = firstSeed; seed < firstSeed + Integer.getInteger("cases", 12); seed++) {
       ReleaseCase testCase = publishRandomRelease(new SplittableRandom(seed));
@@ -161,7 +162,7 @@ class VerifyAgreesWithPipAndUvTest {
 
   @Test
   void rejectsAnyChangeToInstalledFilesInStrictMode() throws Exception {
-    int firstSeed = Integer.getInteger("seed", 0);
+    int firstSeed = RandomSeed.VALUE;
     int caseCount = Integer.getInteger("cases", 12);
     Path releasesDir = tempDir.resolve("changed");
     assertThat(

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.testing.RandomSeed;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.LockFileField;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ final class VerifyWheelsPropertyTest {
           MISLEADING_MERGE_BASE_SCRIPT);
 
   @TempDir Path tempDir;
-  private final long seed = Long.getLong("seed", 1);
+  private final long seed = RandomSeed.VALUE;
   private final Random random = new Random(seed);
 
   @ParameterizedTest

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import org.asaman.testing.RandomSeed;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +60,7 @@ class ArchiveDifferentialTest {
   private List<String> listAcceptedMutants(
       String suffix, byte[] validArchive, UnaryOperator<byte[]> postProcessor) throws IOException {
     List<String> lines = new ArrayList<>();
-    for (int seed = 0; seed < 1500; seed++) {
+    for (int seed = RandomSeed.VALUE; seed < RandomSeed.VALUE + 1500; seed++) {
       String name = seed + suffix;
       Path file = folder.resolve(name);
       Files.write(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.asaman.testing.RandomSeed;
 import org.asaman.formats.archive.CanonicalZipWriter.Content;
 import org.asaman.formats.archive.CanonicalZipWriter.Item;
 import org.asaman.formats.problem.AsamanException;
@@ -72,7 +73,7 @@ class CorruptArchiveTest {
 
   @Test
   void roundTripsRandomFilesThroughZip() throws IOException {
-    for (long seed = 0; seed < 40; seed++) {
+    for (long seed = RandomSeed.VALUE; seed < RandomSeed.VALUE + 40; seed++) {
       Random random = new Random(seed);
       TreeMap<String, byte[]> files = new TreeMap<>();
       for (int i = random.nextInt(12); i >= 0; i--) {
@@ -113,7 +114,7 @@ class CorruptArchiveTest {
     Files.write(file, postProcessor.apply(validArchive));
     assertThat(ArchiveMemberRecorder.read(file)).isNotEmpty();
     int rejectedCount = 0;
-    for (long seed = 0; seed < rounds; seed++) {
+    for (long seed = RandomSeed.VALUE; seed < RandomSeed.VALUE + rounds; seed++) {
       Files.write(
           file, postProcessor.apply(RandomByteMutator.mutate(validArchive, new Random(seed))));
       rejectedCount += tryRead(file, seed) ? 0 : 1;

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
+import org.asaman.testing.RandomSeed;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,7 @@ class ParallelDeflaterTest {
 
   @Test
   void outputIsReadableByZlib() throws Exception {
-    for (int seed = 0; seed < 60; seed++) {
+    for (int seed = RandomSeed.VALUE; seed < RandomSeed.VALUE + 60; seed++) {
       Random random = new Random(seed);
       int length = random.nextInt(random.nextBoolean() ? 2_000 : 900_000);
       byte[] content =

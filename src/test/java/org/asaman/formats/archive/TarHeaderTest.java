@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 
 final class TarHeaderTest {
   @Test
   void checksumMatchesNaiveByteSum() {
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.VALUE);
     byte[] block = new byte[TarHeader.BLOCK_SIZE];
     for (int value = 0; value <= 0xff; value++) {
       Arrays.fill(block, (byte) value);

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +24,7 @@ final class ZipHeaderBufferTest {
 
   @Test
   void readsFieldsAcrossBufferBoundaries() throws IOException {
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.VALUE);
     byte[] bytes = new byte[300];
     random.nextBytes(bytes);
     int end = 290;

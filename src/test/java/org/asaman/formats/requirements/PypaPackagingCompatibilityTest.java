@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,7 +25,6 @@ import tools.jackson.databind.json.JsonMapper;
 class PypaPackagingCompatibilityTest {
   private static final Path ORACLE_SCRIPT = Path.of("src/test/python/packaging_oracle.py");
   private static final Path PACKAGING_DIRECTORY = Path.of("target/oracle/packaging-26.3");
-  private static final int FUZZ_SEED = 26_3;
   private static final int FUZZ_QUERY_COUNT = 6000;
 
   private final JsonMapper json = new JsonMapper();
@@ -61,12 +61,12 @@ class PypaPackagingCompatibilityTest {
         runPython(
             ORACLE_SCRIPT.toString(),
             "fuzz",
-            String.valueOf(FUZZ_SEED),
+            String.valueOf(RandomSeed.VALUE),
             String.valueOf(FUZZ_QUERY_COUNT));
     assertThat(result.exitCode()).as(result.output()).isZero();
     List<String> rows = result.output().lines().toList();
     assertThat(rows).hasSize(FUZZ_QUERY_COUNT);
-    assertThat(findMismatches(rows)).as("seed %s", FUZZ_SEED).isEmpty();
+    assertThat(findMismatches(rows)).as("seed %s", RandomSeed.VALUE).isEmpty();
   }
 
   private List<String> findMismatches(List<String> rows) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,7 +66,7 @@ final class TomlCommentCollapserTest {
     List<String> lines =
         List.of("k@ = '''", "k@ = \"\"\"", "k@ = [", "]", "k@ = {", "}", "[k@]", "k@ = 1", "1,");
     List<String> fillers = List.of("", " \t", "\r", "#", " # é\r", "# '''", "# \"\"\"", "#\\");
-    long firstSeed = Long.getLong("seed", 1);
+    long firstSeed = RandomSeed.VALUE;
     for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("cases", 500); seed++) {
       Random random = new Random(seed);
       StringBuilder builder = new StringBuilder();

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.testing.RandomSeed;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -124,7 +125,7 @@ final class TomlEditTest {
 
   @Test
   void randomEditsChangeOnlyTheTargetKey() {
-    long firstSeed = Long.getLong("seed", 1);
+    long firstSeed = RandomSeed.VALUE;
     for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("cases", 500); seed++) {
       RandomTomlDocument document = new RandomTomlDocument(new Random(seed));
       try {

@@ -9,13 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Randomly mutates the files in `.dist-info`. Validation must accept or reject each wheel, and
 /// never crash.
 class DistInfoFuzzTest {
-  private static final long SEED = 42;
+  private static final long SEED = RandomSeed.VALUE;
   private static final int ROUNDS = 600;
   private static final String MUTATION_CHARACTERS = "\0\t\n\r \",.:;=[]/\\-\u0085\u00e9\u00ff19az";
 

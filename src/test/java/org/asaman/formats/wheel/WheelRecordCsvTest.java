@@ -9,10 +9,11 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 
 class WheelRecordCsvTest {
-  private static final long SEED = 20260711;
+  private static final long SEED = RandomSeed.VALUE;
 
   private static final String ALPHABET = "ab,\"' /\n\\\u00fc\t;";
 

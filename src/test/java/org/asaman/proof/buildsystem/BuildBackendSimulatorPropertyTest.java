@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.testing.RandomSeed;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.wheel.WheelName;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// to select backends.
 class BuildBackendSimulatorPropertyTest {
   private static final int CASE_COUNT = Integer.getInteger("cases", 4);
-  private static final int SEED = Integer.getInteger("seed", 1);
+  private static final int SEED = RandomSeed.VALUE;
 
   @TempDir static Path venvDirectory;
   @TempDir Path tempDir;

@@ -15,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToLongFunction;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +25,7 @@ final class TaskSchedulerTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 8})
   void runsEachTaskOnceAfterItsPrerequisites(int jobs) throws InterruptedException {
-    Random random = new Random(jobs);
+    Random random = new Random(RandomSeed.VALUE + jobs);
     List<Set<Integer>> prerequisites = new ArrayList<>();
     for (int task = 0; task < 200; task++) {
       Set<Integer> taskPrerequisites = new HashSet<>();

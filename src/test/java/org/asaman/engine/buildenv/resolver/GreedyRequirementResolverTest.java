@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.asaman.testing.RandomSeed;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
@@ -53,7 +54,7 @@ class GreedyRequirementResolverTest {
   void resolvesSameVersionsAsUvOnRandomIndexes() throws IOException {
     int cases = Integer.getInteger("cases", 30);
     int resolvedWithoutUvCount = 0;
-    for (int seed = 0; seed < cases; seed++) {
+    for (int seed = RandomSeed.VALUE; seed < RandomSeed.VALUE + cases; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       try (FakeIndex server = new FakeIndex();
           DiskCacheStore caseStore = DiskCacheStore.open(folder.resolve("store" + seed))) {

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.testing.RandomSeed;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.source.sdist.SourceTree;
@@ -493,7 +494,8 @@ final class PatchApplierTest {
   /// Applying the output of `diff -u OLD NEW` to the old file must reproduce the new file.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void appliesPatchesGeneratedByDiffCommand(long seed) throws Exception {
+  void appliesPatchesGeneratedByDiffCommand(long seedOffset) throws Exception {
+    long seed = RandomSeed.VALUE + seedOffset;
     Random random = new Random(seed);
     for (int round = 0; round < 12; round++) {
       String oldText = randomText(random);

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeoutException;
+import org.asaman.testing.RandomSeed;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.testing.TestPrerequisites;
 
@@ -62,7 +63,8 @@ public final class CompiledFileFixture {
 
   /// Passes randomly corrupted copies of `content` to `parser`. Fails if the parser throws anything
   /// other than [IOException].
-  static void fuzzParser(byte[] content, long seed, int iterations, ContentParser parser) {
+  static void fuzzParser(byte[] content, long seedOffset, int iterations, ContentParser parser) {
+    long seed = RandomSeed.VALUE + seedOffset;
     Random random = new Random(seed);
     for (int i = 0; i < iterations; i++) {
       byte[] corruptedBytes =

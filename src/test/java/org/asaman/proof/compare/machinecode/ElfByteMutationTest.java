@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.asaman.testing.RandomSeed;
 import org.asaman.proof.compare.machinecode.ElfMemoryImage.Segment;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests that the ELF equivalence prover detects random single-byte changes to a library. For a
 /// longer run on your own files, pass `-Dcases=10000 -Dpublished=FILE -Drebuilt=FILE`.
 final class ElfByteMutationTest {
-  private static final long SEED = Long.getLong("seed", 1);
+  private static final long SEED = RandomSeed.VALUE;
   private static final int CASE_COUNT = Integer.getInteger("cases", 600);
 
   @TempDir Path tempDir;

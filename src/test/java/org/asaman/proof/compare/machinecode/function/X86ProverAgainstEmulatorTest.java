@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +38,7 @@ class X86ProverAgainstEmulatorTest {
 
   @TempDir static Path venvDirectory;
   @TempDir Path tempDir;
-  private final Random random = new Random(Integer.getInteger("seed", 1));
+  private final Random random = new Random(RandomSeed.VALUE);
   private final RandomX86FunctionGenerator generator = new RandomX86FunctionGenerator(random);
   private final X86AssemblyMutator mutator = new X86AssemblyMutator(random, generator);
 

@@ -1,0 +1,47 @@
+"""Selects Java test classes for ./check. Packages and classes are written as paths, such as org/asaman/ArchitectureTest."""
+
+import re
+
+from harness import CHECKOUT
+
+TEST_SOURCES = CHECKOUT / "src/test/java"
+ROOT_PACKAGE = "org/asaman/"
+
+
+def read_lines_without_comments(file):
+    return re.findall(r"(?m)^[^#\n].*", (CHECKOUT / file).read_text())
+
+
+def list_classes(pattern):
+    """Returns the test classes whose paths match a glob pattern."""
+    return {str(file.relative_to(TEST_SOURCES).with_suffix("")) for file in TEST_SOURCES.glob(f"{pattern}.java")}
+
+
+def list_quick_classes():
+    """Returns the test classes that tools/fast-tests.txt selects."""
+    patterns = read_lines_without_comments("tools/fast-tests.txt")
+    classes = {name for pattern in patterns if not pattern.startswith("!") for name in list_classes(pattern)}
+    return sorted(name for name in classes if f"!{name}" not in patterns)
+
+
+def find_packages(files):
+    """Returns the packages of the Java sources and resources among `files`, which are relative to the checkout."""
+    return set(re.findall(r"(?m)^src/[a-z]+/[a-z]+/(org/asaman/.*)/[^/\n]*$", "\n".join(files)))
+
+
+def list_main_packages():
+    """Returns the packages of src/main that have classes or resources."""
+    files = [file for file in CHECKOUT.glob("src/main/**/*.*") if file.name != "package-info.java" and file.suffix != ".pyc"]
+    return find_packages(str(file.relative_to(CHECKOUT)) for file in files)
+
+
+def read_package_tests():
+    """Returns {package: glob patterns of test classes} from tools/package-tests.txt."""
+    rows = [[ROOT_PACKAGE + word for word in line.split()] for line in read_lines_without_comments("tools/package-tests.txt")]
+    return {package: patterns for package, *patterns in rows}
+
+
+def list_classes_that_test(packages):
+    """Returns the test classes in these packages, and those that tools/package-tests.txt lists for them."""
+    listed_patterns = read_package_tests()
+    return {name for package in packages for pattern in [f"{package}/*Test", *listed_patterns.get(package, [])] for name in list_classes(pattern)}

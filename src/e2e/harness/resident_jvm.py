@@ -1,0 +1,79 @@
+"""Keeps one JVM running for the asaman commands of each pytest worker, because a new JVM needs seconds for even a short command.
+
+resident_client.py decides for each command whether it can use that JVM. To start a new JVM for every command, pass --cold-jvm.
+"""
+
+import contextlib
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import pytest
+
+from harness import CHECKOUT, resident_client
+from harness.checkouts import compile_java_helper, find_built_program
+from harness.project import wait_for
+
+sys.path.append(str(CHECKOUT / "src/python"))
+
+from asaman import launcher  # noqa: E402
+
+SERVER_CLASS = "org.asaman.apps.cli.ResidentJvmServer"
+# The server changes its working directory and its PATH through private members of these packages.
+OPENED_PACKAGES = [f"--add-opens=java.base/{package}=ALL-UNNAMED" for package in ("java.io", "java.lang", "sun.nio.fs")]
+
+
+def pytest_addoption(parser):
+    parser.addoption("--cold-jvm", action="store_true", help="start a new JVM for every asaman command, as users do")
+
+
+class ResidentJvm:
+    """A process of ResidentJvmServer.java, which starts when the first command needs it."""
+
+    def __init__(self, shared, folder):
+        self.shared, self.folder = shared, folder
+        self.process = self.initial_state = None
+
+    def prepare_command(self):
+        """Makes sure that the server runs, and returns the environment variable that leads resident_client.py to it."""
+        if not self.is_reusable():
+            self.stop()
+            self.start()
+        return {resident_client.SERVER_VARIABLE: self.folder}
+
+    def is_reusable(self):
+        """Returns false if the server is gone, lost its client during a command, or has confined itself with seccomp for a build."""
+        if not self.process or self.process.poll() is not None or (self.folder / "busy").exists():
+            return False
+        return resident_client.read_process_state(self.process.pid) == self.initial_state
+
+    def start(self):
+        program = find_built_program()
+        *command, class_path, _ = launcher.jvm(program.jdk, str(program.folder), *OPENED_PACKAGES, f"-Dasaman.uv={program.uv}", arguments=("sync",))
+        command += [f"{class_path}:{compile_java_helper(self.shared, SERVER_CLASS)}", SERVER_CLASS, self.folder / "socket"]
+        self.process = subprocess.Popen(command, env=launcher.environment(), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, process_group=0)
+        wait_for(lambda: self.process.poll() is not None or (self.folder / "socket").exists(), pause=0.02)
+        assert self.process.poll() is None, "the resident JVM did not start"
+        self.initial_state = resident_client.read_process_state(self.process.pid)
+        (self.folder / "state.json").write_text(json.dumps(resident_client.read_startup_state()))
+
+    def stop(self):
+        if self.process:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(self.process.pid, signal.SIGKILL)
+            self.process.wait()
+        for name in ("socket", "busy"):
+            (self.folder / name).unlink(missing_ok=True)
+
+
+@pytest.fixture(scope="session")
+def resident_jvm(shared):
+    # The path of a Unix socket is limited to 107 bytes, so this directory is not inside E2E_FOLDER.
+    with tempfile.TemporaryDirectory(prefix="asaman-jvm-") as folder:
+        server = ResidentJvm(shared, Path(folder))
+        yield server
+        server.stop()

@@ -1,0 +1,40 @@
+package org.asaman.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.formats.problem.ExceptionTranslator;
+
+/// A saved copy of a directory that was slow to prepare, from which other tests can start. The copy
+/// is deleted when the JVM exits.
+public final class DirectoryTemplate {
+  private final Path savedCopy;
+
+  private DirectoryTemplate(Path savedCopy) {
+    this.savedCopy = savedCopy;
+  }
+
+  /// Saves the current contents of a directory.
+  public static DirectoryTemplate of(Path directory) throws IOException, InterruptedException {
+    Path savedCopy = Files.createTempDirectory("asaman-template");
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(() -> ExceptionTranslator.runQuietly(() -> RecursiveDeleter.delete(savedCopy))));
+    copyContents(directory, savedCopy);
+    return new DirectoryTemplate(savedCopy);
+  }
+
+  public void copyInto(Path directory) throws IOException, InterruptedException {
+    copyContents(savedCopy, directory);
+  }
+
+  /// Uses `cp -a`, because asaman's cache relies on hard links, permissions and file times.
+  private static void copyContents(Path source, Path target) throws IOException, InterruptedException {
+    Process copy = new ProcessBuilder("cp", "-a", source + "/.", target.toString()).redirectErrorStream(true).start();
+    String output = new String(copy.getInputStream().readAllBytes());
+    assertThat(copy.waitFor()).as(output).isZero();
+  }
+}
