@@ -152,7 +152,6 @@ def test_git_dependency_is_built_from_locked_commit_for_every_lock_format(app, a
     app.run(extract_install_commands(asaman("build --bundle bundle.tar --cache-dir third", "--no-sync")), "+ cloned==3")
 
 
-@pytest.mark.heavy
 def test_build_dependency_on_workspace_member_is_not_taken_from_index(app, asaman):
     app.write({"pyproject.toml": '[tool.uv.workspace]\nmembers = ["libs/**"]\n[tool.uv]\nbuild-constraint-dependencies = ["tool<2"]\n'})
     app.at("outer").write(make_source_files("outer", ["cloned<9"], more='[tool.uv.sources]\ncloned = { path = "../inner" }\n'))

@@ -11,7 +11,7 @@ from harness.checkouts import copy_checkout
 from harness.packages import example_pins, file_hashes
 from harness.project import as_user
 
-pytestmark = [pytest.mark.root, pytest.mark.heavy]
+pytestmark = pytest.mark.root
 # The user "alone" is root in a user namespace that maps no other user, as in a rootless container.
 USER_COMMAND_PREFIXES = {"root": "", "nobody": as_user(), "alone": f"{as_user()} unshare --user --map-root-user"}
 
@@ -46,11 +46,12 @@ def reference_hashes(workspace, wheel_builder):
 @pytest.mark.parametrize(
     "user, sandbox, umask, jobs, variables",
     [
-        ("root", "unshare", "077", 4, "TZ=Asia/Kathmandu LANG=tr_TR.UTF-8"),
-        ("nobody", "bwrap", "077", 1, "TZ=Pacific/Honolulu LC_ALL=C"),
-        ("nobody", "unshare", "022", 4, "TZ=Pacific/Auckland LANG=de_DE.UTF-8"),
-        ("alone", "bwrap", "022", 2, "TZ=UTC"),
-        ("alone", "unshare", "022", 2, "TZ=UTC"),
+        # CI runs the first case, which differs from the reference build in every condition.
+        ("nobody", "unshare", "077", 4, "TZ=Pacific/Auckland LANG=de_DE.UTF-8"),
+        pytest.param("root", "unshare", "077", 4, "TZ=Asia/Kathmandu LANG=tr_TR.UTF-8", marks=pytest.mark.heavy),
+        pytest.param("nobody", "bwrap", "077", 1, "TZ=Pacific/Honolulu LC_ALL=C", marks=pytest.mark.heavy),
+        pytest.param("alone", "bwrap", "022", 2, "TZ=UTC", marks=pytest.mark.heavy),
+        pytest.param("alone", "unshare", "022", 2, "TZ=UTC", marks=pytest.mark.heavy),
     ],
 )
 def test_wheels_are_identical_across_users_sandboxes_and_directories(project, wheel_builder, reference_hashes, user, sandbox, umask, jobs, variables):

@@ -1,4 +1,4 @@
-"""Linters for Python, shell scripts and workflows. They leave out the files in tools/lint-exempt.txt."""
+"""Runs linters on Python files, shell scripts and workflows, except for the files in tools/lint-exempt.txt."""
 
 import re
 from pathlib import Path
@@ -27,11 +27,11 @@ def checkout(shared, workspace):
 
 
 def is_script(file, suffix, interpreter):
-    """A script without a suffix is known by its first line."""
+    """Returns true if the file has this suffix, or has no suffix and a shebang line that matches the regex `interpreter`."""
     return file.suffix == suffix if file.suffix else re.match(interpreter, file.read_bytes())
 
 
-def scripts(checkout, suffix, interpreter):
+def list_scripts(checkout, suffix, interpreter):
     names = checkout.run("git ls-files -z --cached --others --exclude-standard ':!src/test/fuzz'").split("\0")
     files = [CHECKOUT / name for name in sorted(set(names) - set(checkout.read("tools/lint-exempt.txt").split("\n")))]
     found = [file for file in files if file.is_file() and is_script(file, suffix, interpreter)]
@@ -40,27 +40,27 @@ def scripts(checkout, suffix, interpreter):
 
 
 @pytest.mark.fast
-def test_ruff(checkout):
-    checkout.run(["ruff", "check", "--no-cache", *scripts(checkout, ".py", b"#!.*python")])
+def test_python_files_pass_ruff(checkout):
+    checkout.run(["ruff", "check", "--no-cache", *list_scripts(checkout, ".py", b"#!.*python")])
 
 
 @pytest.mark.fast
-def test_mypy(checkout, project):
-    """One file at a time: scripts in different folders may have the same name."""
-    for file in scripts(checkout, ".py", b"#!.*python"):
+def test_python_sources_pass_mypy(checkout, project):
+    """mypy checks one file at a time, because it rejects two scripts with the same name in one run."""
+    for file in list_scripts(checkout, ".py", b"#!.*python"):
         if not file.startswith(("src/test/", "src/e2e/")):
             checkout.run(["python3", "-m", "mypy", "--cache-dir", project, file])
 
 
 @pytest.mark.fast
 @pytest.mark.shellcheck
-def test_shellcheck(checkout):
-    checkout.run(["shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *scripts(checkout, ".sh", rb"#!.*sh\s")])
+def test_shell_scripts_pass_shellcheck(checkout):
+    checkout.run(["shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *list_scripts(checkout, ".sh", rb"#!.*sh\s")])
 
 
 @pytest.mark.fast
-def test_nothing_installs_asaman_by_name(checkout):
-    """On the package index the name is another program's. Only the benchmarks install that, by its hashes."""
+def test_no_file_installs_asaman_from_package_index(checkout):
+    """On the package index, the name asaman belongs to another program. Only the benchmarks install that one, pinned by hash."""
     assert checkout.run(["grep", "-E", BY_NAME], input=SAMPLES) == SAMPLES
     others = [":!bench/peers.in", ":!bench/peers.txt", ":!bench/run.py", f":!{Path(__file__).relative_to(CHECKOUT)}"]
     found = checkout.run(["git", "grep", "-nIE", "-e", "asaman", "--and", "-e", BY_NAME, "--", *others], code=(0, 1))
@@ -68,8 +68,8 @@ def test_nothing_installs_asaman_by_name(checkout):
 
 
 @pytest.fixture
-def workflows(project):
-    """Ours and those of the docs, beside the action. Loose steps get a job."""
+def workflows_directory(project):
+    """Returns a directory with this repository's workflows and the YAML examples of the docs. Examples of bare steps are wrapped in a job."""
     project.run('git init -q; cp -r "$CHECKOUT"/{action.yml,.github} .')
     folder = project.at(".github/workflows")
     for page in CHECKOUT.glob("docs/**/*.md"):
@@ -80,14 +80,15 @@ def workflows(project):
     return folder
 
 
-def test_zizmor(shared, project, workflows):
+def test_workflows_pass_zizmor(shared, project, workflows_directory):
     project.run([shared.install_pinned("tools/lint.txt") / "bin/zizmor", "--offline", "--strict-collection", "."])
 
 
-def test_actionlint(shared, project, workflows):
-    """It reads no script of an action, so the action's steps get a job too."""
+def test_workflows_pass_actionlint(shared, project, workflows_directory):
+    """actionlint does not check the scripts in action.yml, so this test also copies the action's steps into a workflow."""
     inputs, steps = re.search(r"(?ms)^inputs:(.*?)^outputs:.*?^  steps:\n(.*)", project.read("action.yml")).groups()
     declared = "".join(f"      {name}: {{type: string}}\n" for name in re.findall(r"(?m)^  ([a-z-]+):$", inputs))
-    workflows.write({"action-steps.yml": f"on:\n  workflow_call:\n    inputs:\n{declared}{JOB}{steps}"})
-    workflows.run("sed -i 's#uses: OWNER/asaman@.*#uses: ./#' *")  # so that their inputs are compared with the action's
+    workflows_directory.write({"action-steps.yml": f"on:\n  workflow_call:\n    inputs:\n{declared}{JOB}{steps}"})
+    # With a local path, actionlint checks the inputs that the examples pass against action.yml.
+    workflows_directory.run("sed -i 's#uses: OWNER/asaman@.*#uses: ./#' *")
     project.run([shared.install_program("actionlint", "1.7.12", "github.com/rhysd/actionlint/cmd/actionlint")])

@@ -82,7 +82,6 @@ def closed_port():
         yield bound_socket.getsockname()[1]
 
 
-@pytest.mark.heavy
 def test_retries_transient_index_faults_and_reports_permanent_ones(project, index, closed_port):
     """Each project's name encodes its fault, whether the fault hits the page or the file, and whether it occurs once or always."""
     transient_faults = {
@@ -145,7 +144,6 @@ def tmpfs_project(project):
     project.run("umount -l disk")
 
 
-@pytest.mark.heavy
 @pytest.mark.root
 @pytest.mark.parametrize(("limit", "percent"), [("size", 10), ("size", 60), ("nr_inodes", 50)])
 def test_reports_full_disk_and_recovers_when_space_is_available(tmpfs_project, reference_build, limit, percent):
@@ -226,7 +224,6 @@ def corrupt_cache_files(store, count, rng):
             file.write_bytes(content)
 
 
-@pytest.mark.heavy
 def test_corrupted_cache_never_yields_wrong_wheel_and_can_be_repaired(project, reference_build):
     """The corrupted files are chosen at random and a run may not need any of them, so the exit code varies."""
     rng = random.Random(seed())

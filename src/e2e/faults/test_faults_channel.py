@@ -46,7 +46,6 @@ def conda_mirror():
         yield server
 
 
-@pytest.mark.heavy
 def test_lock_retries_flaky_conda_mirror_and_downloads_each_file_once(project, conda_mirror):
     """The mirror requires credentials, has no sharded repodata, returns 403 for missing files, and fails most first requests."""
     channel_files, completed_downloads = make_channel_files(), []

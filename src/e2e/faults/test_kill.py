@@ -15,8 +15,8 @@ import pytest
 from harness import packages, seed
 from harness.project import wait_for
 
-pytestmark = pytest.mark.heavy
-
+# The delay before an interrupt is a fraction of the time that an uninterrupted build takes, including the start of its JVM.
+pytestmark = pytest.mark.cold_jvm
 PACKAGE_NAMES = ("six", "idna", "zipp", "markupsafe")
 PINS = packages.example_pins(*PACKAGE_NAMES)
 BUILD_ARGUMENTS = "-r requirements.txt -o wheels"
@@ -90,6 +90,7 @@ def test_concurrent_builds_can_share_cache_and_output_directory(project, referen
     assert packages.built_wheel_hashes(project) == expected
 
 
+@pytest.mark.heavy
 @pytest.mark.faketime
 def test_different_commands_can_run_concurrently_on_one_cache(project):
     project.write({"1.in": PINS, "2.in": PINS})

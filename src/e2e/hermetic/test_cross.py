@@ -49,7 +49,6 @@ def test_x86_64_wheel_is_identical_with_and_without_arm_in_lock(synced_cross_pro
     asaman(f"sync {BOTH_PLATFORMS} --no-install", "platform linux-x86_64 -> linux-x86_64, linux-aarch64", "2 kept")
 
 
-@pytest.mark.heavy
 def test_verify_rejects_tampered_arm_wheel_with_updated_hashes(synced_cross_project, project, asaman):
     asaman("verify wheels", "4 of 4 wheels match")
     wheel = project.find_one(ARM_WHEEL)
@@ -60,7 +59,6 @@ def test_verify_rejects_tampered_arm_wheel_with_updated_hashes(synced_cross_proj
     asaman("verify wheels", "marker.py", code=1)
 
 
-@pytest.mark.heavy
 def test_build_rejects_arm_pin_of_library_that_only_build_tools_need(synced_cross_project, project, asaman):
     lock = project.read("requirements.build.toml")
     start, _, end = lock.rpartition('    "linux-aarch64/yaml-')
@@ -69,7 +67,6 @@ def test_build_rejects_arm_pin_of_library_that_only_build_tools_need(synced_cros
     asaman("build --platform linux-aarch64 -o other", "no requirement or setting needs conda-forge's gmp:linux-aarch64", code=1)
 
 
-@pytest.mark.heavy
 def test_sync_rejects_x86_program_included_in_arm_wheel(synced_cross_project, project, asaman):
     project.write({"asaman.toml": project.read("asaman.toml") + '[packages.fast]\ninclude = { "bin/bzip2" = "fast_tools/bzip2" }\n'})
     asaman("sync --platform linux-aarch64 --no-install", "fast_tools/bzip2 was compiled for x86", code=1)

@@ -7,7 +7,7 @@ from harness import CHECKOUT
 from harness.packages import IN_TREE_BACKEND, make_sdist, make_wheel
 from harness.project import wrapped_text
 
-pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
+pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda]
 SYNC = "asaman sync --no-install"
 BUILD_LOCK = "requirements.build.toml"
 LOCK_FIELDS_TABLE = (CHECKOUT / "src/test/resources/org/asaman/lock-fields.txt").read_text(encoding="utf-8")

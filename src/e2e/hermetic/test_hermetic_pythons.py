@@ -157,7 +157,6 @@ def test_sync_resolves_lock_merge_conflict_with_build_python_on_both_branches(pr
     assert project.read(BUILD_LOCK) == lock
 
 
-@pytest.mark.heavy
 @pytest.mark.slow
 def test_verify_rejects_lock_that_contradicts_build_python_setting(project, asaman):
     """Complements VerifyWheelsPropertyTest: no generated file may change which Python version builds a wheel."""
@@ -193,7 +192,6 @@ def test_verify_rejects_lock_that_contradicts_build_python_setting(project, asam
             assert_verify_fails(other_settings)
 
 
-@pytest.mark.heavy
 def test_rejects_lock_that_shares_version_specific_wheel_between_pythons(project, asaman):
     (_, old_python_wheel), (_, new_python_wheel) = (
         make_wheel("own", "1.0", {"own.py": ""}, tag=f"cp{minor}-none-any").popitem() for minor in (311, 314)

@@ -112,7 +112,6 @@ def test_build_provides_meson_subproject_archives_and_reports_unavailable_ones(p
     assert "failed to download and lock the Meson subproject spare.zip" in partly_failed_build.read("log")
 
 
-@pytest.mark.heavy
 def test_suggested_setting_fixes_wheel_and_unknown_meson_archive_is_rejected(partly_failed_build, project, asaman):
     project.env = partly_failed_build.env
     project.run(f"cp -r {partly_failed_build}/. .")

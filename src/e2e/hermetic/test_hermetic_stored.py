@@ -31,7 +31,6 @@ def test_released_lock_reproduces_wheel_and_changed_openssl_pin_makes_it_stale(r
     project.run("asaman-generate", "conda package openssl", code=1)
 
 
-@pytest.mark.heavy
 @pytest.mark.parametrize("key", ["packages", "toolchain"])
 def test_build_rejects_pinned_package_that_nothing_requires(released_lock, asaman, shared, key):
     perl_pin = re.search(".*/perl-.*\n", (create_demo_release(shared) / "demo/pyproject.build.toml").read_text())[0]

@@ -11,7 +11,7 @@ from harness.project import wrapped_text
 from manual.test_pages import find_output_mismatches, parse_documented_commands
 from publishing.test_evidence import install_validator_python
 
-pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
+pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda]
 SYNC = "sync --no-install"
 BUILD_LOCK, VERIFIED_REQUIREMENTS = "requirements.build.toml", "verified-requirements.txt"
 
@@ -37,6 +37,7 @@ def run_guide_step(step, project):
     assert not find_output_mismatches(step, output, step.code), output
 
 
+@pytest.mark.heavy
 def test_patch_from_upstream_commit_fixes_python_code_in_wheel(project, repository):
     """Tests cannot reach GitHub, so the upstream commit is recreated from the werkzeug releases before and after it."""
     upstream = repository("werkzeug")
@@ -49,6 +50,7 @@ def test_patch_from_upstream_commit_fixes_python_code_in_wheel(project, reposito
     assert b"trusted_hosts" in read_archive(site.find_one("wheels/werkzeug-*.whl"))["werkzeug/debug/__init__.py"]
 
 
+@pytest.mark.heavy
 def test_upgrade_replaces_locked_rust_crate_with_newer_release(project):
     api = run_guide_section("Update a Rust crate", project, "api")
     assert "pyo3 0.27.1" not in api.read(BUILD_LOCK)
@@ -71,6 +73,7 @@ def upgraded_clone(upgraded_project, project):
     return project
 
 
+@pytest.mark.heavy
 def test_library_upgrade_rebuilds_only_wheel_that_bundles_it(upgraded_clone, asaman):
     assert "markupsafe" not in upgraded_clone.run("git diff --name-only old new")
     upgraded_clone.run("git checkout -q old")
@@ -88,6 +91,7 @@ def test_library_upgrade_rebuilds_only_wheel_that_bundles_it(upgraded_clone, asa
     upgraded_clone.run("git add -A; git diff --exit-code new -- '*.toml' '*.txt' '*.whl'")
 
 
+@pytest.mark.heavy
 def test_affected_detects_library_despite_tampered_record_or_missing_wheel(upgraded_clone, asaman):
     upgraded_clone.run("sed -i s/openssl/other/g wheels/*.json")
     assert "markupsafe" not in asaman("affected openssl", "built with the bundled library openssl 3", code=1)
@@ -125,6 +129,7 @@ def test_verify_rejects_inconsistent_mix_of_pre_and_post_upgrade_files(upgraded_
         upgraded_clone.run("git reset -q --hard new")
 
 
+@pytest.mark.heavy
 @pytest.mark.micromamba
 def test_sbom_matches_cyclonedx_schema_and_is_readable_by_syft_and_trivy(upgraded_clone, asaman, shared):
     upgraded_clone.run("echo orjson==3.13.0 >> requirements.txt")

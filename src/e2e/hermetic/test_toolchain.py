@@ -7,7 +7,7 @@ from harness.buildbox import HOST_MOUNT_OPTIONS, run_build_server
 from harness.packages import example_pins, file_hashes, read_archive, sha256
 from hermetic.frozen_samples import assert_matches_frozen_sample, build_and_read_digests
 
-pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
+pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.conda]
 SYSTEM_PYTHON_OPTION = "--python /usr/bin/python3"
 TOOLCHAIN = "gcc=14.2,sysroot=2.17"
 MARKUPSAFE_PIN = example_pins("markupsafe", file="native/requirements.txt")
@@ -45,6 +45,7 @@ def asaman(asaman, project, pinned_toolchain_build):
     return lambda line, *expected, **options: asaman(f"{line} {SYSTEM_PYTHON_OPTION}", *expected, **options)
 
 
+@pytest.mark.heavy
 def test_build_rejects_unknown_gcc_version(asaman):
     asaman("build plain.txt --toolchain gcc=3.1", "choose other toolchain versions", code=1)
 
@@ -55,6 +56,7 @@ def test_locked_toolchain_persists_without_setting_and_rejects_different_one(pin
     asaman("build pinned.txt --toolchain gcc=13", "the build lock does not have the toolchain", code=2)
 
 
+@pytest.mark.heavy
 def test_pinned_compiler_builds_working_module_and_appears_in_build_record(pinned_toolchain_build, project):
     assert_compiled_by("conda-forge gcc 14.2", project.write(read_archive(pinned_toolchain_build.find_one("wheels/*.whl"))))
     project.run(["/usr/bin/python3", "-c", 'from markupsafe._speedups import _escape_inner as escape; assert escape("<") == "&lt;"'])
@@ -78,12 +80,14 @@ def test_lock_and_build_records_match_frozen_sample(project, build_system_option
     assert_matches_frozen_sample(project, *build_system_options)
 
 
+@pytest.mark.heavy
 def test_action_and_wheel_digests_match_released_asaman_on_same_machine(project, shared, build_system_options):
     release = shared.create_once("release", 'git -C "$CHECKOUT" archive dfaa0efc | tar -x; ./asaman --version')
     expected = build_and_read_digests(project.at("released", PATH=f"{release}:{project.env['PATH']}"), *build_system_options)
     assert len(expected) == 2 and build_and_read_digests(project.at("current"), *build_system_options) == expected
 
 
+@pytest.mark.heavy
 def test_pinned_toolchain_builds_identical_wheel_in_roots_with_different_gcc(project, asaman, shared):
     project.run(f"mkdir other; tar -xf '{shared.debian_root('c')}' -C other; {REPLACE_GCC_SCRIPT}")
     asaman("build plain.txt --root other -o system")
@@ -93,6 +97,7 @@ def test_pinned_toolchain_builds_identical_wheel_in_roots_with_different_gcc(pro
     assert file_hashes(project / "first") == file_hashes(project / "second")
 
 
+@pytest.mark.heavy
 def test_pinned_toolchain_builds_identical_wheel_on_build_server(pinned_toolchain_build, project, asaman, shared):
     with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS) as address:
         asaman(f"build pinned.txt --remote {address}")
@@ -100,6 +105,7 @@ def test_pinned_toolchain_builds_identical_wheel_on_build_server(pinned_toolchai
     assert '"sandbox" : "remote"' in project.read("wheels/*.json")
 
 
+@pytest.mark.heavy
 def test_toolchain_bundle_builds_identical_wheel_offline_with_empty_cache(pinned_toolchain_build, toolchain_bundle, project):
     project.run(f"cp {pinned_toolchain_build}/pinned.* .")
     project.run(f"unshare --net asaman build pinned.txt --bundle {toolchain_bundle} --cache-dir empty --verbose {SYSTEM_PYTHON_OPTION}",
@@ -107,6 +113,7 @@ def test_toolchain_bundle_builds_identical_wheel_offline_with_empty_cache(pinned
     assert file_hashes(project / "wheels") == file_hashes(pinned_toolchain_build / "wheels")
 
 
+@pytest.mark.heavy
 def test_toolchain_mirror_reproduces_bundle_and_tampered_package_is_rejected(toolchain_bundle, project, asaman):
     project.run(
         f"mkdir -p mirror/linux-64; ln -s linux-64 mirror/noarch; tar -xf {toolchain_bundle} -C mirror/linux-64 --strip-components 2 toolchain"

@@ -19,7 +19,7 @@ from harness.index import Index
 from harness.packages import example_pins, read_archive
 from harness.project import as_user
 
-pytestmark = [pytest.mark.slow, pytest.mark.heavy]
+pytestmark = [pytest.mark.slow]
 VALIDATOR_DIRECTORY = Path(__file__).with_name("judge")
 BUILDER_USER_IDS = {"lab": 60001, "firm": 60002, "thief": 60003}
 PYTHON_OPTION = "--python /usr/bin/python3"  # The builders' users may be unable to run a Python from a home directory.
@@ -94,6 +94,7 @@ def read_build_statements(folder):
     return statements
 
 
+@pytest.mark.heavy
 def test_identical_builds_have_identical_statements_except_builder_and_time(builders_workspace):
     lab, firm = read_build_statements(builders_workspace / "lab/evidence"), read_build_statements(builders_workspace / "firm/evidence")
     assert len(lab) == 2 and lab == firm
@@ -127,6 +128,7 @@ def test_generate_writes_hashes_only_if_builder_quorum_is_met(trust_builders_wit
     assert not (project / "verified-requirements.txt").exists()
 
 
+@pytest.mark.heavy
 def test_affected_command_lists_wheels_built_with_given_build_dependency(builders_workspace):
     builders_workspace.run("asaman affected 'setuptools>1' lab/evidence", re.compile("(?m)^six-1.16.0-.* built with setuptools "), code=1)
 
@@ -153,6 +155,7 @@ def audit_directory(shared, builders_workspace):
         yield folder.at(HTTPS_PROXY=dead_end_proxy.root).write({"changed.json": json.dumps(bundle)})
 
 
+@pytest.mark.heavy
 def test_cosign_commands_on_evidence_page_succeed(audit_directory):
     commands = re.findall("<pre>(cosign .*?)</pre>", audit_directory.read("index.html"), re.DOTALL)
     assert len(commands) == 3
@@ -160,6 +163,7 @@ def test_cosign_commands_on_evidence_page_succeed(audit_directory):
         audit_directory.run(html.unescape(command))
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize(
     "key, summary, wheel, code",
     [
@@ -177,10 +181,12 @@ def test_cosign_accepts_only_unmodified_summary_with_matching_key_and_wheel(audi
     )
 
 
+@pytest.mark.heavy
 def test_in_toto_and_cyclonedx_libraries_accept_only_unmodified_evidence(audit_directory):
     audit_directory.run('"$PYTHON" "$JUDGE" *.pem *.sigstore.json archive/bom.cdx.json')
     audit_directory.run('"$PYTHON" "$JUDGE" *.pem changed.json', "VerificationError", code=1)
 
 
+@pytest.mark.heavy
 def test_evidence_archive_matches_its_sha256sums_file(audit_directory):
     audit_directory.at("archive").run("sha256sum -c --quiet SHA256SUMS")

@@ -7,7 +7,7 @@ import pytest
 from harness.packages import read_archive, sha256
 from publishing.maintainer import commit_at_fixed_time, hash_visible_files, write_sample_project
 
-pytestmark = [pytest.mark.faketime, pytest.mark.heavy]
+pytestmark = [pytest.mark.faketime]
 WHEEL, SDIST = "demo-1.3-py3-none-any.whl", "demo-1.3.tar.gz"
 LICENSE_IN_WHEEL = "demo-1.3.dist-info/licenses/LICENSE"
 CHECKOUT_COMMANDS = {
@@ -33,15 +33,18 @@ def released_subproject(workspace):
     return folder
 
 
+@pytest.mark.heavy
 def test_subproject_wheel_has_git_tag_version_and_symlinked_license(released_subproject):
     assert LICENSE_IN_WHEEL in read_archive(released_subproject / "dist" / WHEEL)
 
 
+@pytest.mark.heavy
 def test_setuptools_scm_pretend_version_overrides_git_tag(released_subproject, project):
     released_subproject.run(f"SETUPTOOLS_SCM_PRETEND_VERSION=7 asaman build . -o {project}")
     assert "demo-7-py3-none-any.whl" in hash_visible_files(project)
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize("kind", CHECKOUT_COMMANDS)
 def test_worktree_shared_clone_and_submodule_build_identical_files(released_subproject, project, asaman, kind):
     project.at("outer", MAIN=released_subproject.path.parent).run(CHECKOUT_COMMANDS[kind])
@@ -49,6 +52,7 @@ def test_worktree_shared_clone_and_submodule_build_identical_files(released_subp
     assert hash_visible_files(project / "outer/other/lib/dist") == hash_visible_files(released_subproject / "dist")
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize("kind", ["setuptools", "hatch"])
 def test_sdist_excludes_output_of_earlier_build(project, asaman, kind):
     write_sample_project(project, kind)
@@ -80,6 +84,7 @@ def test_build_hides_git_credentials_and_reports_real_project_paths(project, asa
     assert "project-0" not in output and "project 0" not in output
 
 
+@pytest.mark.heavy
 def test_release_build_warns_about_uncommitted_and_untracked_files(project, asaman):
     commit_at_fixed_time(write_sample_project(project, "flit"), "v1.3")
     project.write(dict.fromkeys(["README.md", "demo/new.py", "notes.txt"], "# new\n"))
@@ -87,6 +92,7 @@ def test_release_build_warns_about_uncommitted_and_untracked_files(project, asam
     asaman("build . --release", *map(re.compile, warnings))
 
 
+@pytest.mark.heavy
 def test_build_lock_survives_version_bump_but_not_changed_build_dependencies(project, asaman):
     pyproject = write_sample_project(project, "flit") / "pyproject.toml"
     asaman("build . --locked", "to create it, run:\n  asaman lock .", code=2)
@@ -102,11 +108,13 @@ def test_build_lock_survives_version_bump_but_not_changed_build_dependencies(pro
     assert "flit-core==" in lock and "flit-core==3.9.0" not in lock
 
 
+@pytest.mark.heavy
 def test_stress_checks_that_project_sdist_is_reproducible(project, asaman):
     write_sample_project(project, "setuptools")
     asaman("stress . --vary cpu-count", "1 of 1 source distribution is reproducible")
 
 
+@pytest.mark.heavy
 def test_stress_reports_file_that_varies_only_in_sdist(project, asaman):
     script = "import os, setuptools\nopen('stamp.txt', 'w').write(str(os.cpu_count()))\nsetuptools.setup()\n"
     write_sample_project(project, "setuptools").write({"MANIFEST.in": "include stamp.txt\n", "setup.py": script})

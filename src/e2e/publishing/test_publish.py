@@ -17,7 +17,7 @@ from publishing.maintainer import (
     write_sample_project,
 )
 
-pytestmark = [pytest.mark.slow, pytest.mark.heavy]
+pytestmark = [pytest.mark.slow]
 # At this date, setuptools-scm wrote a different _version.py than it does now. A wheel does not record which setuptools-scm built it.
 OLD_BUILD_TOOLS_DATE = "2025-04-01T00:00:00Z"
 BUILD_TOOL_DATES = dict.fromkeys(BACKENDS, COMMIT_TIME) | {"scm": OLD_BUILD_TOOLS_DATE, "hatch": OLD_BUILD_TOOLS_DATE}
@@ -86,6 +86,7 @@ def list_archive_members_in_dist(folder):
     return {name: set(read_archive(folder / "dist" / name)) for name in hash_visible_files(folder / "dist")}
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize("kind", BACKENDS)
 def test_clean_release_resolves_build_tools_at_commit_or_lock_date_without_warning(workspace, released_project_for_backend, kind):
     assert json.loads(released_project_for_backend(kind).read("dist/.records/*.json"))["run"]["as-of"] == BUILD_TOOL_DATES[kind]
@@ -93,6 +94,7 @@ def test_clean_release_resolves_build_tools_at_commit_or_lock_date_without_warni
         assert warning not in workspace.read(f"{kind}.log")
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize("kind", BACKENDS)
 def test_release_built_from_another_clone_is_byte_identical(workspace, project, released_project_for_backend, kind):
     clone = clone_with_private_permissions(released_project_for_backend(kind), project)
@@ -101,6 +103,7 @@ def test_release_built_from_another_clone_is_byte_identical(workspace, project, 
     assert hash_visible_files(clone / "dist") == hash_visible_files(released_project_for_backend(kind) / "dist")
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize("kind", BACKENDS)
 def test_release_has_same_version_and_file_names_as_uv_build(project, released_project_for_backend, kind):
     clone = clone_with_private_permissions(released_project_for_backend(kind), project)
@@ -109,6 +112,7 @@ def test_release_has_same_version_and_file_names_as_uv_build(project, released_p
     assert list_archive_members_in_dist(clone) == list_archive_members_in_dist(released_project_for_backend(kind))
 
 
+@pytest.mark.heavy
 def test_verify_checks_unpublished_release_against_repository(all_released_projects, verify_runner):
     folders = " ".join(f"{folder}/dist" for folder in all_released_projects)
     assert [
@@ -124,11 +128,13 @@ def test_verify_does_not_trust_sdist_next_to_downloaded_wheel(project, released_
     assert verify_runner("downloads", code=1)[0]["result"] == "unknown"
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize("line", ["dist/", "dist/ --quick"])
 def test_verify_detects_wheel_file_missing_from_sdist(dist_with_tampered_wheel, verify_runner, line):
     verify_runner(line, "extra.py", code=1)
 
 
+@pytest.mark.heavy
 def test_uploaded_releases_match_on_first_rebuild_attempt(
     shared, project, all_released_projects, dist_with_tampered_wheel, verify_runner
 ):

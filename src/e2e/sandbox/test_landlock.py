@@ -18,7 +18,7 @@ from harness.packages import example_pins, file_hashes
 from harness.project import ONE_ERROR, as_user, free_port, wait_for
 from harness.scripted import scripted_sdist
 
-pytestmark = [pytest.mark.root, pytest.mark.x86_64, pytest.mark.heavy]
+pytestmark = [pytest.mark.root, pytest.mark.x86_64]
 ROOT, USER = 0, 54301
 DOCKER_CAPABILITIES = (
     "-all,+chown,+dac_override,+fowner,+fsetid,+kill,+setgid,+setuid,+setpcap,+net_bind_service,+net_raw,+sys_chroot,+mknod,+setfcap"
@@ -85,6 +85,7 @@ def container_command(project, workspace, container_tmp):
     return make_command
 
 
+@pytest.mark.heavy
 def test_concurrent_landlock_builds_by_two_users_match_bubblewrap_build(project, asaman, container_command):
     """Both builds want the fixed build directory /tmp/pip-wheel-build, but only one user can own it at a time."""
     project.write(REQUIREMENTS)
@@ -99,6 +100,7 @@ def test_concurrent_landlock_builds_by_two_users_match_bubblewrap_build(project,
         assert {json.loads(file.read_text())["run"]["sandbox"] for file in folder.glob("*.json")} == {"landlock"}
 
 
+@pytest.mark.heavy
 @pytest.mark.cargo
 def test_landlock_cargo_build_matches_bubblewrap_build(project, asaman, container_command):
     files = {"Cargo.toml": CARGO_TOML, "src/main.rs": 'fn main() { println!("{}", itoa::Buffer::new().format(1)); }\n'}
@@ -116,6 +118,7 @@ def test_symlink_at_build_directory_fails_only_path_dependent_builds(project, co
     project.run(container_command(USER, "build telling-1.0.tar.gz"), "depends on the build directory", code=1)
 
 
+@pytest.mark.heavy
 @pytest.mark.npm
 def test_landlock_build_sees_same_files_and_tools_as_bubblewrap_build(project, asaman, container_command, container_tmp):
     """The container gets the /etc/gitconfig of GitHub's runners, which must not affect the build."""
@@ -139,6 +142,7 @@ FAILURE_CASES = {
 }
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize("cause", FAILURE_CASES)
 def test_landlock_build_reports_cause_of_file_system_failure(project, container_command, cause):
     code, mount = FAILURE_CASES[cause]
@@ -146,12 +150,14 @@ def test_landlock_build_reports_cause_of_file_system_failure(project, container_
     assert not list(project.path.glob("wheels/*.whl"))
 
 
+@pytest.mark.heavy
 def test_landlock_allows_tempfile_in_subprocess_with_empty_environment(project, container_command):
     code = "import subprocess, sys; subprocess.check_call([sys.executable, '-c', 'import tempfile; tempfile.mkstemp()'], env={})"
     project.write(scripted_sdist("bare", code)).run(container_command(USER, "build *.tar.gz"))
     assert file_hashes(project / "wheels")
 
 
+@pytest.mark.heavy
 def test_bubblewrap_rejects_cache_on_noexec_mount(project):
     script = "mount -t tmpfs -o X-mount.mkdir,noexec,mode=755 none disk; asaman build *.tar.gz --cache-dir disk/cache"
     project.write(scripted_sdist("plain")).run(["unshare", "--mount", "sh", "-ec", script], "the cache is mounted `noexec`", code=1)
@@ -202,25 +208,30 @@ def test_next_build_removes_files_left_by_killed_sandbox(project, container_comm
     assert not (container_tmp / "pip-wheel-build").exists()
 
 
+@pytest.mark.heavy
 def test_verify_rebuilds_wheel_in_landlock_sandbox(project, container_command):
     project.run(container_command(USER, "verify idna==3.10"), "1 of 1 wheel match")
 
 
+@pytest.mark.heavy
 @pytest.mark.faketime
 def test_stress_detects_clock_dependent_wheel_in_landlock_sandbox(project, container_command):
     project.write(scripted_sdist("yearly", "import time; MADE = time.gmtime().tm_year"))
     project.run(container_command(USER, "stress *.tar.gz --without-asaman"), "time", code=1)
 
 
+@pytest.mark.heavy
 def test_lock_command_works_in_landlock_sandbox(project, container_command):
     project.write({"requirements.txt": example_pins("six", "packaging")}).run(container_command(USER, "lock requirements.txt"))
 
 
+@pytest.mark.heavy
 def test_landlock_sandbox_rejects_root_file_system_option(project, container_command):
     command = container_command(USER, "build requirements.txt --root absent.tar --sandbox landlock")
     project.write(REQUIREMENTS).run(command, "`--root` works only with the bubblewrap sandbox", ONE_ERROR, code=1)
 
 
+@pytest.mark.heavy
 def test_serve_verifies_wheel_in_landlock_sandbox(project, container_command):
     port = free_port()
 

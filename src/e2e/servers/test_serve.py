@@ -161,7 +161,6 @@ def test_serve_stays_responsive_with_thousands_of_slow_connections(server_url):
             urlopen(f"{server_url}/health", timeout=30).close()  # This timeout expires before the server drops slow connections.
 
 
-@pytest.mark.heavy
 def test_serve_answers_first_connection_and_reports_port_in_use(project):
     port = free_port()
     with project.start(f"exec asaman serve --port {port} --data data") as server, socket.socket() as client:
@@ -194,7 +193,6 @@ def test_strict_policy_shows_rejection_reason_in_pip_and_uv(project, pip_runner,
         project.run(format_uv_install_command(server_url, MISMATCHED_PIN), "asaman: differs: ", code=2)
 
 
-@pytest.mark.heavy
 def test_strict_policy_serves_wheel_with_accepted_findings(project, pip_runner, copied_server_data):
     accepting_project = project.at("decided").write({"pins.txt": MISMATCHED_PIN, "asaman.toml": ""})
     accepting_project.run("asaman verify --quick --accept --reason read pins.txt; mv asaman-accepted.toml ..")
@@ -203,7 +201,6 @@ def test_strict_policy_serves_wheel_with_accepted_findings(project, pip_runner, 
         pip_runner(server_url, f"download {MISMATCHED_PIN}")
 
 
-@pytest.mark.heavy
 def test_avoid_policy_serves_unverified_wheel_only_when_pinned(project, pip_runner, copied_server_data):
     with run_server(project, "--policy avoid") as server_url:
         pip_runner(server_url, "download 'requests-toolbelt>=1'", "No matching", code=1)

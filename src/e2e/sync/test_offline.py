@@ -26,7 +26,6 @@ def assert_rebuilds_offline(project: Project, *expected: str) -> None:
     assert file_hashes(project / "wheels") == original_hashes
 
 
-@pytest.mark.heavy
 def test_project_without_wheels_is_verified_and_installed_from_bundle(shared, project, index, asaman):
     app = set_up_project(shared, project, index, "uv", 'only-binary = ["plain"]\n')
     module = {"plain/__init__.py": "ORIGIN = 'published'\n"}
@@ -66,7 +65,6 @@ def test_bundle_includes_packages_of_all_conflicting_extras(shared, project, ind
     assert_rebuilds_offline(app, "3 of 3 wheels match")
 
 
-@pytest.mark.heavy
 def test_bundle_includes_git_commits_url_archives_and_extra_sources(project, index, asaman, repository):
     repository("data").write({"table": ""}).commit()
     library = repository("library").write(tiny("cloned"))
@@ -85,7 +83,6 @@ def test_bundle_includes_git_commits_url_archives_and_extra_sources(project, ind
         assert_rebuilds_offline(project, "2 of 2 wheels match", "its locked version, which selects its patches: cloned 1.0")
 
 
-@pytest.mark.heavy
 @pytest.mark.x86_64
 @pytest.mark.conda
 def test_bundle_rebuilds_wheels_for_several_pythons_and_build_python_setting(project, asaman):

@@ -46,7 +46,6 @@ def test_locked_sync_detects_outdated_uv_lock_that_has_no_metadata(uv_project, a
         uv_project.run("cp ../pyproject.toml .")
 
 
-@pytest.mark.heavy
 def test_conflicting_workspace_members_share_one_wheel_directory(uv_project, asaman):
     members = '[tool.uv.workspace]\nmembers = ["old", "new"]\n[tool.uv]\nconflicts = [[{ package = "old" }, { package = "new" }]]\n'
     uv_project.write({"pyproject.toml": members})
@@ -61,7 +60,6 @@ def test_conflicting_workspace_members_share_one_wheel_directory(uv_project, asa
     asaman("verify wheels", "3 of 3")
 
 
-@pytest.mark.heavy
 def test_sync_removes_only_packages_installed_by_asaman_from_symlinked_venv(uv_project, asaman):
     lock_dependencies(uv_project, "uv", [], ["lint==2"], 'optional-dependencies = { more = ["web==1"] }')
     uv_project.run("uv venv ../shared; ln -s ../shared .venv; uv pip install --python .venv large==1 lint==1")

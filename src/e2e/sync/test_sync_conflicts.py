@@ -80,7 +80,6 @@ def test_each_conflicting_extra_installs_its_own_version_from_one_commit(cpu_gpu
     assert cpu_gpu_project.run("git status --porcelain") == ""
 
 
-@pytest.mark.heavy
 @pytest.mark.parametrize("tensor_versions", [MIXED_VERSIONS], indirect=True)
 def test_local_version_is_never_substituted_for_public_version(cpu_gpu_project, asaman):
     asaman("sync --no-install --extra gpu")
@@ -101,7 +100,6 @@ def test_sync_rejects_same_version_with_different_files_on_two_indexes(cpu_gpu_p
     asaman("sync --extra cpu --extra gpu", "from two indexes", "the indexes have different files", code=2)
 
 
-@pytest.mark.heavy
 def test_tampering_either_fails_verify_or_leaves_both_extras_installing_correctly(cpu_gpu_project, asaman, pytestconfig):
     rng = random.Random(seed())
     cpu_gpu_project.write({"../published.whl": make_release("tensor", "2+gpu", "")["tensor-2+gpu-py3-none-any.whl"]})

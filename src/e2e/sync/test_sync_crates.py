@@ -101,7 +101,6 @@ def test_crate_upgrade_picks_release_before_cooldown_for_wide_range_or_prereleas
     project.run(f"{SYNC_NO_INSTALL} --upgrade wide", f"wide {locked} -> {allowed} in demo", "too recent for your cooldown")
 
 
-@pytest.mark.heavy
 def test_sdist_without_cargo_lock_respects_cooldown_and_can_be_upgraded(project, index, crate_registry):
     crate_registry.add("small-vec", "1.1.0", "2025-07-01", {"leaf": "1"})
     crate_registry.add("leaf", "1.1.0", "2025-07-01")
@@ -116,7 +115,6 @@ def test_sdist_without_cargo_lock_respects_cooldown_and_can_be_upgraded(project,
     assert "cargo-locks" not in project.read("requirements.build.toml")
 
 
-@pytest.mark.heavy
 def test_sbom_and_affected_commands_report_vendored_and_git_crates(project, index, crate_registry, repository):
     fork = repository("fork").write({"Cargo.toml": '[package]\nname = "fork"\nversion = "2.0.0"\n', "src/lib.rs": ""})
     fork.commit()

@@ -48,7 +48,6 @@ def test_sync_does_not_gitignore_build_records_when_project_already_commits_them
     committed_project.run("rm -r wheels; asaman sync --no-install; git status --porcelain", "?? wheels/web-2-py3-none-any.whl.build.json")
 
 
-@pytest.mark.heavy
 def test_sync_removes_stale_build_records_after_git_pull_without_rebuilding(committed_project):
     clone = clone_project(committed_project)
     lock_dependencies(clone, "uv", ["base==1"])

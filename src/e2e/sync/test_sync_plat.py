@@ -56,7 +56,6 @@ def test_plat_option_selects_published_wheel_with_compatible_tag(manylinux_proje
     assert list_wheel_platforms(manylinux_project) == ["manylinux_2_24_x86_64"]
 
 
-@pytest.mark.heavy
 def test_build_lock_without_plat_is_unchanged_until_locked_wheel_is_incompatible(manylinux_project):
     """Released versions of asaman wrote build locks without a `plat` key."""
     manylinux_project.run(f"{SYNC_NO_INSTALL} --only-binary demo --repair")

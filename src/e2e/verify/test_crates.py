@@ -6,7 +6,7 @@ from harness.crates import Registry
 from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, read_archive
 from harness.project import Project, wrapped_text
 
-pytestmark = [pytest.mark.cargo, pytest.mark.heavy]
+pytestmark = [pytest.mark.cargo]
 WHEEL = "tool-1.0-py3-none-linux_x86_64.whl"
 METADATA = format_metadata("tool", "1.0").encode()
 BACKEND = (CHECKOUT / "src/test/python/steered_backend.py").read_text() + f"""
@@ -57,6 +57,7 @@ def workspace(workspace, shared):
         yield workspace.write({"cargo/config.toml": config}).at(CARGO_HOME=workspace / "cargo", XDG_CACHE_HOME=shared.conda_cache)
 
 
+@pytest.mark.heavy
 def test_git_crate_is_built_at_locked_commit_and_wheel_verifies(project, asaman, repository):
     fork = repository("fork")
     # asaman fetches git crates only from well-known hosts, so git is configured to redirect such a URL to a local directory.
@@ -76,6 +77,7 @@ def test_git_crate_is_built_at_locked_commit_and_wheel_verifies(project, asaman,
     asaman(VERIFY_MACHINE_CODE)
 
 
+@pytest.mark.heavy
 @pytest.mark.parametrize(
     "version, code, text",
     [("1.0.2", 0, "Cargo chose helper-1.0.2"), ("1.0.1", 0, "Cargo chose helper-1.0.1"), ("1.0.0", 1, "at upload time: helper 1.0.0")],
@@ -95,6 +97,7 @@ def sync_and_verify_offline_from_bundle(project: Project, source: dict[str, str]
     return project.run("unshare --map-current-user --net asaman verify wheels --bundle bundle.tar --cache-dir ../empty", "1 of 1 wheel matches")
 
 
+@pytest.mark.heavy
 def test_offline_bundle_includes_git_crates_from_cargo_lock(project, repository):
     fork = repository("fork")
     project.env["GIT_ALLOW_PROTOCOL"] = "file"

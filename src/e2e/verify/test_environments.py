@@ -121,7 +121,6 @@ def create_uv_workspace(app_project):
     app_project.create_package("pdm-backend", "mapped", "libs/mapped", extra_settings='[tool.pdm.build]\neditable-backend = "editables"\n')
 
 
-@pytest.mark.heavy
 def test_verify_rejects_editable_install_that_loads_code_outside_project(app_project):
     create_uv_workspace(app_project)
     app_project.run("uv sync --all-packages --all-groups; .venv/bin/flat; .venv/bin/exact; find .venv -name '*.pyc' -delete")
@@ -153,7 +152,6 @@ def test_verify_rejects_editable_install_that_loads_code_outside_project(app_pro
     })
 
 
-@pytest.mark.heavy
 def test_verify_rejects_non_editable_install_that_differs_from_project_source(app_project):
     create_uv_workspace(app_project)
     app_project.append_to_file("libs/flat/pyproject.toml", 'ext-modules = [{ name = "flat.fast", sources = ["fast.c"] }]\n')

@@ -1,4 +1,4 @@
-"""With mypyc, only the modules that a project's own backend installs may give the machine code."""
+"""Tests that mypyc-compiled code verifies only if it was compiled from the modules that the project's backend installs."""
 
 import re
 
@@ -15,10 +15,10 @@ MODULES = {
     "asaman_typed/__init__.py": "",
     "asaman_typed/mod.py": 'from asaman_typed import words\ndef who() -> str:\n    return "honest" + words.WORD\n',
     "asaman_typed/words.py": 'WORD = "plain"\n',
-    "asaman_typed/words.pyi": 'from typing import Final\nWORD: Final = "stub"\n',  # Python ignores a stub, but mypyc would copy its constants
+    "asaman_typed/words.pyi": 'from typing import Final\nWORD: Final = "stub"\n',  # Python ignores stubs, but mypyc would inline this constant.
 }
-# The module has another word while mypyc reads it. hatchling ignores this script.
-SWAPPING = """import os, pathlib, setuptools, mypyc.build
+# This setup.py injects a marker into mod.py while mypyc compiles it, and then restores the file. The hatchling backend never runs setup.py.
+INJECTING_SETUP_PY = """import os, pathlib, setuptools, mypyc.build
 os.environ["LDSHARED"] = "gcc -shared"
 module = pathlib.Path("asaman_typed/mod.py")
 text = module.read_text()
@@ -29,8 +29,8 @@ stub.rename("asaman_typed/words.pyi")
 module.write_text(text)
 setuptools.setup(ext_modules=compiled)
 """
-# Like mypy's, this script compiles if a variable asks for it, and cannot do so twice in one process.
-SWITCHED = """import os, sys, setuptools
+# Like mypy's setup.py, this one compiles only if an environment variable is set, and fails if it runs twice in one process.
+OPTIONAL_MYPYC_SETUP_PY = """import os, sys, setuptools
 compiled = []
 if os.environ.get("TYPED_USE_MYPYC"):
     assert "mypyc.build" not in sys.modules
@@ -40,18 +40,18 @@ setuptools.setup(ext_modules=compiled)
 """
 
 
-def source(pyproject, script):
+def make_typed_sdist(pyproject, script):
     return make_sdist("asaman_typed", "1.0", MODULES | {"pyproject.toml": pyproject, "setup.py": script})
 
 
-def compile_with(word, publisher):
-    publisher.write(source(SETUPTOOLS, SWAPPING.replace("marker", word))).run("asaman build *.tar.gz --toolchain gcc=14.2")
+def build_wheel_with_marker(word, publisher):
+    publisher.write(make_typed_sdist(SETUPTOOLS, INJECTING_SETUP_PY.replace("marker", word))).run("asaman build *.tar.gz --toolchain gcc=14.2")
     wheel = publisher.find_one("wheels/*.whl")
     return {wheel.name: wheel.read_bytes()}
 
 
-def verify(project, published, options="", code=0):
-    """The result in the report."""
+def verify_and_get_result(project, published, options="", code=0):
+    """Publishes the files, runs `asaman verify`, and returns the result that it reports, such as "equivalent"."""
     with Index(html=True) as index:
         index.publish(published)
         report = project.run(f"asaman verify asaman-typed==1.0 --extra-index-url {index.url} {options}", code=code)
@@ -59,24 +59,24 @@ def verify(project, published, options="", code=0):
 
 
 @pytest.fixture(scope="module")
-def honest(workspace):
-    return compile_with("honest", workspace.at("publisher"))
+def untampered_wheel(workspace):
+    return build_wheel_with_marker("honest", workspace.at("publisher"))
 
 
-def test_the_honest_wheel_is_proven(project, honest):
-    assert verify(project, source(HATCHLING, SWAPPING) | honest, "--machine-code") == "equivalent"
+def test_verify_proves_untampered_mypyc_wheel_equivalent(project, untampered_wheel):
+    assert verify_and_get_result(project, make_typed_sdist(HATCHLING, INJECTING_SETUP_PY) | untampered_wheel, "--machine-code") == "equivalent"
 
 
-def test_the_wheel_that_an_unused_setup_script_makes_differs(project):
-    swapped = compile_with("marker", project.at("publisher"))
-    assert verify(project, source(HATCHLING, SWAPPING) | swapped, "--machine-code", code=1) == "differs"
+def test_verify_rejects_mypyc_wheel_built_by_unused_setup_py(project):
+    tampered_wheel = build_wheel_with_marker("marker", project.at("publisher"))
+    assert verify_and_get_result(project, make_typed_sdist(HATCHLING, INJECTING_SETUP_PY) | tampered_wheel, "--machine-code", code=1) == "differs"
 
 
-def test_a_script_with_a_switch_runs_mypyc_once(project, honest):
-    assert verify(project, source(SETUPTOOLS, SWITCHED) | honest) == "compiled"
+def test_verify_runs_mypyc_only_once_when_setup_py_has_opt_in_variable(project, untampered_wheel):
+    assert verify_and_get_result(project, make_typed_sdist(SETUPTOOLS, OPTIONAL_MYPYC_SETUP_PY) | untampered_wheel) == "compiled"
 
 
-def test_the_modules_that_a_published_library_names_are_compiled_but_differ_without_a_proof(asaman):
-    """The source of tomli asks for no machine code, and mypyc orders a set by chance."""
+def test_verify_rejects_published_mypyc_wheel_whose_proof_is_incomplete(asaman):
+    """tomli's sdist does not ask for mypyc, so only a full proof would pass. The proof fails because mypyc emits a set in random order."""
     functions = wrapped_text("321 of 321 functions are equal")
     asaman("verify tomli==2.2.1 --wheels native --machine-code -v", functions, re.compile("(?m)^differs +tomli"), code=1)

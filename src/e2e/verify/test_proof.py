@@ -55,7 +55,6 @@ class Release:
         self.assert_verify_passes(options, *expected, code=1)
 
 
-@pytest.mark.heavy
 def test_verify_rejects_sdist_that_omits_patch_file_of_commit(project):
     release = Release(project, sdist={PATCH_PATH: None})
     release.assert_verify_fails("--repository", "not-built-from-commit", "CHECK = False")
@@ -76,14 +75,12 @@ def test_wheel_only_release_fails_if_it_contains_unpatched_source_file(project):
     Release(project, wheel=UNPATCHED_MODULE).delete_distribution("*.gz").assert_verify_fails("--repository")
 
 
-@pytest.mark.heavy
 def test_unbuildable_commit_fails_verification_only_in_strict_mode(project):
     release = Release(project, {"backend.py": BACKEND + "assert not os.path.exists('.git')\n"})
     release.assert_verify_passes("--repository -v", "no build of the commit confirms it")
     release.assert_verify_fails("--repository --strict", "repository-unknown")
 
 
-@pytest.mark.heavy
 def test_verify_reports_unbuildable_sdist_and_builds_commit_instead(project):
     release = Release(project, BACKEND_FAILING_IN_SDIST)
     release.assert_verify_fails("", "unknown")
@@ -112,7 +109,6 @@ def test_respelled_dependency_in_pkg_info_fails_only_in_strict_mode(project):
     release.assert_verify_fails("--repository --strict", "PKG-INFO")
 
 
-@pytest.mark.heavy
 def test_verify_rejects_two_files_that_install_to_same_path(project):
     commit = {"src/tool-1.0.data/purelib/tool/__init__.py": "other = 1\n"}
     Release(project.at("alone"), commit).delete_distribution("*.whl").assert_verify_fails("--repository", "shared-destination")
@@ -131,7 +127,6 @@ def test_verify_detects_changed_line_in_nondeterministic_file(project):
     Release(project, commit, sdist={PATCH_PATH: None}).delete_distribution("*.whl").assert_verify_fails("--repository", "not-built-from-commit")
 
 
-@pytest.mark.heavy
 def test_verify_rejects_sdist_that_compiles_differently_from_commit(project):
     compiling_backend = LINUX_WHEEL_BACKEND.replace("    files = {}\n", """    files = {}
     os.system(f"cd {root} && cc -s core.c -o src/tool/core -DCHECK={len(list(root.glob('docs/*')))}")
@@ -174,7 +169,6 @@ def test_tolerated_difference_is_shown_as_note_and_included_in_signed_result(pro
     assert annotations["result"] == "differs" and "tool/config.py" in annotations["notes"][0] and annotations["rules"] >= 8
 
 
-@pytest.mark.heavy
 def test_accepted_difference_covers_next_version_unless_rebuilt_file_changes(project):
     wheel = {"tool/strict.py": "CHECK = bool(1)\n"}
     Release(project.at("old"), wheel=wheel, version="0.9").assert_verify_passes("--accept --reason read", "added 1 accepted finding")

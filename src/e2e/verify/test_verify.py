@@ -59,7 +59,6 @@ def test_verify_defaults_to_requirements_txt_in_current_directory(project, asama
     asaman("verify", "verifying requirements.txt")
 
 
-@pytest.mark.heavy
 def test_verify_detects_injected_bytecode_and_pth_file_in_pip_environment(project, asaman):
     project.write({"requirements.txt": PINS, "other.py": "raise SystemExit\n"})
     project.run(f"{SYSTEM_PYTHON} -m venv environment; environment/bin/pip --python environment install -q -r requirements.txt")

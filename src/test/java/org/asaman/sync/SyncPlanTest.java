@@ -80,7 +80,8 @@ final class SyncPlanTest {
             BuildRequest.of(project.input(), project.output())
                 .withPackages(project.storedChoice()));
     try (WheelBuildService service =
-        new WheelBuildService(cacheDirectory, "asaman", TestPrerequisites.findUv(), System.getenv())) {
+        new WheelBuildService(
+            cacheDirectory, "asaman", TestPrerequisites.findUv(), System.getenv())) {
       ProgressListener listener = WheelBuildService.deduplicateMessages(events::add);
       SyncRequest options =
           SyncRequest.of(

@@ -10,7 +10,11 @@ import java.nio.file.Path;
 /// @param preBuildScript Python code that the backend runs before compiling
 /// @param linkerFlags space-separated arguments for `cc`, such as `-lbz2`
 public record CExtensionSdist(
-    String name, String cDeclarations, String returnExpression, String preBuildScript, String linkerFlags) {
+    String name,
+    String cDeclarations,
+    String returnExpression,
+    String preBuildScript,
+    String linkerFlags) {
   private static final String BACKEND_TEMPLATE =
       """
       import base64, hashlib, os, shlex, subprocess, sys, sysconfig, zipfile
@@ -57,10 +61,13 @@ public record CExtensionSdist(
 
   /// Writes the sdist into `folder` and returns its path.
   public Path write(Path folder) {
-    String linkerFlagsAsPythonList = linkerFlags.isEmpty() ? "[]" : "['" + linkerFlags.replace(" ", "', '") + "']";
+    String linkerFlagsAsPythonList =
+        linkerFlags.isEmpty() ? "[]" : "['" + linkerFlags.replace(" ", "', '") + "']";
     return new SdistBuilder(name, "1.0")
         .file("module.c", C_MODULE_TEMPLATE.formatted(name, cDeclarations, returnExpression))
-        .file("backend/own.py", BACKEND_TEMPLATE.formatted(name, preBuildScript.indent(4), linkerFlagsAsPythonList))
+        .file(
+            "backend/own.py",
+            BACKEND_TEMPLATE.formatted(name, preBuildScript.indent(4), linkerFlagsAsPythonList))
         .write(folder);
   }
 }

@@ -73,7 +73,9 @@ public record CliTestRunner(Path folder, Optional<FakeIndex> index, EntryPoint e
     environment.keySet().removeIf(name -> name.matches("PIP_(FIND_LINKS|EXTRA_INDEX_URL)"));
     environment.put(
         "PIP_INDEX_URL",
-        index.map(server -> server.indexUrl().url().toString()).orElse("http://127.0.0.1:9/nowhere/"));
+        index
+            .map(server -> server.indexUrl().url().toString())
+            .orElse("http://127.0.0.1:9/nowhere/"));
     environment.put("PIP_RETRIES", "0");
     return environment;
   }

@@ -22,7 +22,8 @@ public final class DirectoryTemplate {
     Path savedCopy = Files.createTempDirectory("asaman-template");
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(() -> ExceptionTranslator.runQuietly(() -> RecursiveDeleter.delete(savedCopy))));
+            new Thread(
+                () -> ExceptionTranslator.runQuietly(() -> RecursiveDeleter.delete(savedCopy))));
     copyContents(directory, savedCopy);
     return new DirectoryTemplate(savedCopy);
   }
@@ -32,8 +33,12 @@ public final class DirectoryTemplate {
   }
 
   /// Uses `cp -a`, because asaman's cache relies on hard links, permissions and file times.
-  private static void copyContents(Path source, Path target) throws IOException, InterruptedException {
-    Process copy = new ProcessBuilder("cp", "-a", source + "/.", target.toString()).redirectErrorStream(true).start();
+  private static void copyContents(Path source, Path target)
+      throws IOException, InterruptedException {
+    Process copy =
+        new ProcessBuilder("cp", "-a", source + "/.", target.toString())
+            .redirectErrorStream(true)
+            .start();
     String output = new String(copy.getInputStream().readAllBytes());
     assertThat(copy.waitFor()).as(output).isZero();
   }

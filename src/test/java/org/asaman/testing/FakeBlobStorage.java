@@ -76,7 +76,8 @@ public final class FakeBlobStorage {
   public volatile boolean failsEveryDownload;
 
   /// The gRPC status of a download that [#failDownloadAfterBytes] cuts short.
-  public volatile Status downloadFailureStatus = Status.UNAVAILABLE.withDescription("the line broke");
+  public volatile Status downloadFailureStatus =
+      Status.UNAVAILABLE.withDescription("the line broke");
 
   /// If true, streamed uploads and downloads hang instead of completing or failing.
   public volatile boolean stallsStreams;
@@ -85,7 +86,8 @@ public final class FakeBlobStorage {
   /// already stored. With 0, the server accepts the upload normally.
   public volatile long committedSizeForExistingBlob;
 
-  private final Map<String, ByteArrayOutputStream> uploadBuffersByResource = new ConcurrentHashMap<>();
+  private final Map<String, ByteArrayOutputStream> uploadBuffersByResource =
+      new ConcurrentHashMap<>();
 
   public Digest put(byte[] content) {
     Digest digest = Digest.of(content);
@@ -140,7 +142,8 @@ public final class FakeBlobStorage {
       extends ContentAddressableStorageGrpc.ContentAddressableStorageImplBase {
     @Override
     public void findMissingBlobs(
-        FindMissingBlobsRequest request, StreamObserver<FindMissingBlobsResponse> responseObserver) {
+        FindMissingBlobsRequest request,
+        StreamObserver<FindMissingBlobsResponse> responseObserver) {
       FindMissingBlobsResponse.Builder missing = FindMissingBlobsResponse.newBuilder();
       for (var blob : request.getBlobDigestsList()) {
         queriedDigests.add(fromProto(blob));
@@ -154,14 +157,18 @@ public final class FakeBlobStorage {
 
     @Override
     public void batchUpdateBlobs(
-        BatchUpdateBlobsRequest request, StreamObserver<BatchUpdateBlobsResponse> responseObserver) {
-      batchSizes.add(request.getRequestsList().stream().mapToInt(entry -> entry.getData().size()).sum());
+        BatchUpdateBlobsRequest request,
+        StreamObserver<BatchUpdateBlobsResponse> responseObserver) {
+      batchSizes.add(
+          request.getRequestsList().stream().mapToInt(entry -> entry.getData().size()).sum());
       BatchUpdateBlobsResponse.Builder response = BatchUpdateBlobsResponse.newBuilder();
       for (var blob : request.getRequestsList()) {
         byte[] data = blob.getData().toByteArray();
         byte[] content = blob.getCompressor() == Compressor.Value.ZSTD ? decompress(data) : data;
         int statusCode =
-            storeIfDigestMatches(fromProto(blob.getDigest()), content) ? 0 : Status.Code.INVALID_ARGUMENT.value();
+            storeIfDigestMatches(fromProto(blob.getDigest()), content)
+                ? 0
+                : Status.Code.INVALID_ARGUMENT.value();
         response.addResponses(
             BatchUpdateBlobsResponse.Response.newBuilder()
                 .setDigest(blob.getDigest())
@@ -175,22 +182,26 @@ public final class FakeBlobStorage {
     public void batchReadBlobs(
         BatchReadBlobsRequest request, StreamObserver<BatchReadBlobsResponse> responseObserver) {
       boolean compressed =
-          compressesBatchReads && request.getAcceptableCompressorsList().contains(Compressor.Value.ZSTD);
+          compressesBatchReads
+              && request.getAcceptableCompressorsList().contains(Compressor.Value.ZSTD);
       BatchReadBlobsResponse.Builder response = BatchReadBlobsResponse.newBuilder();
       for (var blob : request.getDigestsList()) {
         byte[] content = blobs.get(fromProto(blob));
         BatchReadBlobsResponse.Response.Builder blobResponse =
             BatchReadBlobsResponse.Response.newBuilder().setDigest(blob);
         if (content == null) {
-          blobResponse.setStatus(com.google.rpc.Status.newBuilder().setCode(Status.Code.NOT_FOUND.value()));
+          blobResponse.setStatus(
+              com.google.rpc.Status.newBuilder().setCode(Status.Code.NOT_FOUND.value()));
         } else {
           byte[] payload = downloadTransform.apply(compressed ? compress(content) : content);
-          blobResponse.setData(ByteString.copyFrom(payload))
+          blobResponse
+              .setData(ByteString.copyFrom(payload))
               .setCompressor(compressed ? Compressor.Value.ZSTD : Compressor.Value.IDENTITY);
         }
         response.addResponses(blobResponse);
       }
-      batchSizes.add(response.getResponsesList().stream().mapToInt(entry -> entry.getData().size()).sum());
+      batchSizes.add(
+          response.getResponsesList().stream().mapToInt(entry -> entry.getData().size()).sum());
       responseObserver.onNext(response.build());
       responseObserver.onCompleted();
     }
@@ -202,7 +213,9 @@ public final class FakeBlobStorage {
       streamStartOffsets.add("read " + request.getReadOffset());
       Matcher resourceMatcher = DOWNLOAD_RESOURCE_PATTERN.matcher(request.getResourceName());
       Digest digest =
-          resourceMatcher.matches() ? Digest.tryParse(resourceMatcher.group(2)).orElseThrow() : Digest.ofUtf8("");
+          resourceMatcher.matches()
+              ? Digest.tryParse(resourceMatcher.group(2)).orElseThrow()
+              : Digest.ofUtf8("");
       byte[] content = blobs.get(digest);
       if (content == null) {
         responseObserver.onError(Status.NOT_FOUND.asException());
@@ -210,14 +223,17 @@ public final class FakeBlobStorage {
       }
       int offset = (int) request.getReadOffset();
       byte[] remainingBytes = java.util.Arrays.copyOfRange(content, offset, content.length);
-      byte[] payload = downloadTransform.apply(resourceMatcher.group(1).startsWith("c") ? compress(remainingBytes) : remainingBytes);
+      byte[] payload =
+          downloadTransform.apply(
+              resourceMatcher.group(1).startsWith("c") ? compress(remainingBytes) : remainingBytes);
       int maxBytes = failDownloadAfterBytes;
       failDownloadAfterBytes = failsEveryDownload || stallsStreams ? maxBytes : 0;
       int end = maxBytes > 0 ? Math.min(maxBytes, payload.length) : payload.length;
       ServerCallStreamObserver<ReadResponse> stream =
           (ServerCallStreamObserver<ReadResponse>) responseObserver;
       for (int position = 0; position < end && !stream.isCancelled(); position += CHUNK_BYTES) {
-        ByteString chunk = ByteString.copyFrom(payload, position, Math.min(CHUNK_BYTES, end - position));
+        ByteString chunk =
+            ByteString.copyFrom(payload, position, Math.min(CHUNK_BYTES, end - position));
         responseObserver.onNext(ReadResponse.newBuilder().setData(chunk).build());
       }
       if (stream.isCancelled() || stallsStreams) {
@@ -286,7 +302,8 @@ public final class FakeBlobStorage {
       buffer.write(data, 0, data.length);
       if (request.getFinishWrite()) {
         byte[] receivedBytes = buffer.toByteArray();
-        byte[] content = resourceMatcher.group(1).startsWith("c") ? decompress(receivedBytes) : receivedBytes;
+        byte[] content =
+            resourceMatcher.group(1).startsWith("c") ? decompress(receivedBytes) : receivedBytes;
         if (storeIfDigestMatches(digest, content)) {
           completeUpload(receivedBytes.length);
         } else {

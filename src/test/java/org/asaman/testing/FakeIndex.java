@@ -18,15 +18,15 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Deque;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -186,7 +186,8 @@ public final class FakeIndex implements AutoCloseable {
   ///
   /// @param extraFields fields to add to or override in the file's JSON entry; map a field to
   ///   `null` to clear it
-  public FakeIndex add(String project, String fileName, byte[] content, Map<String, Object> extraFields) {
+  public FakeIndex add(
+      String project, String fileName, byte[] content, Map<String, Object> extraFields) {
     Map<String, Object> entry = new TreeMap<>();
     entry.put("filename", fileName);
     entry.put("url", "../../files/" + fileName);
@@ -203,13 +204,15 @@ public final class FakeIndex implements AutoCloseable {
   /// Returns a snapshot of all files of this index, for [#restore].
   public Snapshot snapshot() {
     Snapshot snapshot = new Snapshot();
-    filesByProject.forEach((project, files) -> snapshot.filesByProject.put(project, Map.copyOf(files)));
+    filesByProject.forEach(
+        (project, files) -> snapshot.filesByProject.put(project, Map.copyOf(files)));
     return snapshot;
   }
 
   /// Adds the files of a snapshot, which may come from another index.
   public void restore(Snapshot snapshot) {
-    snapshot.filesByProject.forEach((project, files) -> filesByProject.put(project, new ConcurrentHashMap<>(files)));
+    snapshot.filesByProject.forEach(
+        (project, files) -> filesByProject.put(project, new ConcurrentHashMap<>(files)));
   }
 
   /// Deletes a project with all its files.
@@ -224,7 +227,8 @@ public final class FakeIndex implements AutoCloseable {
 
   /// Serves fixed content at `path`, in place of any generated project page or file.
   public FakeIndex addPage(String path, String contentType, String content) {
-    fixedPagesByPath.put(path, new FixedPage(contentType, content.getBytes(StandardCharsets.UTF_8)));
+    fixedPagesByPath.put(
+        path, new FixedPage(contentType, content.getBytes(StandardCharsets.UTF_8)));
     return this;
   }
 
@@ -311,7 +315,10 @@ public final class FakeIndex implements AutoCloseable {
       throws IOException {
     String accept = String.valueOf(exchange.getRequestHeaders().getFirst("Accept"));
     boolean usesJson = pageFormat == PageFormat.JSON_AND_HTML && accept.contains("simple.v1+json");
-    String content = usesJson ? IndexPageRenderer.renderJson(name, listFileEntries(name)) : IndexPageRenderer.renderHtml(listFileEntries(name));
+    String content =
+        usesJson
+            ? IndexPageRenderer.renderJson(name, listFileEntries(name))
+            : IndexPageRenderer.renderHtml(listFileEntries(name));
     exchange
         .getResponseHeaders()
         .set("Content-Type", usesJson ? "application/vnd.pypi.simple.v1+json" : "text/html");
@@ -359,8 +366,14 @@ public final class FakeIndex implements AutoCloseable {
     int startOffset = Integer.parseInt(range.substring("bytes=".length(), range.length() - 1));
     exchange
         .getResponseHeaders()
-        .set("Content-Range", "bytes " + startOffset + "-" + (fileContent.length - 1) + "/" + fileContent.length);
-    send(exchange, 206, java.util.Arrays.copyOfRange(fileContent, startOffset, fileContent.length), fault);
+        .set(
+            "Content-Range",
+            "bytes " + startOffset + "-" + (fileContent.length - 1) + "/" + fileContent.length);
+    send(
+        exchange,
+        206,
+        java.util.Arrays.copyOfRange(fileContent, startOffset, fileContent.length),
+        fault);
   }
 
   private void send(HttpExchange exchange, int status, byte[] content, Optional<Fault> fault)

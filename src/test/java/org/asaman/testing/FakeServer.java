@@ -91,10 +91,12 @@ public final class FakeServer implements AutoCloseable {
   public volatile ActionRunner actionRunner = _ -> ActionResult.getDefaultInstance();
 
   /// Handles `Execute` calls. Tests replace this handler to simulate a faulty or malicious server.
-  public volatile BiConsumer<ExecuteRequest, StreamObserver<Operation>> executeHandler = this::executeNormally;
+  public volatile BiConsumer<ExecuteRequest, StreamObserver<Operation>> executeHandler =
+      this::executeNormally;
 
   /// Handles `WaitExecution` calls. By default, it sends the operation's current state.
-  public volatile BiConsumer<WaitExecutionRequest, StreamObserver<Operation>> waitExecutionHandler = this::sendOperationState;
+  public volatile BiConsumer<WaitExecutionRequest, StreamObserver<Operation>> waitExecutionHandler =
+      this::sendOperationState;
 
   private final Map<String, Fault> faultsByMethod = new ConcurrentHashMap<>();
   private final AtomicInteger operationCounter = new AtomicInteger();
@@ -119,7 +121,8 @@ public final class FakeServer implements AutoCloseable {
     try {
       NettyServerBuilder builder =
           NettyServerBuilder.forAddress(
-                  new InetSocketAddress(InetAddress.getLoopbackAddress(), requestedPort), credentials)
+                  new InetSocketAddress(InetAddress.getLoopbackAddress(), requestedPort),
+                  credentials)
               .executor(handlerThreads)
               .maxInboundMessageSize(MAX_MESSAGE_BYTES)
               .intercept(new FaultInterceptor());
@@ -252,7 +255,9 @@ public final class FakeServer implements AutoCloseable {
     String name = newOperationName();
     if (cachedResult != null && !request.getSkipCacheLookup()) {
       responseObserver.onNext(
-          completedOperation(name, ExecuteResponse.newBuilder().setResult(cachedResult).setCachedResult(true).build()));
+          completedOperation(
+              name,
+              ExecuteResponse.newBuilder().setResult(cachedResult).setCachedResult(true).build()));
       responseObserver.onCompleted();
       return;
     }
@@ -278,7 +283,8 @@ public final class FakeServer implements AutoCloseable {
     responseObserver.onCompleted();
   }
 
-  private void sendOperationState(WaitExecutionRequest request, StreamObserver<Operation> responseObserver) {
+  private void sendOperationState(
+      WaitExecutionRequest request, StreamObserver<Operation> responseObserver) {
     Operation operation = operations.get(request.getName());
     if (operation == null) {
       responseObserver.onError(
@@ -299,7 +305,8 @@ public final class FakeServer implements AutoCloseable {
       calledMethods.add(name);
       requestHeaders.add(metadata);
       Fault fault = faultsByMethod.get(name);
-      if (fault != null && fault.remainingFailures().getAndUpdate(remaining -> Math.max(0, remaining - 1)) > 0) {
+      if (fault != null
+          && fault.remainingFailures().getAndUpdate(remaining -> Math.max(0, remaining - 1)) > 0) {
         call.close(fault.status(), fault.trailers());
         return new ServerCall.Listener<>() {};
       }
@@ -339,7 +346,8 @@ public final class FakeServer implements AutoCloseable {
     @Override
     public void updateActionResult(
         UpdateActionResultRequest request, StreamObserver<ActionResult> responseObserver) {
-      actionCache.put(FakeBlobStorage.fromProto(request.getActionDigest()), request.getActionResult());
+      actionCache.put(
+          FakeBlobStorage.fromProto(request.getActionDigest()), request.getActionResult());
       responseObserver.onNext(request.getActionResult());
       responseObserver.onCompleted();
     }
@@ -353,14 +361,16 @@ public final class FakeServer implements AutoCloseable {
     }
 
     @Override
-    public void waitExecution(WaitExecutionRequest request, StreamObserver<Operation> responseObserver) {
+    public void waitExecution(
+        WaitExecutionRequest request, StreamObserver<Operation> responseObserver) {
       waitExecutionHandler.accept(request, responseObserver);
     }
   }
 
   private final class OperationsService extends OperationsGrpc.OperationsImplBase {
     @Override
-    public void cancelOperation(CancelOperationRequest request, StreamObserver<Empty> responseObserver) {
+    public void cancelOperation(
+        CancelOperationRequest request, StreamObserver<Empty> responseObserver) {
       cancelledOperations.add(request.getName());
       responseObserver.onNext(Empty.getDefaultInstance());
       responseObserver.onCompleted();

@@ -19,7 +19,9 @@ public enum FileSystemStyle {
   }
 
   private static Configuration withPosixAttributes(Configuration unixConfiguration) {
-    return unixConfiguration.toBuilder().setAttributeViews("basic", "owner", "posix", "unix").build();
+    return unixConfiguration.toBuilder()
+        .setAttributeViews("basic", "owner", "posix", "unix")
+        .build();
   }
 
   /// Creates a new in-memory file system, and returns an empty folder on it, such as `C:\work\a

@@ -40,7 +40,8 @@ public final class HostRootfsBuilder {
           "setsid",
           "hostname");
 
-  private static final Set<String> EXCLUDED_PYTHON_FOLDERS = Set.of("test", "idlelib", "lib2to3", "__pycache__");
+  private static final Set<String> EXCLUDED_PYTHON_FOLDERS =
+      Set.of("test", "idlelib", "lib2to3", "__pycache__");
 
   private static final Pattern LDD_LIBRARY_PATTERN = Pattern.compile("(?:.* => )?(/\\S+) \\(0x.*");
 
@@ -90,7 +91,8 @@ public final class HostRootfsBuilder {
     copyIntoRoot(PYTHON);
     String script =
         "import sysconfig, pip; print(sysconfig.get_path('stdlib')); print(*pip.__path__)";
-    String[] packageFolders = runAndReadStdout(List.of(PYTHON.toString(), "-I", "-c", script)).split("\n", -1);
+    String[] packageFolders =
+        runAndReadStdout(List.of(PYTHON.toString(), "-I", "-c", script)).split("\n", -1);
     TestPrerequisites.require(packageFolders.length > 1, "the pip of the system's own Python");
     List<Path> binaries = new ArrayList<>(List.of(PYTHON));
     for (String packageFolder : List.of(packageFolders[0], packageFolders[1])) {
@@ -135,7 +137,8 @@ public final class HostRootfsBuilder {
   /// path, and a file that is itself a symlink is copied as a regular file.
   private void copyIntoRoot(Path file) throws IOException {
     Path folder = Objects.requireNonNull(file.getParent()).toRealPath();
-    Path targetFolder = root.resolve("/".equals(folder.toString()) ? "" : folder.toString().substring(1));
+    Path targetFolder =
+        root.resolve("/".equals(folder.toString()) ? "" : folder.toString().substring(1));
     Files.createDirectories(targetFolder);
     Path targetFile = targetFolder.resolve(Objects.requireNonNull(file.getFileName()));
     if (!Files.exists(targetFile, LinkOption.NOFOLLOW_LINKS) && Files.isRegularFile(file)) {

@@ -43,7 +43,17 @@ public final class PostgresTestServer implements AutoCloseable {
             "--no-sync"));
     port = findFreePort();
     String options = "-p " + port + " -k '' -c listen_addresses=127.0.0.1 -c fsync=off";
-    runAndAssertSuccess(unprivilegedCommand("pg_ctl", "-D", dataFolder.toString(), "-w", "-l", dataFolder + "/log", "-o", options, "start"));
+    runAndAssertSuccess(
+        unprivilegedCommand(
+            "pg_ctl",
+            "-D",
+            dataFolder.toString(),
+            "-w",
+            "-l",
+            dataFolder + "/log",
+            "-o",
+            options,
+            "start"));
   }
 
   public String jdbcUrl() {
@@ -116,6 +126,8 @@ public final class PostgresTestServer implements AutoCloseable {
 
   @Override
   public void close() {
-    runAndAssertSuccess(unprivilegedCommand("pg_ctl", "-D", dataFolder.toString(), "-w", "-m", "immediate", "stop"));
+    runAndAssertSuccess(
+        unprivilegedCommand(
+            "pg_ctl", "-D", dataFolder.toString(), "-w", "-m", "immediate", "stop"));
   }
 }

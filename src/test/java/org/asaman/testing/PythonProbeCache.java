@@ -33,7 +33,9 @@ public final class PythonProbeCache {
     // Each test has a different index URL, which does not affect the probe results.
     Map<String, String> environmentWithoutIndex = new HashMap<>(environment);
     environmentWithoutIndex.remove("PIP_INDEX_URL");
-    Map<Path, byte[]> files = CACHE_FILES_BY_ENVIRONMENT.computeIfAbsent(environmentWithoutIndex, PythonProbeCache::probeInterpreters);
+    Map<Path, byte[]> files =
+        CACHE_FILES_BY_ENVIRONMENT.computeIfAbsent(
+            environmentWithoutIndex, PythonProbeCache::probeInterpreters);
     DiskCacheStore.open(cacheDirectory).close();
     files.forEach((relativePath, content) -> {
       try {

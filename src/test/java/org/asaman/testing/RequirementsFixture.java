@@ -35,7 +35,8 @@ public final class RequirementsFixture {
   public static RequirementsFile read(
       Path file, Map<String, String> environment, Path workingFolder) {
     List<Problem> problems = new ArrayList<>();
-    RequirementsFile requirements = new RequirementsReader(environment, workingFolder).read(file, problems);
+    RequirementsFile requirements =
+        new RequirementsReader(environment, workingFolder).read(file, problems);
     AsamanException.throwIfAny(problems);
     return requirements;
   }

@@ -47,13 +47,18 @@ public record ScriptedSdist(String name, String buildScript) {
     for (String file : new String[] {"b", "a", "d", "c", "e"}) {
       sdist.file("data/" + file, file);
     }
-    return sdist.file("backend/own.py", BACKEND_TEMPLATE.formatted(name, buildScript.indent(4))).write(folder);
+    return sdist
+        .file("backend/own.py", BACKEND_TEMPLATE.formatted(name, buildScript.indent(4)))
+        .write(folder);
   }
 
   /// Writes the sdist with a backend that requests `requirement` as a build dependency, and returns
   /// its path.
   public Path writeWithBuildDependency(String requirement, Path folder) {
-    String backend = BACKEND_TEMPLATE.formatted(name, buildScript.indent(4)).replaceFirst("Other_Name[^\"]*", requirement);
+    String backend =
+        BACKEND_TEMPLATE
+            .formatted(name, buildScript.indent(4))
+            .replaceFirst("Other_Name[^\"]*", requirement);
     return new SdistBuilder(name, "1.0").file("backend/own.py", backend).write(folder);
   }
 }

@@ -94,7 +94,8 @@ public final class SdistBuilder {
 
   /// Appends Python code to the build backend's module.
   public SdistBuilder appendToBackend(String code) {
-    files.merge("backend/own.py", code, (existingCode, addedCode) -> existingCode + "\n" + addedCode);
+    files.merge(
+        "backend/own.py", code, (existingCode, addedCode) -> existingCode + "\n" + addedCode);
     return this;
   }
 

@@ -18,10 +18,12 @@ import javax.net.ssl.TrustManagerFactory;
 /// @param sslContext a context that presents this certificate and trusts no other
 /// @param certificateFile a PEM file with only the certificate
 /// @param keyAndCertificateFile a PEM file with the private key and the certificate
-public record SelfSignedCertificate(SSLContext sslContext, Path certificateFile, Path keyAndCertificateFile, Key privateKey) {
+public record SelfSignedCertificate(
+    SSLContext sslContext, Path certificateFile, Path keyAndCertificateFile, Key privateKey) {
   private static final char[] PASSWORD = "changeit".toCharArray();
 
-  public static SelfSignedCertificate create(Path folder) throws IOException, GeneralSecurityException {
+  public static SelfSignedCertificate create(Path folder)
+      throws IOException, GeneralSecurityException {
     Path keyStoreFile = folder.resolve("identity.p12");
     runCommand(
         Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
@@ -54,7 +56,8 @@ public record SelfSignedCertificate(SSLContext sslContext, Path certificateFile,
         createSslContext(keyStore),
         Files.writeString(folder.resolve("certificate.pem"), "# a comment\n" + certificatePem),
         Files.writeString(
-            folder.resolve("identity.pem"), encodePem("PRIVATE KEY", privateKey.getEncoded()) + certificatePem),
+            folder.resolve("identity.pem"),
+            encodePem("PRIVATE KEY", privateKey.getEncoded()) + certificatePem),
         privateKey);
   }
 
@@ -64,7 +67,8 @@ public record SelfSignedCertificate(SSLContext sslContext, Path certificateFile,
   }
 
   private static SSLContext createSslContext(KeyStore keyStore) throws GeneralSecurityException {
-    KeyManagerFactory keyManagerFactory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    KeyManagerFactory keyManagerFactory =
+        KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keyManagerFactory.init(keyStore, PASSWORD);
     KeyStore trustStore = KeyStore.getInstance("PKCS12");
     try {

@@ -23,7 +23,10 @@ public final class TestPrerequisites {
     Optional<Path> binary = Optional.empty();
     if (Files.isDirectory(Path.of(".tools"))) {
       try (Stream<Path> files =
-          Files.find(Path.of(".tools"), 4, (path, attributes) -> path.endsWith("uv") && attributes.isRegularFile())) {
+          Files.find(
+              Path.of(".tools"),
+              4,
+              (path, attributes) -> path.endsWith("uv") && attributes.isRegularFile())) {
         binary = files.filter(Files::isExecutable).findFirst().map(Path::toAbsolutePath);
       } catch (IOException e) {
         fail(e);

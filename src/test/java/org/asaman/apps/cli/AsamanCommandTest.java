@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.PythonProbeCache;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.TestPrerequisites;
+import org.asaman.testing.PythonProbeCache;
 import org.asaman.testing.SdistBuilder;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -535,7 +535,9 @@ final class AsamanCommandTest {
   @Test
   void stopsBuildThatExceedsTimeout() throws IOException {
     Path sdist =
-        new SdistBuilder("demo", "1.0").appendToBackend("import time; time.sleep(300)").write(tempDir);
+        new SdistBuilder("demo", "1.0")
+            .appendToBackend("import time; time.sleep(300)")
+            .write(tempDir);
     CommandResult result = run("-s", sdist.toString(), "--timeout", "2");
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.err()).contains("timed out");

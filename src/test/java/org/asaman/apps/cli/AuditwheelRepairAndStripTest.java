@@ -19,8 +19,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.CExtensionSdist;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +54,9 @@ final class AuditwheelRepairAndStripTest {
     Map<String, String> environment = System.getenv();
     try {
       return new PackageIndexClient(
-              IndexOptionsFixture.DEFAULT, () -> TestPrerequisites.readConfiguredIndexes(), environment)
+              IndexOptionsFixture.DEFAULT,
+              () -> TestPrerequisites.readConfiguredIndexes(),
+              environment)
           .findProject(ProjectName.of(project))
           .isPresent();
     } catch (AsamanException _) {
@@ -229,7 +231,8 @@ final class AuditwheelRepairAndStripTest {
   }
 
   private static CExtensionSdist createSdistLinkedToBzip2(String name) {
-    return new CExtensionSdist(name, "#include <bzlib.h>", "(long) BZ2_bzlibVersion()[0]", "", "-lbz2");
+    return new CExtensionSdist(
+        name, "#include <bzlib.h>", "(long) BZ2_bzlibVersion()[0]", "", "-lbz2");
   }
 
   private List<Path> listBuiltWheels() throws IOException {

@@ -177,7 +177,10 @@ final class BuildApplicationDependenciesTest {
       fixture.publishSdist("plugin", "2.0", "plugin");
       fixture.writeRequirements(
           fixture.publishSdist(
-              new SdistBuilder("demo", "1.0").appendToBackend("import plugin"), "demo", "1.0", "plugin<2"));
+              new SdistBuilder("demo", "1.0").appendToBackend("import plugin"),
+              "demo",
+              "1.0",
+              "plugin<2"));
       assertSucceeds(fixture.lock("--exclude-newer", "2025-01-01"));
       assertThat(assertSucceeds(fixture.lock()).out())
           .contains("did not change", "(2 built from source)");

@@ -48,7 +48,8 @@ final class FirstSyncTest {
   }
 
   private Path publishSdist(String name, String backendCode) {
-    return fixture.publishSdist(new SdistBuilder(name, "1.0").appendToBackend(backendCode), name, "1.0");
+    return fixture.publishSdist(
+        new SdistBuilder(name, "1.0").appendToBackend(backendCode), name, "1.0");
   }
 
   private CliTestRunner.Result sync(String... options) {
@@ -354,7 +355,8 @@ final class FirstSyncTest {
             "demo",
             fixture.publishSdist(
                 new SdistBuilder("demo", "1.0")
-                    .appendToBackend("import os; open('module.py', 'w').write('#' + os.urandom(8).hex())"),
+                    .appendToBackend(
+                        "import os; open('module.py', 'w').write('#' + os.urandom(8).hex())"),
                 "demo",
                 "1.0")));
     assertExitCode(0, sync());
@@ -420,7 +422,8 @@ final class FirstSyncTest {
     writeRequirements(formatPinnedRequirement("demo", sdist, wheel));
     fixture.index.injectFaults(
         "/files/" + sdist.getFileName(),
-        new FakeIndex.Fault.WrongContent(new byte[LockAndBuildCommandFixture.readBytes(sdist).length]));
+        new FakeIndex.Fault.WrongContent(
+            new byte[LockAndBuildCommandFixture.readBytes(sdist).length]));
 
     assertThat(assertExitCode(1, sync(), "hash mismatch"))
         .doesNotContain("only-binary", "asaman sync");

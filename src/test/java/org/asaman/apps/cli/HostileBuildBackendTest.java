@@ -32,7 +32,8 @@ final class HostileBuildBackendTest {
     fixture.writeRequirements(
         fixture.publishSdist(
             new SdistBuilder("demo", "1.0")
-                .appendToBackend("def get_requires_for_build_wheel(config_settings=None):\n" + hookBody),
+                .appendToBackend(
+                    "def get_requires_for_build_wheel(config_settings=None):\n" + hookBody),
             "demo",
             "1.0"));
   }

@@ -13,8 +13,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.sync.verified.TestWheelWriter;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
+import org.asaman.testing.TestPrerequisites;
 
 /// A test fixture for `asaman lock` and `asaman build`, with a project directory and a fake package
 /// index.

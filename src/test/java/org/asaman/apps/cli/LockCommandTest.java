@@ -482,7 +482,9 @@ final class LockCommandTest {
     Path validSdist = fixture.publishSdist("good", "1.0");
     fixture.writeRequirements(publishDemoSdist(), validSdist);
     fixture.publishSdist(
-        new SdistBuilder("tool", "1.0").appendToBackend("raise SystemExit('no way')"), "tool", "1.0");
+        new SdistBuilder("tool", "1.0").appendToBackend("raise SystemExit('no way')"),
+        "tool",
+        "1.0");
     fixture.publishSdist("lib", "2.0");
     Result lockResult = fixture.lock("--build-deps=source");
     assertThat(lockResult.exitCode()).isEqualTo(ExitCode.FAILED);

@@ -203,7 +203,8 @@ final class LockFileMatchesSettingsTest {
   @Test
   void checksGitDependencyVersionAgainstRepositoryTags() throws Exception {
     new SdistBuilder("demo", "1.0")
-        .appendToBackend("VERSION = os.popen('git describe --tags').read().strip().lstrip('v') or '1.0'\n")
+        .appendToBackend(
+            "VERSION = os.popen('git describe --tags').read().strip().lstrip('v') or '1.0'\n")
         .writeProject(tempDir.resolve("upstream"));
     fixture.runShell(
         """

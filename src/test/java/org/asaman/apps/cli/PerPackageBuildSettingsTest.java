@@ -133,7 +133,8 @@ final class PerPackageBuildSettingsTest {
     fixture.writeRequirements(
         fixture.publishSdist(
             new SdistBuilder("demo", "1.0")
-                .appendToBackend("get_requires_for_build_wheel = lambda s=None: ['nowhere-to-be-had']"),
+                .appendToBackend(
+                    "get_requires_for_build_wheel = lambda s=None: ['nowhere-to-be-had']"),
             "demo",
             "1.0",
             "not-there-either"));

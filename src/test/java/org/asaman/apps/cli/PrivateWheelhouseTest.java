@@ -97,7 +97,8 @@ final class PrivateWheelhouseTest {
         .addPage("/store/other/", "text/html", formatHtmlLink(OTHER_WHEEL + "?own"))
         .redirectOnce(
             "/store/other/" + OTHER_WHEEL, otherServer.url("/store/" + OTHER_WHEEL).toString())
-        .addPage("/store/closed/", "text/html", formatHtmlLink("../../store2/" + CLOSED_SOURCE_WHEEL));
+        .addPage(
+            "/store/closed/", "text/html", formatHtmlLink("../../store2/" + CLOSED_SOURCE_WHEEL));
 
     assertExitCode(0, sync("--no-build", "--wheels-from", urlWithToken), "3 fetched");
 
@@ -179,7 +180,8 @@ final class PrivateWheelhouseTest {
                 .matches(SINGLE_ERROR_PATTERN)
                 .doesNotContain(SECRET));
 
-    SdistBuilder failingSdist = new SdistBuilder("third", "1.0").appendToBackend("raise SystemExit(1)\n");
+    SdistBuilder failingSdist =
+        new SdistBuilder("third", "1.0").appendToBackend("raise SystemExit(1)\n");
     fixture.write(
         "requirements.txt",
         fixture.read("requirements.txt")

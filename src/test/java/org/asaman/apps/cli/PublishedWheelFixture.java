@@ -21,8 +21,8 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.ScriptedSdist;
+import org.asaman.testing.TestPrerequisites;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -59,7 +59,8 @@ final class PublishedWheelFixture implements AutoCloseable {
   PublishedWheelFixture(Path directory) {
     System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
     this.directory = directory;
-    this.cliRunner = new CliTestRunner(directory, Optional.of(index), PublishedWheelFixture::runAsaman);
+    this.cliRunner =
+        new CliTestRunner(directory, Optional.of(index), PublishedWheelFixture::runAsaman);
     try {
       Path sdist = new ScriptedSdist("tool", EXTRA_FILES_SCRIPT).write(directory);
       index.add("tool", "tool-1.0.tar.gz", Files.readAllBytes(sdist), UPLOAD_METADATA);

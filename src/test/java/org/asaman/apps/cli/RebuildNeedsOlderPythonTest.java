@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +39,8 @@ class RebuildNeedsOlderPythonTest {
               .file(
                   "pyproject.toml",
                   "[build-system]\nrequires = ['maker']\nbuild-backend = 'own'\nbackend-path = ['backend']\n")
-              .appendToBackend("import maker\nwith open('module.py', 'w') as out: out.write(maker.line)\n")
+              .appendToBackend(
+                  "import maker\nwith open('module.py', 'w') as out: out.write(maker.line)\n")
               .write(tempDir);
       index.add("tool", "tool-1.tar.gz", Files.readAllBytes(sdist), createUploadMetadata("2019"));
       index.add(

@@ -38,7 +38,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// `src/e2e/harness/resident_jvm.py` starts this server. `resident_client.py` sends it one line of
 /// JSON for each command, and gets the exit code back as one byte.
 public final class ResidentJvmServer {
-  private static final MethodHandle CHDIR = bindLibc("chdir", FunctionDescriptor.of(JAVA_INT, ADDRESS));
+  private static final MethodHandle CHDIR =
+      bindLibc("chdir", FunctionDescriptor.of(JAVA_INT, ADDRESS));
   private static final MethodHandle SETENV =
       bindLibc("setenv", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
 
@@ -85,7 +86,8 @@ public final class ResidentJvmServer {
       try {
         changeDirectory(request.directory());
         changeSearchPath(request.environment().get("PATH"));
-        return new CommandLineRunner(request.program(), new Console(request.environment(), out, err))
+        return new CommandLineRunner(
+                request.program(), new Console(request.environment(), out, err))
             .run(request.arguments().toArray(String[]::new));
       } catch (Throwable e) {
         e.printStackTrace(err);
@@ -121,7 +123,10 @@ public final class ResidentJvmServer {
   /// variable only in `ProcessImpl.init`.
   private static void changeSearchPath(String path) throws Throwable {
     try (Arena arena = Arena.ofConfined()) {
-      var _ = (int) SETENV.invoke(arena.allocateFrom("PATH"), arena.allocateFrom(path), /* overwrite= */ 1);
+      var _ =
+          (int)
+              SETENV.invoke(
+                  arena.allocateFrom("PATH"), arena.allocateFrom(path), /* overwrite= */ 1);
     }
     Method init = Class.forName("java.lang.ProcessImpl").getDeclaredMethod("init");
     init.setAccessible(true);

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
+import org.asaman.testing.TestPrerequisites;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -15,9 +15,9 @@ import org.asaman.engine.execution.sandbox.LibfaketimeLocator;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.TestPrerequisites;
-import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.ScriptedSdist;
+import org.asaman.testing.SdistBuilder;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -146,7 +146,8 @@ final class StressCommandTest {
   @Test
   void reportsBuildThatFailsOnSingleCpu() throws IOException {
     JsonNode wheel =
-        runStress(1, new ScriptedSdist("suspect", "assert os.cpu_count() > 1, 'too few processors'"));
+        runStress(
+            1, new ScriptedSdist("suspect", "assert os.cpu_count() > 1, 'too few processors'"));
     assertThat(readCauses(wheel, "causes")).containsExactly("cpu-count");
     assertThat(wheel.at("/causes/0/detail").asString())
         .startsWith("no wheel: ")
@@ -162,7 +163,8 @@ final class StressCommandTest {
     assertThat(runStress(1, project, "--vary", "cpu-count").path("causes")).hasSize(1);
     assertThat(runStress(0, project, "--vary", "nothing").at("/rebuilds/1/variation").asString())
         .isEqualTo("nothing");
-    ScriptedSdist randomizedProject = new ScriptedSdist("suspect", "files['x.txt'] = str(uuid.uuid4())");
+    ScriptedSdist randomizedProject =
+        new ScriptedSdist("suspect", "files['x.txt'] = str(uuid.uuid4())");
     assertThat(readCauses(runStress(1, randomizedProject, "--vary", "nothing"), "causes"))
         .containsExactly("randomness");
   }
@@ -192,7 +194,8 @@ final class StressCommandTest {
   @Test
   void reusesCachedRebuildsByDefault() throws IOException {
     ScriptedSdist randomizedProject =
-        new ScriptedSdist("suspect", "files['x.txt'] = str(uuid.uuid4()) if os.cpu_count() == 1 else ''");
+        new ScriptedSdist(
+            "suspect", "files['x.txt'] = str(uuid.uuid4()) if os.cpu_count() == 1 else ''");
     String firstHash = runStress(1, randomizedProject).at("/rebuilds/0/sha256").asString();
     assertThat(runStress(1, randomizedProject).at("/rebuilds/0/sha256").asString())
         .isEqualTo(firstHash);
@@ -246,7 +249,8 @@ final class StressCommandTest {
     return new ScriptedSdist("clean", "pass").write(tempDir).toString();
   }
 
-  private JsonNode runStress(int exitCode, ScriptedSdist project, String... options) throws IOException {
+  private JsonNode runStress(int exitCode, ScriptedSdist project, String... options)
+      throws IOException {
     Path json = tempDir.resolve("verdicts.json");
     List<String> arguments =
         new ArrayList<>(

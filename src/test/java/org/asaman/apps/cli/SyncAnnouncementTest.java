@@ -140,7 +140,8 @@ final class SyncAnnouncementTest {
   @Test
   void namesBuildWhenItStartsIfTheFirstDownloadFailed() {
     writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
-    fixture.index.injectFaults("/files/large-1.0.tar.gz", new FakeIndex.Fault.Status(503, Map.of()));
+    fixture.index.injectFaults(
+        "/files/large-1.0.tar.gz", new FakeIndex.Fault.Status(503, Map.of()));
 
     assertThat(assertExitCode(0, sync())).containsOnlyOnce("note: compiling large may take");
   }
@@ -148,7 +149,8 @@ final class SyncAnnouncementTest {
   @Test
   void dryRunNamesThemWithoutRunningOrWritingAnything() throws IOException {
     writeRequirements(
-        publish("large", sdist("large").file("a.c", MUCH_C).appendToBackend("assert False"), PLATFORM),
+        publish(
+            "large", sdist("large").file("a.c", MUCH_C).appendToBackend("assert False"), PLATFORM),
         publish("orjson", sdist("orjson"), PLATFORM),
         publish("pure", sdist("pure").file("data/a.c", MUCH_C), "any"),
         publishWheelOnly("closed"));

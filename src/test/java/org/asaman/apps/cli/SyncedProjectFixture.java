@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,9 +18,8 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.testing.CliTestRunner;
-import org.asaman.testing.FakeIndex;
 import org.asaman.testing.DirectoryTemplate;
-import java.util.concurrent.ConcurrentHashMap;
+import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 
 /// A test project with three tiny dependencies, on which `asaman sync` has already run. All files,
@@ -57,7 +57,8 @@ final class SyncedProjectFixture implements AutoCloseable {
     Template template = TEMPLATES.get(key);
     if (template == null) {
       createAndSync(directory, autoBuildTag);
-      TEMPLATES.put(key, new Template(DirectoryTemplate.of(directory), buildFixture.index.snapshot()));
+      TEMPLATES.put(
+          key, new Template(DirectoryTemplate.of(directory), buildFixture.index.snapshot()));
     } else {
       template.files().copyInto(directory);
       buildFixture.index.restore(template.index());

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.testing.CliTestRunner;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +81,10 @@ final class UnusualLibpythonLocationTest {
       fixture.publishWheel("tool", "1.0");
       fixture.writeRequirements(
           fixture.publishSdist(
-              new SdistBuilder("demo", "1.0").appendToBackend(assertionScript), "demo", "1.0", "tool"));
+              new SdistBuilder("demo", "1.0").appendToBackend(assertionScript),
+              "demo",
+              "1.0",
+              "tool"));
       CliTestRunner.Result result =
           fixture.build("--python", tempDir.resolve(python).toString(), option);
       assertThat(result.exitCode()).as(result.err()).isZero();

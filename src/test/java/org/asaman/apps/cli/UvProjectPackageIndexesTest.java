@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.ScriptedSdist;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -136,7 +136,8 @@ class UvProjectPackageIndexesTest {
     FakeIndex.Fault forbidden = new FakeIndex.Fault.Status(403, Map.of());
     privateIndex.injectFaults(
         "/simple/back/", Collections.nCopies(20, forbidden).toArray(FakeIndex.Fault[]::new));
-    try (FakeIndex authenticatedIndex = new FakeIndex().requireAuthorization("Basic bWU6c2VjcmV0")) {
+    try (FakeIndex authenticatedIndex =
+        new FakeIndex().requireAuthorization("Basic bWU6c2VjcmV0")) {
       CliTestRunner.Result unauthorizedResult =
           build("--with-index", authenticatedIndex.indexUrl().toString());
       assertThat(unauthorizedResult.exitCode()).as(unauthorizedResult.err()).isEqualTo(2);

@@ -112,7 +112,9 @@ final class VerifyAgainstGitRepositoryTest {
         List.of(
             fixture.releaseFixture.createWheel(
                 "1.0-py3-none-any", SinglePackageIndexFixture.CLEAN_MODULE)));
-    assertThat(CliTestRunner.unwrapLines(fixture.verifyExpectingExitCode(0, modeOption, "--repository")))
+    assertThat(
+            CliTestRunner.unwrapLines(
+                fixture.verifyExpectingExitCode(0, modeOption, "--repository")))
         .contains("the commit explains the wheel", "named by the settings");
     fixture.verifyExpectingExitCode(1, modeOption);
     fixture.verifyExpectingExitCode(1, modeOption, "--repository", "--require", "match");
@@ -208,7 +210,9 @@ final class VerifyAgainstGitRepositoryTest {
     fixture.runGit(".", "commit", "-m", "Start");
     fixture.writeSettings(
         "repositories.tool = 'https://me:secret@code.test/a/b'\nallow = [{ package = 'tool', result = 'generated', paths = ['*.c'], reason = 'x' }]");
-    assertThat(CliTestRunner.unwrapLines(fixture.verifyExpectingExitCode(0, "--quick", "--since", "HEAD")))
+    assertThat(
+            CliTestRunner.unwrapLines(
+                fixture.verifyExpectingExitCode(0, "--quick", "--since", "HEAD")))
         .contains(
             "repository turned off",
             "new code host: code.test",
@@ -228,7 +232,8 @@ final class VerifyAgainstGitRepositoryTest {
       })
   void rejectsInvalidRepositorySettings(String line, String message) throws IOException {
     fixture.writeSettings(line);
-    CliTestRunner.Result result = fixture.releaseFixture.verify(fixture.requirementsFile(), "--quick");
+    CliTestRunner.Result result =
+        fixture.releaseFixture.verify(fixture.requirementsFile(), "--quick");
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(result.err()).contains("pyproject.toml:3", message);
   }

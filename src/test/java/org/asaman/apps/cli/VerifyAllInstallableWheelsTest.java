@@ -155,7 +155,8 @@ class VerifyAllInstallableWheelsTest {
   private static IndexFile createNativeSdist() throws IOException {
     return fixture.createSdist(
         new SdistBuilder("tool", "1.0")
-            .withCExtension(C_SOURCE, fixture.expandPlaceholders("cp3MINOR-cp3MINOR-linux_MACHINE")));
+            .withCExtension(
+                C_SOURCE, fixture.expandPlaceholders("cp3MINOR-cp3MINOR-linux_MACHINE")));
   }
 
   @Test

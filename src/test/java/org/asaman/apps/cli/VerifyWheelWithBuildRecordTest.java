@@ -13,8 +13,8 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.ScriptedSdist;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -209,7 +209,8 @@ final class VerifyWheelWithBuildRecordTest {
       CliTestRunner.Result buildResult =
           cliRunner.run("-r", requirements.toString(), "--no-hash", "-o", wheels.toString());
       assertThat(buildResult.exitCode()).as(buildResult.err()).isZero();
-      CliTestRunner.Result indexResult = cliRunner.runWithCache("other", "verify", wheels.toString());
+      CliTestRunner.Result indexResult =
+          cliRunner.runWithCache("other", "verify", wheels.toString());
       assertThat(indexResult.exitCode()).as(indexResult.err() + indexResult.out()).isZero();
       CliTestRunner.Result findLinksResult =
           createRunner(Optional.empty())

@@ -15,9 +15,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.testing.RandomSeed;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.LockFileField;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,7 +191,8 @@ final class VerifyWheelsPropertyTest {
       List<String> wronglyAcceptedFields = new ArrayList<>();
       // Fields that pin conda-forge compilers and Python (`--hermetic`) are covered by
       // `test_hermetic_fields.py`.
-      for (LockFileField field : LockFileField.readAll().stream().filter(field -> !field.hermetic()).toList()) {
+      for (LockFileField field :
+          LockFileField.readAll().stream().filter(field -> !field.hermetic()).toList()) {
         fixture.syncFromLock(field.changeValue(fixture.read(LOCK_FILE)));
         if (fixture.verify().exitCode() == 0
             && !(field.free()

@@ -39,8 +39,8 @@ final class VerifyWithoutBuildingTest {
     return fixture.writeRequirements("tool==1.0", List.of(files));
   }
 
-  private CliTestRunner.Result verifyExpectingExitCode(int exitCode, Object target, String... options)
-      throws IOException {
+  private CliTestRunner.Result verifyExpectingExitCode(
+      int exitCode, Object target, String... options) throws IOException {
     CliTestRunner.Result result = fixture.verify(target, options);
     assertThat(result.exitCode()).as(result.out() + result.err()).isEqualTo(exitCode);
     return result;

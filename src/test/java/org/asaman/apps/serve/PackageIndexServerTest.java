@@ -337,7 +337,9 @@ final class PackageIndexServerTest {
     startServer(UnverifiedWheelServingPolicy.WARN);
     assertThat(get("/simple/tool/").statusCode()).isEqualTo(200);
     FakeIndex.Fault upstreamError = new FakeIndex.Fault.Status(403, Map.of());
-    upstreamIndex.injectFaults("/simple/tool/", upstreamError).injectFaults("/simple/other/", upstreamError);
+    upstreamIndex
+        .injectFaults("/simple/tool/", upstreamError)
+        .injectFaults("/simple/other/", upstreamError);
     now = now.plusSeconds(3600);
     assertThat(readBody(get("/simple/tool/"))).contains(CLEAN_WHEEL, TAMPERED_WHEEL);
     assertThat(get("/simple/other/").statusCode()).isEqualTo(502);

@@ -100,7 +100,8 @@ class IndexHttpClientTest {
 
   @Test
   void retriesAfterConnectionResetOrTruncatedBody() {
-    server.injectFaults(PAGE_PATH, new Fault.Reset(), new Fault.TruncatedBody(20), new Fault.Reset());
+    server.injectFaults(
+        PAGE_PATH, new Fault.Reset(), new Fault.TruncatedBody(20), new Fault.Reset());
 
     assertThat(canFindProject()).isTrue();
     assertThat(server.countRequests(PAGE_PATH)).isGreaterThanOrEqualTo(4);

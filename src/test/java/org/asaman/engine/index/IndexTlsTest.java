@@ -119,7 +119,9 @@ class IndexTlsTest {
 
   @Test
   void usesCaCertificatesFromPipConfiguration() {
-    assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(tls.certificateFile()), Map.of()))
+    assertThat(
+            canFindProject(
+                server, ClientSettings.DEFAULT.withCert(tls.certificateFile()), Map.of()))
         .isTrue();
     assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(folder), Map.of()))
         .as("a folder")
@@ -147,7 +149,9 @@ class IndexTlsTest {
         ClientSettings.DEFAULT.withCert(Path.of("/missing.pem")), Map.of(), "/missing.pem");
     assertBadFile(ClientSettings.DEFAULT, Map.of("SSL_CERT_FILE", "/missing.pem"), "SSL_CERT_FILE");
     assertBadFile(
-        ClientSettings.DEFAULT.withCert(tls.certificateFile()).withClientCert(tls.certificateFile()),
+        ClientSettings.DEFAULT
+            .withCert(tls.certificateFile())
+            .withClientCert(tls.certificateFile()),
         Map.of(),
         "no unencrypted private key");
   }
@@ -192,9 +196,12 @@ class IndexTlsTest {
         Files.writeString(
             folder.resolve("rsa.pem"),
             Files.readString(tls.certificateFile())
-                + SelfSignedCertificate.encodePem("RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, 26, pkcs8.length)));
+                + SelfSignedCertificate.encodePem(
+                    "RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, 26, pkcs8.length)));
 
-    assertThat(canFindProject(mutualTlsServer, settings.withClientCert(tls.keyAndCertificateFile()), Map.of()))
+    assertThat(
+            canFindProject(
+                mutualTlsServer, settings.withClientCert(tls.keyAndCertificateFile()), Map.of()))
         .isTrue();
     assertThat(canFindProject(mutualTlsServer, settings.withClientCert(pkcs1Pem), Map.of()))
         .isTrue();
@@ -211,7 +218,8 @@ class IndexTlsTest {
               canFindProject(
                   server, settings.withProxy("http://me:secret@" + proxy.authority()), Map.of()))
           .isTrue();
-      assertThat(proxy.requestLines()).containsExactly("CONNECT " + server.authority() + " HTTP/1.1");
+      assertThat(proxy.requestLines())
+          .containsExactly("CONNECT " + server.authority() + " HTTP/1.1");
       assertThat(server.requests().getLast().header("proxy-authorization")).isEmpty();
 
       assertThatThrownBy(() ->

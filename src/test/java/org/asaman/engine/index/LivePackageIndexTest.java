@@ -30,7 +30,9 @@ class LivePackageIndexTest {
     Map<String, String> environment = System.getenv();
     PackageIndexClient index =
         new PackageIndexClient(
-            IndexOptionsFixture.DEFAULT, () -> TestPrerequisites.readConfiguredIndexes(), environment);
+            IndexOptionsFixture.DEFAULT,
+            () -> TestPrerequisites.readConfiguredIndexes(),
+            environment);
     SdistFinder finder = new SdistFinder(index);
 
     SdistFinder.FetchedSdist six = fetchOrSkip(finder);

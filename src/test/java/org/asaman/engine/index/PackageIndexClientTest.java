@@ -191,7 +191,8 @@ class PackageIndexClientTest {
   void findLinksAcceptsHtmlPageOrSingleArchive() throws IOException {
     Files.write(folder.resolve("foo-1.tar.gz"), CONTENT);
     Path page = Files.writeString(folder.resolve("page.html"), "<a href='foo-1.tar.gz'>x</a>");
-    server.addPage("/links", "text/html", "<a href='foo-2.tar.gz'>x</a><a href='bar-2.tar.gz'>y</a>");
+    server.addPage(
+        "/links", "text/html", "<a href='foo-2.tar.gz'>x</a><a href='bar-2.tar.gz'>y</a>");
 
     assertThat(listFindLinksFiles(page.toString()))
         .extracting(DistributionFile::filename)

@@ -49,7 +49,9 @@ class PipConfigurationTest {
       Path python, Map<String, String> environment, PackageIndexOptions options) {
     return PipConfiguration.of(python.toString(), environment)
         .resolve(
-            options, new DefaultIndexUrlSupplier(TestPrerequisites.findUv(), FileDependentResultCache.disabled()));
+            options,
+            new DefaultIndexUrlSupplier(
+                TestPrerequisites.findUv(), FileDependentResultCache.disabled()));
   }
 
   private IndexConfiguration loadWithPipConf(String content) throws IOException {

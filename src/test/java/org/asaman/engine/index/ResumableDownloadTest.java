@@ -149,7 +149,8 @@ class ResumableDownloadTest {
 
   @Test
   void resumesInterruptedDownloadWithRangeRequest() {
-    server.injectFaults(FILE_PATH, new Fault.TruncatedBody(100_000), new Fault.TruncatedBody(50_000));
+    server.injectFaults(
+        FILE_PATH, new Fault.TruncatedBody(100_000), new Fault.TruncatedBody(50_000));
 
     download(Map.of(), CORRECT_HASH);
 

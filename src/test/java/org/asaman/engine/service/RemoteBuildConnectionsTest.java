@@ -29,7 +29,8 @@ class RemoteBuildConnectionsTest {
   }
 
   private boolean canConnect(FakeServer server, Map<String, String> environment) throws Exception {
-    RemoteConnectionOptions options = FakeServer.createConnectionOptions("grpcs://127.0.0.1:" + server.port());
+    RemoteConnectionOptions options =
+        FakeServer.createConnectionOptions("grpcs://127.0.0.1:" + server.port());
     RemoteServerOptions.Server cacheServer =
         new RemoteServerOptions.Server(
             options, /* executes= */ false, /* jobs= */ 1, /* origin= */ "");
@@ -49,7 +50,8 @@ class RemoteBuildConnectionsTest {
     SelfSignedCertificate tls = SelfSignedCertificate.create(folder);
     try (FakeServer server =
         new FakeServer(
-            TlsServerCredentials.create(tls.keyAndCertificateFile().toFile(), tls.keyAndCertificateFile().toFile()))) {
+            TlsServerCredentials.create(
+                tls.keyAndCertificateFile().toFile(), tls.keyAndCertificateFile().toFile()))) {
       String path = System.getenv("PATH");
       String certificate = tls.certificateFile().toString();
 

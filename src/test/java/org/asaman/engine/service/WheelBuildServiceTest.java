@@ -28,8 +28,8 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.CommandLineIndexOptions;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.digest.Digest;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +46,8 @@ final class WheelBuildServiceTest {
   @BeforeEach
   void openService() {
     service =
-        new WheelBuildService(folder.resolve("store"), "a test", TestPrerequisites.findUv(), System.getenv());
+        new WheelBuildService(
+            folder.resolve("store"), "a test", TestPrerequisites.findUv(), System.getenv());
   }
 
   @AfterEach
@@ -252,7 +253,10 @@ final class WheelBuildServiceTest {
   }
 
   private Path writeSdist(String content) {
-    return new SdistBuilder("demo", "1.0").appendToBackend("").file("note.txt", content).write(folder);
+    return new SdistBuilder("demo", "1.0")
+        .appendToBackend("")
+        .file("note.txt", content)
+        .write(folder);
   }
 
   private BuildRequest sdistRequest(Path sdist, String... findLinks) {

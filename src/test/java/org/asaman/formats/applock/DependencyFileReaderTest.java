@@ -105,11 +105,15 @@ final class DependencyFileReaderTest {
     assertThat(defaultPackages).doesNotContain("iniconfig", "six");
     assertThat(
             selectedNames(
-                lock, RequirementsFixture.LINUX_MARKERS, GroupAndExtraSelection.BUILD_DEFAULTS.withAllGroups()))
+                lock,
+                RequirementsFixture.LINUX_MARKERS,
+                GroupAndExtraSelection.BUILD_DEFAULTS.withAllGroups()))
         .isEqualTo(selectedNames(lock, RequirementsFixture.LINUX_MARKERS, withDevGroup));
     assertThat(
             selectedNames(
-                lock, RequirementsFixture.LINUX_MARKERS, GroupAndExtraSelection.BUILD_DEFAULTS.withAllExtras()))
+                lock,
+                RequirementsFixture.LINUX_MARKERS,
+                GroupAndExtraSelection.BUILD_DEFAULTS.withAllExtras()))
         .isEqualTo(selectedNames(lock, RequirementsFixture.LINUX_MARKERS, withExtra));
     assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS, withDevGroup))
         .containsAll(defaultPackages)
@@ -185,7 +189,8 @@ final class DependencyFileReaderTest {
         .filteredOn(target -> target.startsWith("idna"))
         .containsExactly("idna==" + version);
     assertThat(
-            readRequirements(lock, RequirementsFixture.LINUX_MARKERS, selection.withAllGroups().withAllExtras()))
+            readRequirements(
+                lock, RequirementsFixture.LINUX_MARKERS, selection.withAllGroups().withAllExtras()))
         .extracting(line -> line.target().toString())
         .containsExactlyInAnyOrder("idna==3.6", "idna==3.7", "idna==3.10", "requests==2");
   }
@@ -219,7 +224,9 @@ final class DependencyFileReaderTest {
                 .formatted(parts[0], parts[1], "0".repeat(64)));
     assertThat(
             selectedNames(
-                lock, RequirementsFixture.LINUX_MARKERS, GroupAndExtraSelection.toInstall(Set.of(), Set.of())))
+                lock,
+                RequirementsFixture.LINUX_MARKERS,
+                GroupAndExtraSelection.toInstall(Set.of(), Set.of())))
         .containsExactly("q");
   }
 
@@ -260,10 +267,13 @@ final class DependencyFileReaderTest {
                 + pylockEntry("three", "'x' in extras")
                 + pylockEntry("four", "sys_platform == 'linux'"));
 
-    assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS)).containsExactly("four", "one");
+    assertThat(selectedNames(lock, RequirementsFixture.LINUX_MARKERS))
+        .containsExactly("four", "one");
     assertThat(
             selectedNames(
-                lock, RequirementsFixture.LINUX_MARKERS, GroupAndExtraSelection.toBuild(Set.of("b"), Set.of("x"))))
+                lock,
+                RequirementsFixture.LINUX_MARKERS,
+                GroupAndExtraSelection.toBuild(Set.of("b"), Set.of("x"))))
         .containsExactly("four", "one", "three", "two");
   }
 
@@ -303,7 +313,8 @@ final class DependencyFileReaderTest {
             folder.resolve(fileName), text.replace("\\n", "\n").formatted("ab".repeat(32)) + "\n");
 
     AsamanException e =
-        catchThrowableOfType(AsamanException.class, () -> selectedNames(file, RequirementsFixture.LINUX_MARKERS));
+        catchThrowableOfType(
+            AsamanException.class, () -> selectedNames(file, RequirementsFixture.LINUX_MARKERS));
 
     assertThat(ProblemFormatter.lines(e.problem()))
         .singleElement()
@@ -321,7 +332,9 @@ final class DependencyFileReaderTest {
         List<Problem> problems = new ArrayList<>();
         DependencyFileReader reader =
             new DependencyFileReader(
-                Map.of(), () -> RequirementsFixture.LINUX_MARKERS, GroupAndExtraSelection.BUILD_DEFAULTS);
+                Map.of(),
+                () -> RequirementsFixture.LINUX_MARKERS,
+                GroupAndExtraSelection.BUILD_DEFAULTS);
         var _ = reader.selectWithOmissions(reader.parse(truncatedLock), problems);
         AsamanException.throwIfAny(problems);
       } catch (AsamanException e) {

@@ -12,8 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
-import org.asaman.testing.RandomSeed;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

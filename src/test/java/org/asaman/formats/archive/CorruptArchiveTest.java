@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import org.asaman.testing.RandomSeed;
 import org.asaman.formats.archive.CanonicalZipWriter.Content;
 import org.asaman.formats.archive.CanonicalZipWriter.Item;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

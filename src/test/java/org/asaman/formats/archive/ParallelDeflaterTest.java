@@ -10,8 +10,8 @@ import java.util.Random;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
-import org.asaman.testing.RandomSeed;
 import org.asaman.formats.digest.Digest;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 
 class ParallelDeflaterTest {

@@ -25,7 +25,8 @@ class ZstdDecompressorTest {
   @TempDir Path folder;
 
   private byte[] compress(byte[] content, String options) throws Exception {
-    TestPrerequisites.require(ExecutableSearchPath.of(System.getenv()).find("zstd").isPresent(), "zstd");
+    TestPrerequisites.require(
+        ExecutableSearchPath.of(System.getenv()).find("zstd").isPresent(), "zstd");
     Files.write(folder.resolve("in"), content);
     Process zstd =
         new ProcessBuilder("sh", "-c", "zstd -qc " + options + " in")

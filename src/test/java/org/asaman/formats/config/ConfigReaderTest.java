@@ -46,7 +46,8 @@ final class ConfigReaderTest {
 
   @Test
   void acceptsPyprojectOwnedByOtherUserIfItHasNoAsamanSettings() throws IOException {
-    FileOwnerChanger.assignToOtherUser(Files.writeString(folder.resolve("pyproject.toml"), "[project]\n"));
+    FileOwnerChanger.assignToOtherUser(
+        Files.writeString(folder.resolve("pyproject.toml"), "[project]\n"));
     assertThat(readSettings())
         .isEqualTo(ProjectConfig.empty(folder.resolve("pyproject.toml").toString()));
   }

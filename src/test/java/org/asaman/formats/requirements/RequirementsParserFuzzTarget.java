@@ -42,7 +42,8 @@ public final class RequirementsParserFuzzTarget {
   public static void compareWithPip(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("r.txt"), data);
     JsonNode actual =
-        new RequirementsToJsonConverter(folder).toJson(RequirementsFixture.read(file, Map.of(), folder));
+        new RequirementsToJsonConverter(folder)
+            .toJson(RequirementsFixture.read(file, Map.of(), folder));
     JsonNode expected =
         PythonReferenceParserClient.parse(
             "pip", JsonMapper.shared().createObjectNode().put("folder", folder.toString()));

@@ -142,7 +142,8 @@ class RequirementsReaderTest {
         foo @ https://${USER}:${PASS}@h.example/foo-1.0.tar.gz
         """);
     RequirementsFile file =
-        RequirementsFixture.read(folder.resolve("r.txt"), Map.of("USER", "me", "PASS", "secret"), folder);
+        RequirementsFixture.read(
+            folder.resolve("r.txt"), Map.of("USER", "me", "PASS", "secret"), folder);
     assertThat(file.options().indexUrl()).contains("https://me:secret@h.example/simple");
     assertThat(file.optionLines().getFirst().rawText())
         .isEqualTo("--index-url https://${USER}:${PASS}@h.example/simple");
@@ -159,8 +160,8 @@ class RequirementsReaderTest {
         List.of("--pre ${TOKEN}", "--${TOKEN}", "--pre https://me:secret@h.example/simple")) {
       write("r.txt", line + "\n");
       assertThatExceptionOfType(AsamanException.class)
-          .isThrownBy(
-              () -> RequirementsFixture.read(folder.resolve("r.txt"), Map.of("TOKEN", "secret"), folder))
+          .isThrownBy(() ->
+              RequirementsFixture.read(folder.resolve("r.txt"), Map.of("TOKEN", "secret"), folder))
           .satisfies(e ->
               assertThat(String.join("\n", ProblemFormatter.lines(e.problem())))
                   .contains("r.txt:1: ")

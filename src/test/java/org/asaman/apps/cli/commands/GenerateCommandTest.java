@@ -21,8 +21,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.TestWheelWriter;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.FileOwnerChanger;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

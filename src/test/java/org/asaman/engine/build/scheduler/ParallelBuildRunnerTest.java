@@ -13,8 +13,8 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.testing.TestPrerequisites;
 import org.asaman.testing.SdistBuilder;
+import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,7 +75,8 @@ final class ParallelBuildRunnerTest {
       lines.add(sdist + " --hash=sha256:" + Digest.of(Files.readAllBytes(sdist)).hash());
     }
     try (WheelBuildService service =
-        new WheelBuildService(folder.resolve("store"), "asaman", TestPrerequisites.findUv(), System.getenv())) {
+        new WheelBuildService(
+            folder.resolve("store"), "asaman", TestPrerequisites.findUv(), System.getenv())) {
       return service
           .run(
               BuildRequest.of(

@@ -54,7 +54,12 @@ class BuildRequirementResolverTest {
     Path uv = folder.resolve("uv");
     try {
       Files.writeString(
-          uv, "#!/bin/sh\necho >> " + uvInvocationLog() + "\nexec " + TestPrerequisites.findUv() + " \"$@\"\n");
+          uv,
+          "#!/bin/sh\necho >> "
+              + uvInvocationLog()
+              + "\nexec "
+              + TestPrerequisites.findUv()
+              + " \"$@\"\n");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

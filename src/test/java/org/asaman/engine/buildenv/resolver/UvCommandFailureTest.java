@@ -19,7 +19,9 @@ class UvCommandFailureTest {
           "b", "b-1-py3-none-any.whl", new byte[2], Map.of("upload-time", "2024-03-01T00:00:00Z"));
       PackageIndexClient index =
           new PackageIndexClient(
-              IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(server.indexUrl()), Map.of());
+              IndexOptionsFixture.DEFAULT,
+              () -> IndexConfiguration.of(server.indexUrl()),
+              Map.of());
       assertThat(
               new UvCommandFailure("new words on a-1-py3-none-any.whl, 'b-1-py3-none-any.whl'", 1)
                   .findUndatedProjects(index))

@@ -54,7 +54,8 @@ final class BlobTransferTest {
 
   @Test
   void reportsServerOutOfSpace() throws Exception {
-    fakeServer.failCalls("BatchUpdateBlobs", Status.RESOURCE_EXHAUSTED.withDescription("disk full"));
+    fakeServer.failCalls(
+        "BatchUpdateBlobs", Status.RESOURCE_EXHAUSTED.withDescription("disk full"));
     RemoteServerSession server = fixture.server();
     assertThat(
             fixture.expectServerError(
@@ -138,7 +139,8 @@ final class BlobTransferTest {
       assertThatThrownBy(() -> cas.download(List.of(missingDigest)))
           .isInstanceOf(MissingBlobException.class);
     }
-    assertThat(fakeServer.countCalls("BatchReadBlobs") + fakeServer.countCalls("Read")).isEqualTo(2);
+    assertThat(fakeServer.countCalls("BatchReadBlobs") + fakeServer.countCalls("Read"))
+        .isEqualTo(2);
   }
 
   @Test
@@ -298,7 +300,8 @@ final class BlobTransferTest {
   void respectsServerBatchSizeLimit() throws Exception {
     fakeServer.capabilities =
         capabilitiesWith(
-            FakeServer.defaultCapabilities().getCacheCapabilities().toBuilder().setMaxBatchTotalSizeBytes(1000));
+            FakeServer.defaultCapabilities().getCacheCapabilities().toBuilder()
+                .setMaxBatchTotalSizeBytes(1000));
     ContentAddressableStorageClient cas = newCasClient();
     List<UploadableBlob> blobs =
         IntStream.of(10, 20, 300, 400, 500, 990, 2000)
@@ -318,7 +321,8 @@ final class BlobTransferTest {
   void rejectsOversizedBlobBeforeUpload() throws Exception {
     fakeServer.capabilities =
         capabilitiesWith(
-            FakeServer.defaultCapabilities().getCacheCapabilities().toBuilder().setMaxCasBlobSizeBytes(1000));
+            FakeServer.defaultCapabilities().getCacheCapabilities().toBuilder()
+                .setMaxCasBlobSizeBytes(1000));
     assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
         .contains("too large for the server", "has 5000000 bytes, and the limit is 1000");
     assertThat(fakeServer.countCalls("Write")).isZero();
@@ -382,7 +386,8 @@ final class BlobTransferTest {
   enum BadZstd {
     PLAIN_TEXT("not zstd at all, but some text".getBytes(UTF_8)),
     EMPTY(new byte[0]),
-    TRUNCATED(Arrays.copyOf(FakeBlobStorage.compress(RemoteServerFixture.randomBytes(100_000)), 50_000)),
+    TRUNCATED(
+        Arrays.copyOf(FakeBlobStorage.compress(RemoteServerFixture.randomBytes(100_000)), 50_000)),
     CORRUPTED(corruptedFrame()),
     BOMB(FakeBlobStorage.compress(new byte[300_000_000])),
     HUGE_WINDOW(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0, (byte) 0xff, 1, 0, 0});
@@ -394,7 +399,8 @@ final class BlobTransferTest {
     }
 
     private static byte[] corruptedFrame() {
-      byte[] bytes = FakeBlobStorage.compress("many of the same words ".repeat(10_000).getBytes(UTF_8));
+      byte[] bytes =
+          FakeBlobStorage.compress("many of the same words ".repeat(10_000).getBytes(UTF_8));
       for (int i = 8; i < bytes.length; i += 3) {
         bytes[i] ^= 0x55;
       }

@@ -129,7 +129,8 @@ final class RemoteActionCacheTest {
   @Test
   void warnsOnceWhenServerDeniesUploads() throws Exception {
     RemoteActionCache remoteCache = fixture.optionalCache(fixture.server());
-    fakeServer.failCalls("UpdateActionResult", Status.PERMISSION_DENIED.withDescription("read only"));
+    fakeServer.failCalls(
+        "UpdateActionResult", Status.PERMISSION_DENIED.withDescription("read only"));
     for (int i = 0; i < 3; i++) {
       remoteCache.put(fixture.action().withSalt("" + i), successfulResult());
     }
@@ -178,13 +179,16 @@ final class RemoteActionCacheTest {
             .build(),
         "does not support SHA-256 for remote builds");
     assertRejected(
-        FakeServer.defaultCapabilities().toBuilder().setLowApiVersion(SemVer.newBuilder().setMajor(3)).build(),
+        FakeServer.defaultCapabilities().toBuilder()
+            .setLowApiVersion(SemVer.newBuilder().setMajor(3))
+            .build(),
         "does not support version 2 of the Remote Execution API");
   }
 
   @Test
   void acceptsCacheServerWithoutExecutionSupport() throws Exception {
-    fakeServer.capabilities = FakeServer.defaultCapabilities().toBuilder().clearExecutionCapabilities().build();
+    fakeServer.capabilities =
+        FakeServer.defaultCapabilities().toBuilder().clearExecutionCapabilities().build();
     try (RemoteBuildClient client = fixture.connectForCaching(fixture.connectionOptions())) {
       assertThat(client.executesActions()).isFalse();
       assertThat(client.actionCache().get(fixture.action())).isEmpty();

@@ -100,7 +100,9 @@ final class RemoteBuildResultDownloaderTest {
     ActionResult.Builder manyOutputs = ActionResult.newBuilder();
     for (int i = 0; i < 5000; i++) {
       manyOutputs.addOutputFiles(
-          OutputFile.newBuilder().setPath("out/" + i).setDigest(FakeBlobStorage.toProto(smallBlob)));
+          OutputFile.newBuilder()
+              .setPath("out/" + i)
+              .setDigest(FakeBlobStorage.toProto(smallBlob)));
     }
     fakeServer.actionRunner = _ -> manyOutputs.build();
     assertRejected("the output exceeds the limit");
@@ -155,7 +157,10 @@ final class RemoteBuildResultDownloaderTest {
     System.arraycopy(tail, 0, hugeLog, hugeLog.length - tail.length, tail.length);
     Digest digest = fakeServer.cas.put(hugeLog);
     fakeServer.actionRunner =
-        _ -> fixture.wheelResult().toBuilder().setStdoutDigest(FakeBlobStorage.toProto(digest)).build();
+        _ ->
+            fixture.wheelResult().toBuilder()
+                .setStdoutDigest(FakeBlobStorage.toProto(digest))
+                .build();
     String log = fixture.readText(fixture.execute().log());
     assertThat(log).hasSize(16 << 20).endsWith("xthe last words");
     assertThat(fakeServer.cas.streamStartOffsets).containsExactly("read 1000");
@@ -180,7 +185,9 @@ final class RemoteBuildResultDownloaderTest {
     Digest tree = fakeServer.cas.put(RemoteServerFixture.encodeTree(directory));
     return ActionResult.newBuilder()
         .addOutputDirectories(
-            OutputDirectory.newBuilder().setPath("out").setTreeDigest(FakeBlobStorage.toProto(tree)))
+            OutputDirectory.newBuilder()
+                .setPath("out")
+                .setTreeDigest(FakeBlobStorage.toProto(tree)))
         .build();
   }
 

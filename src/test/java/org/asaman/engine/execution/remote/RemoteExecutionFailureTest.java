@@ -189,7 +189,8 @@ final class RemoteExecutionFailureTest {
             return;
           }
           responses.onNext(
-              FakeServer.runningOperation(fakeServer.newOperationName(), ExecutionStage.Value.EXECUTING));
+              FakeServer.runningOperation(
+                  fakeServer.newOperationName(), ExecutionStage.Value.EXECUTING));
           // Restarting also drops the connection.
           Thread.ofPlatform().start(fakeServer::restart);
         };
@@ -212,7 +213,8 @@ final class RemoteExecutionFailureTest {
         (_, responses) -> {
           String name = fakeServer.newOperationName();
           responses.onNext(FakeServer.runningOperation(name, ExecutionStage.Value.EXECUTING));
-          fakeServer.operations.put(name, FakeServer.completedOperation(name, fixture.wheelResult()));
+          fakeServer.operations.put(
+              name, FakeServer.completedOperation(name, fixture.wheelResult()));
           responses.onError(Status.UNAVAILABLE.asException());
         };
     fixture.assertHasWheel(fixture.execute());
@@ -226,12 +228,14 @@ final class RemoteExecutionFailureTest {
     fakeServer.executeHandler =
         (_, responses) -> {
           responses.onNext(
-              FakeServer.runningOperation(fakeServer.newOperationName(), ExecutionStage.Value.EXECUTING));
+              FakeServer.runningOperation(
+                  fakeServer.newOperationName(), ExecutionStage.Value.EXECUTING));
           responses.onError(Status.UNAVAILABLE.asException());
         };
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("does not answer");
-    assertThat(fakeServer.countCalls("Execute") + fakeServer.countCalls("WaitExecution")).isEqualTo(5);
+    assertThat(fakeServer.countCalls("Execute") + fakeServer.countCalls("WaitExecution"))
+        .isEqualTo(5);
   }
 
   @Test
@@ -269,7 +273,8 @@ final class RemoteExecutionFailureTest {
         (_, responses) -> {
           String name = fakeServer.newOperationName();
           responses.onNext(FakeServer.runningOperation(name, ExecutionStage.Value.QUEUED));
-          fakeServer.operations.put(name, FakeServer.completedOperation(name, fixture.wheelResult()));
+          fakeServer.operations.put(
+              name, FakeServer.completedOperation(name, fixture.wheelResult()));
           responses.onCompleted();
         };
     fixture.assertHasWheel(fixture.execute());
@@ -283,7 +288,8 @@ final class RemoteExecutionFailureTest {
         (_, responses) -> {
           String name = fakeServer.newOperationName();
           responses.onNext(FakeServer.runningOperation(name, ExecutionStage.Value.EXECUTING));
-          fakeServer.operations.put(name, FakeServer.completedOperation(name, fixture.wheelResult()));
+          fakeServer.operations.put(
+              name, FakeServer.completedOperation(name, fixture.wheelResult()));
         };
     fixture.assertHasWheel(executor.execute(fixture.action(), _ -> {}));
     assertThat(fakeServer.countCalls("Execute")).isEqualTo(1);
@@ -330,7 +336,8 @@ final class RemoteExecutionFailureTest {
       }
       responses.onNext(
           this == RESPONSE
-              ? FakeServer.completedOperation(name, ExecuteResponse.newBuilder().setStatus(status).build())
+              ? FakeServer.completedOperation(
+                  name, ExecuteResponse.newBuilder().setStatus(status).build())
               : Operation.newBuilder().setName(name).setDone(true).setError(status).build());
       responses.onCompleted();
     }
@@ -367,7 +374,8 @@ final class RemoteExecutionFailureTest {
   @Test
   void doesNotRetryWhenServerRefusesBuild() throws Exception {
     BuildActionExecutor executor = fixture.executor();
-    fakeServer.failCalls("Execute", Status.FAILED_PRECONDITION.withDescription("no worker has a moon"));
+    fakeServer.failCalls(
+        "Execute", Status.FAILED_PRECONDITION.withDescription("no worker has a moon"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("failed to run the build: the server rejected the request: no worker has a moon");
     assertThat(fakeServer.countCalls("Execute")).isEqualTo(1);
@@ -386,7 +394,8 @@ final class RemoteExecutionFailureTest {
   @Test
   void givesUpIfServerKeepsLosingBuildOutputs() throws Exception {
     BuildActionExecutor executor = fixture.executor();
-    fakeServer.actionRunner = _ -> RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone"));
+    fakeServer.actionRunner =
+        _ -> RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("failed to keep the build's files in the server's cache: a file was lost");
     assertThat(fakeServer.countCalls("Execute")).isEqualTo(5);
@@ -590,7 +599,8 @@ final class RemoteExecutionFailureTest {
   void reportsExpiredCredentialsWithoutRetry() throws Exception {
     BuildActionExecutor executor = fixture.executor();
     fixture.assertHasWheel(executor.execute(fixture.action(), _ -> {}));
-    fakeServer.failCalls("Execute", Status.UNAUTHENTICATED.withDescription("the token has expired"));
+    fakeServer.failCalls(
+        "Execute", Status.UNAUTHENTICATED.withDescription("the token has expired"));
     assertThat(catchThrowable(() -> executor.execute(fixture.action().withSalt("other"), _ -> {})))
         .hasMessageContaining("does not accept the credentials: the token has expired")
         .hasMessageContaining("pass a valid token with `--remote-header`");

@@ -82,7 +82,8 @@ final class RemoteServerFixture implements AutoCloseable {
         .addOutputDirectories(
             OutputDirectory.newBuilder()
                 .setPath("out")
-                .setTreeDigest(FakeBlobStorage.toProto(fakeServer.cas.put(encodeTree(folder.toBytes())))));
+                .setTreeDigest(
+                    FakeBlobStorage.toProto(fakeServer.cas.put(encodeTree(folder.toBytes())))));
   }
 
   /// Encodes a protobuf `Tree` message with arbitrary bytes as its root directory, so that tests
@@ -97,7 +98,8 @@ final class RemoteServerFixture implements AutoCloseable {
   /// Returns a result with one output file, whose blob need not exist on the server.
   static Reapi.ActionResult resultWithFile(String path, Digest digest) {
     return Reapi.ActionResult.newBuilder()
-        .addOutputFiles(OutputFile.newBuilder().setPath(path).setDigest(FakeBlobStorage.toProto(digest)))
+        .addOutputFiles(
+            OutputFile.newBuilder().setPath(path).setDigest(FakeBlobStorage.toProto(digest)))
         .build();
   }
 

@@ -49,7 +49,8 @@ class CaCertificatesTest {
 
   @ParameterizedTest
   @EnumSource
-  void choosesCaBundleFromPipConfigThenEnvironmentThenSystem(FileSystemStyle style) throws Exception {
+  void choosesCaBundleFromPipConfigThenEnvironmentThenSystem(FileSystemStyle style)
+      throws Exception {
     Path folder = style.createInMemoryFolder();
     Path systemBundle = folder.getRoot().resolve("etc/ssl/cert.pem");
     Files.createDirectories(systemBundle.getParent());
@@ -64,7 +65,8 @@ class CaCertificatesTest {
     assertThat(acceptedIssuers(CaCertificates.DEFAULT, environment, folder))
         .containsExactly(parseCertificate(firstPem));
     assertThat(acceptedIssuers(CaCertificates.DEFAULT, Map.of(), folder))
-        .isEqualTo(style == FileSystemStyle.WINDOWS ? List.of() : List.of(parseCertificate(secondPem)));
+        .isEqualTo(
+            style == FileSystemStyle.WINDOWS ? List.of() : List.of(parseCertificate(secondPem)));
   }
 
   @Test

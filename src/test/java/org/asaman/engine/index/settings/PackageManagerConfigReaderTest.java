@@ -36,11 +36,16 @@ class PackageManagerConfigReaderTest {
           .add("foo", "foo-9.tar.gz", new byte[1])
           .add("bar", "bar-1.tar.gz", new byte[1]);
   private final FakeIndex privateIndex =
-      new FakeIndex().add("foo", "foo-1.tar.gz", new byte[1]).requireAuthorization("Basic bWU6c2VjcmV0");
+      new FakeIndex()
+          .add("foo", "foo-1.tar.gz", new byte[1])
+          .requireAuthorization("Basic bWU6c2VjcmV0");
   private final Map<String, String> environment =
       new HashMap<>(
           Map.of(
-              "PIP_CONFIG_FILE", "/dev/null", "UV_DEFAULT_INDEX", publicIndex.indexUrl().toString()));
+              "PIP_CONFIG_FILE",
+              "/dev/null",
+              "UV_DEFAULT_INDEX",
+              publicIndex.indexUrl().toString()));
 
   @AfterEach
   void close() {
@@ -128,7 +133,8 @@ class PackageManagerConfigReaderTest {
     Path tools = folder.resolve("tools");
     Map<String, String> installEnvironment = new HashMap<>(System.getenv());
     installEnvironment.put(
-        "UV_DEFAULT_INDEX", TestPrerequisites.readConfiguredIndexes().indexes().getFirst().url().toString());
+        "UV_DEFAULT_INDEX",
+        TestPrerequisites.readConfiguredIndexes().indexes().getFirst().url().toString());
     run(
         installEnvironment,
         "",

@@ -43,7 +43,9 @@ final class LockFieldsTest {
         fields.stream()
             .filter(field -> fields.stream().noneMatch(other -> other.startsWith(field + ".")))
             .toList();
-    assertThat(LockFileField.readAll()).map(LockFileField::name).containsExactlyInAnyOrderElementsOf(leaves);
+    assertThat(LockFileField.readAll())
+        .map(LockFileField::name)
+        .containsExactlyInAnyOrderElementsOf(leaves);
   }
 
   private static List<String> keyPrefixes(BuildLockTomlSchema table) {
@@ -133,7 +135,10 @@ final class LockFieldsTest {
     }
     assertThat(documentedFields)
         .containsExactlyInAnyOrderElementsOf(
-            LockFileField.readAll().stream().filter(LockFileField::free).map(LockFileField::name).toList());
+            LockFileField.readAll().stream()
+                .filter(LockFileField::free)
+                .map(LockFileField::name)
+                .toList());
   }
 
   private static Stream<String> findAll(String pattern, String text) {

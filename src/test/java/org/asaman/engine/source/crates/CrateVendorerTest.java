@@ -61,7 +61,8 @@ class CrateVendorerTest {
 
   @BeforeEach
   void setUp() throws Exception {
-    TestPrerequisites.require(new ProcessBuilder("cargo", "--version").start().waitFor() == 0, "cargo");
+    TestPrerequisites.require(
+        new ProcessBuilder("cargo", "--version").start().waitFor() == 0, "cargo");
     store = DiskCacheStore.open(folder.resolve("store"));
   }
 

@@ -80,7 +80,9 @@ class SourceFetcherTest {
         new SourceFetcher(
             store,
             new PackageIndexClient(
-                IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(index.indexUrl()), Map.of()),
+                IndexOptionsFixture.DEFAULT,
+                () -> IndexConfiguration.of(index.indexUrl()),
+                Map.of()),
             _ -> PrereleaseMode.IF_NEEDED,
             Version.parse("3.12"));
     return sourceFetcher.findUploadTime(

@@ -69,7 +69,8 @@ class ReleaseToCommitComparerTest {
         "[url \"file://%s/\"]\ninsteadOf = https://github.com/\ninsteadOf = https://\n"
             .formatted(repository));
     service =
-        new WheelBuildService(tempDir.resolve("store"), "a test", TestPrerequisites.findUv(), System.getenv());
+        new WheelBuildService(
+            tempDir.resolve("store"), "a test", TestPrerequisites.findUv(), System.getenv());
     clone = openFreshClone();
     addToCommitAndRelease("src/tool/__init__.py", "# one = 1\n");
   }

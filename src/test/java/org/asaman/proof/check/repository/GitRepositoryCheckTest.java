@@ -111,7 +111,9 @@ class GitRepositoryCheckTest {
     Release release = Release.parse("demo==" + version);
     PackageIndexClient index =
         new PackageIndexClient(
-            IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(fakeIndex.indexUrl()), Map.of());
+            IndexOptionsFixture.DEFAULT,
+            () -> IndexConfiguration.of(fakeIndex.indexUrl()),
+            Map.of());
     DistributionFile file =
         index.findProject(release.name()).orElseThrow().files().stream()
             .filter(candidate -> candidate.filename().equals("demo-" + version + ".tar.gz"))

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeoutException;
-import org.asaman.testing.RandomSeed;
 import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.testing.RandomSeed;
 import org.asaman.testing.TestPrerequisites;
 
 /// Compiles shared libraries with the installed GCC, and corrupts files at random for robustness

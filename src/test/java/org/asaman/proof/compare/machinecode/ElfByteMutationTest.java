@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import org.asaman.testing.RandomSeed;
 import org.asaman.proof.compare.machinecode.ElfMemoryImage.Segment;
+import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
