@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.asaman.testing.FakeIndex;
 import org.asaman.apps.cli.UntrustedBuilderFixture.BuildArtifacts;
 import org.asaman.sync.verified.TestWheelWriter;
 import org.junit.jupiter.api.AfterEach;
@@ -172,6 +173,21 @@ final class LockFileEntryValidationTest {
         "warning:",
         "the index does not list lib 2.0");
     assertPasses(fixture.verify(), "the index does not list lib 2.0");
+  }
+
+  /// A release that the index does not list may have been deleted, or an attacker may have made it
+  /// up. Only the index's own server can vouch for such a file.
+  @Test
+  void rejectsUnlistedReleaseThatOnlyAnotherServerHas() throws IOException {
+    assertPasses(fixture.buildFixture.lock());
+    assertPasses(fixture.buildFixture.build());
+    FakeIndex index = fixture.buildFixture.index;
+    index.addPage("/simple/lib/", "text/html", "<a href='/files/lib-3.0.tar.gz'>lib-3.0.tar.gz</a>");
+    try (FakeIndex otherServer = new FakeIndex()) {
+      otherServer.restore(index.snapshot());
+      fixture.buildFixture.editLock(index.url("/files/lib-").toString(), otherServer.url("/files/lib-").toString());
+      assertFails(fixture.verify(), "the index does not list the locked file lib-2.0");
+    }
   }
 
   @Test

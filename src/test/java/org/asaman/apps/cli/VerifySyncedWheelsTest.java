@@ -120,6 +120,13 @@ final class VerifySyncedWheelsTest {
     assertExitCode(1, fixture.verify("--since", "HEAD"), "not-in-plan");
   }
 
+  /// The link's target may be outside the repository, where nobody reviews it.
+  @Test
+  void rejectsVerifiedFileThatIsSymlink() throws Exception {
+    fixture.runShell("mv %1$s ../moved.txt; ln -s ../moved.txt %1$s".formatted(VERIFIED_REQUIREMENTS));
+    assertExitCode(1, fixture.verify(), "the file is a link");
+  }
+
   @Test
   void rebuildsWheelWhenBuildSettingsChangedSinceGivenCommit() throws Exception {
     assertExitCode(0, fixture.verify("--since", "HEAD"), "no new wheel since HEAD");

@@ -270,6 +270,32 @@ final class PackageIndexServerTest {
             "differs: installs <b>more</b> (http://127.0.0.1:" + server.port() + "/project/tool)");
   }
 
+  /// An installer that finds no usable wheel would otherwise build the sdist.
+  @Test
+  void yanksSdistOnlyIfItsVersionHasNoVerifiedWheel() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.AVOID);
+    upstreamIndex.add("tool", "tool-1.0.tar.gz", new byte[] {1});
+    upstreamIndex.add("tool", "tool-2.0.tar.gz", new byte[] {2});
+    assertThat(fetchYankReasons().get(SDIST)).startsWith("this version has no verified wheel");
+    verifyAllReleases();
+    assertThat(fetchYankReasons()).containsEntry("tool-1.0.tar.gz", "false");
+    assertThat(fetchYankReasons().get("tool-2.0.tar.gz")).startsWith("differs: installs");
+  }
+
+  @Test
+  void servesMetadataFileOnlyIfItHasListedHash() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.WARN);
+    String metadata = "Name: tool\n";
+    Map<String, Object> listedHash =
+        Map.of("core-metadata", Map.of("sha256", FakeIndex.sha256(metadata.getBytes(StandardCharsets.UTF_8))));
+    upstreamIndex.add("tool", CLEAN_WHEEL, CONTENT, listedHash);
+    upstreamIndex.add("tool", TAMPERED_WHEEL, new byte[] {2}, listedHash);
+    upstreamIndex.addPage("/files/" + CLEAN_WHEEL + ".metadata", "text/plain", metadata);
+    upstreamIndex.addPage("/files/" + TAMPERED_WHEEL + ".metadata", "text/plain", metadata + "Requires-Dist: marker\n");
+    assertThat(readBody(get("/files/tool/" + CLEAN_WHEEL + ".metadata"))).isEqualTo(metadata);
+    assertThat(get("/files/tool/" + TAMPERED_WHEEL + ".metadata").statusCode()).isEqualTo(404);
+  }
+
   @Test
   void returns403WithReasonForTamperedWheelInStrictMode() throws Exception {
     startServer(UnverifiedWheelServingPolicy.STRICT);

@@ -217,6 +217,11 @@ final class HostileTarCases {
             PATH,
             escapeError),
         tar(
+            "link that climbs through a link to a parent",
+            tar().symlink("p-1/d/up", "..").symlink("p-1/d/out", "up/.."),
+            "p-1/d/out",
+            escapeError),
+        tar(
             "link that climbs behind dots",
             tar().symlink(PATH, "./.././../etc"),
             PATH,

@@ -204,6 +204,29 @@ final class HostileBuildTest {
   }
 
   @ParameterizedTest
+  @MethodSource("launchModesWithMounts")
+  void sharesNoNamespaceWithHost(LaunchMode mode) throws Exception {
+    String listNamespaces = "cd /proc/self/ns; readlink cgroup ipc mnt net pid user uts";
+    assertThat(runInSandbox(mode, listNamespaces))
+        .hasSize(7)
+        .doesNotContainAnyElementsOf(runAndReadLines(List.of("sh", "-c", listNamespaces)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("launchModes")
+  void cannotReadSharedMemoryOfHost(LaunchMode mode) throws Exception {
+    String createSegment = "$id = shmget(0, 6, 0666); shmwrite($id, 'marker', 0, 6) or die $!; print $id";
+    String segmentId = runAndReadLines(List.of("perl", "-e", createSegment)).getFirst();
+    try {
+      String readSegment = "perl -e 'print shmread(%s, $text, 0, 6) ? $text : q(denied)'".formatted(segmentId);
+      assertThat(runAndReadLines(List.of("sh", "-c", readSegment))).containsExactly("marker");
+      assertThat(runInSandbox(mode, readSegment)).containsExactly("denied");
+    } finally {
+      runOnHost("ipcrm", "--shmem-id", segmentId);
+    }
+  }
+
+  @ParameterizedTest
   @MethodSource("launchModes")
   void cannotOptOutOfOomKiller(LaunchMode mode) throws Exception {
     assertThat(

@@ -191,6 +191,23 @@ final class LocalProjectCheckoutTest {
     assertThat(snapshot.resolve(".git/config")).content().contains("https://code.example/demo");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {".env", ".config/token"})
+  void followsSymlinkToUntrackedFileOfRepositoryUnlessFileIsHidden(String hiddenFile) throws Exception {
+    Path root = createRepository("demo");
+    Files.createDirectories(root.resolve(hiddenFile).getParent());
+    Files.writeString(root.resolve(hiddenFile), SECRET);
+    Files.writeString(root.resolve("shared.txt"), "shared");
+    Path project = Files.createDirectory(root.resolve("package"));
+    Files.createSymbolicLink(project.resolve("leak.txt"), Path.of("..", hiddenFile));
+    Files.createSymbolicLink(project.resolve("data.txt"), Path.of("../shared.txt"));
+
+    Path snapshot = createSnapshot(project, GIT_ENVIRONMENT);
+
+    assertThat(snapshot.resolve("shared.txt")).hasContent("shared");
+    assertThat(snapshot.resolve(hiddenFile)).doesNotExist();
+  }
+
   @Test
   void stripsCredentialsFromNestedGitRepositories() throws Exception {
     Path project = createRepository("project");
