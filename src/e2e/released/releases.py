@@ -1,4 +1,4 @@
-"""The commands that each release runs on one tiny package, both to record its files and to test them."""
+"""Runs the commands that record.py and the tests share: record.py with a released asaman, the tests with the current one."""
 
 import contextlib
 import json
@@ -18,18 +18,19 @@ WHEEL, SDIST = "tiny-1.0-py3-none-any.whl", SAMPLES / "index/tiny-1.0.tar.gz"
 ASSERT_CLEAN_TREE = 'git diff --exit-code; test -z "$(git status --porcelain)"'
 
 
-def index_of(folder):
+def serve_directory(folder):
+    """Starts a package index that serves the distributions in `folder`."""
     index = Index()
     index.publish({file.name: file.read_bytes() for file in sorted(folder.iterdir())}, "2020-01-01T00:00:00Z")
     return index
 
 
-def sample_index():
-    return index_of(SAMPLES / "index")
+def serve_tiny_package():
+    return serve_directory(SAMPLES / "index")
 
 
 def prepare_inputs(project, index):
-    """Gives the project the inputs that all releases get."""
+    """Writes the input files that every release is run on, and makes `index` the project's only package index."""
     project.env = {name: value for name, value in project.env.items() if not re.match(r"(?i)PIP_|UV_(?!PYTHON_DOWNLOADS)|.*_PROXY", name)}
     project.env |= {"PIP_CONFIG_FILE": os.devnull, "PIP_INDEX_URL": index.url, "ASAMAN_KEY_PASSPHRASE": "only a sample"}
     shutil.copytree(SAMPLES / "index", project / "published")
@@ -37,43 +38,43 @@ def prepare_inputs(project, index):
     project.write({"requirements.txt": f"tiny==1.0 --hash=sha256:{sha256(SDIST)}\n", "projects.txt": "tiny\nmaker  # has no source\n"})
 
 
-def synced_index():
-    """The packages of the project that a release synced. `old` is only for its first Python."""
-    return index_of(SAMPLES / "synced-index")
+def serve_synced_packages():
+    """Starts a package index for the `synced` sample projects, which need the package `old` only on Python 3.11."""
+    return serve_directory(SAMPLES / "synced-index")
 
 
-def json_report(project, line, code=0):
-    project.run(f"rm -f report.json; asaman {line} --json report.json", code=code)
+def run_for_json_report(project, arguments, code=0):
+    project.run(f"rm -f report.json; asaman {arguments} --json report.json", code=code)
     return json.loads(project.read("report.json"))
 
 
-def comparison_reports(project, first=False):
-    """The reports that need no stored file of a release. The first release has other commands."""
+def collect_comparison_reports(project, first=False):
+    """Returns the JSON reports of `diff`, `stress` and a failing `verify`. With `first`, uses the first release's commands."""
     return {
-        "diff": json_report(project, f"diff wheels/{WHEEL} published/{WHEEL}", code=1),
-        "stress": json_report(project, (f"verify -s published/{SDIST.name}" if first else "stress requirements.txt") + " --vary cpu-count"),
-        "differs": json_report(project, f"reproduce changed/{WHEEL} -o unused" if first else f"verify changed/{WHEEL}", code=1),
+        "diff": run_for_json_report(project, f"diff wheels/{WHEEL} published/{WHEEL}", code=1),
+        "stress": run_for_json_report(project, (f"verify -s published/{SDIST.name}" if first else "stress requirements.txt") + " --vary cpu-count"),
+        "differs": run_for_json_report(project, f"reproduce changed/{WHEEL} -o unused" if first else f"verify changed/{WHEEL}", code=1),
     }
 
 
-def other_reports(project, first=False):
-    """The other reports."""
-    found = {
-        "build": json_report(project, "-r requirements.txt -o built"),
-        "verify": json_report(project, "reproduce tiny==1.0" if first else "verify tiny==1.0 --recipes recipes --sign sample-key.pem"),
+def collect_build_and_verify_reports(project, first=False):
+    """Returns the JSON that building, verifying and locking `tiny` produce. With `first`, uses the first release's commands."""
+    reports = {
+        "build": run_for_json_report(project, "-r requirements.txt -o built"),
+        "verify": run_for_json_report(project, "reproduce tiny==1.0" if first else "verify tiny==1.0 --recipes recipes --sign sample-key.pem"),
     }
     project.run("asaman lock requirements.txt --graph json > graph.json")
-    found["graph"] = json.loads(project.read("graph.json"))
+    reports["graph"] = json.loads(project.read("graph.json"))
     if first:
         project.run("asaman survey projects.txt --title Tiny")
-        return found | {"survey": json.loads(project.read("survey/survey.json"))}
+        return reports | {"survey": json.loads(project.read("survey/survey.json"))}
     project.run("asaman evidence tiny==1.0 -o evidence.zip")
     archive = {name: None for name in read_archive(project / "evidence.zip") if "/" not in name}
-    return found | {"record": json.loads(project.read(f"built/{WHEEL}.build.json")), "archive": archive}
+    return reports | {"record": json.loads(project.read(f"built/{WHEEL}.build.json")), "archive": archive}
 
 
-def verify_changed(project, options="", code=0):
-    """Checks a wheel that its source does not explain."""
+def verify_tampered_wheel(project, options="", code=0):
+    """Runs `asaman verify --quick` on a wheel whose files differ from its sdist."""
     shutil.copy(SDIST, project / "changed")
     project.write({"changed.txt": f"tiny==1.0 --hash=sha256:{sha256(project / 'changed' / WHEEL)} --hash=sha256:{sha256(SDIST)}\n"})
     project.run(f"asaman verify changed.txt --quick --no-index --find-links changed {options}", code=code)
@@ -81,23 +82,23 @@ def verify_changed(project, options="", code=0):
 
 @contextlib.contextmanager
 def run_server(project, *options):
-    """Runs asaman serve, and yields a function that asks it."""
-    port, login = free_port(), {"Authorization": "Bearer " + project.read("sample-token.txt").strip()}
+    """Runs `asaman serve`, and yields a function that sends it an authenticated HTTP request."""
+    port, headers = free_port(), {"Authorization": "Bearer " + project.read("sample-token.txt").strip()}
     client = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
-    def ask(route, method="GET", body=None):
+    def send_request(route, method="GET", body=None):
         path = route.replace("SHA", sha256(project / "published" / WHEEL)).replace("WHEEL", WHEEL)
         try:
-            answer = client.open(urllib.request.Request(f"http://127.0.0.1:{port}{path}", body, login, method=method))
-        except urllib.error.HTTPError as refusal:
-            answer = refusal
-        with answer:
-            payload = answer.read()
-            print(method, path, answer.status, payload[:200])
-            content = json.loads(payload) if route.startswith("/api") and answer.status != 204 else None
-            return {"answer": f"{answer.status} {answer.headers.get_content_type()}", "json": content}
+            response = client.open(urllib.request.Request(f"http://127.0.0.1:{port}{path}", body, headers, method=method))
+        except urllib.error.HTTPError as error_response:
+            response = error_response
+        with response:
+            payload = response.read()
+            print(method, path, response.status, payload[:200])
+            content = json.loads(payload) if route.startswith("/api") and response.status != 204 else None
+            return {"answer": f"{response.status} {response.headers.get_content_type()}", "json": content}
 
     with project.start(["asaman", "serve", "-q", "--data", "data", "--log", "-", "--port", port, *options], port) as process:
-        yield ask
+        yield send_request
         process.terminate()
         process.wait()

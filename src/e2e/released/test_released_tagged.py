@@ -1,46 +1,48 @@
-"""A project that a release synced with build rules 3 and automatic build tags keeps its bytes.
+"""Tests projects that earlier releases synced with `build-rules = 3`, automatic build tags and a free-threaded Python.
 
-`fast` has C, and a wheel each for Python 3.14t and 3.11. `plain` is pure, and 3.14t built it for both.
+`fast` has a C extension, so Python 3.14t and 3.11 each have a wheel. `plain` is pure Python, and 3.14t built it for both.
 """
 
 import json
 import re
 
 import pytest
-from released.releases import ASSERT_CLEAN_TREE, SAMPLES, index_of
+from released.releases import ASSERT_CLEAN_TREE, SAMPLES, serve_directory
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
-KEPT = "3 wheels for Python 3.14t, 3.11: 3 kept"
-PROOF = "3 of 3 wheels match"
+ALL_WHEELS_KEPT = "3 wheels for Python 3.14t, 3.11: 3 kept"
+ALL_WHEELS_MATCH = "3 of 3 wheels match"
 
 
 @pytest.fixture(autouse=True, params=sorted(SAMPLES.glob("*/tagged")), ids=lambda folder: folder.parent.name)
-def sample(project, request):
-    """The project has the sample's files, committed, with the address of this run's index."""
-    with index_of(request.param / "index") as index:
+def stored_sample(project, request):
+    """Commits a stored project with the URL of this run's index, and yields the sample's directory."""
+    with serve_directory(request.param / "index") as index:
         project.run(f"cp -r '{request.param}'/project/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml uv.lock wheels/*.json")
         project.commit()
         yield request.param
 
 
-def test_its_wheels_are_kept_and_proved(project, asaman):
-    asaman("sync --no-install", KEPT)
-    asaman("verify wheels", PROOF)
+def test_sync_and_verify_accept_released_wheels_with_build_tags(project, asaman):
+    asaman("sync --no-install", ALL_WHEELS_KEPT)
+    asaman("verify wheels", ALL_WHEELS_MATCH)
     project.run(ASSERT_CLEAN_TREE)
 
 
-def test_its_sbom_has_the_same_components(project, asaman, sample):
+def test_sbom_lists_same_components_as_earlier_release(project, asaman, stored_sample):
     asaman("sbom -o sbom.cdx.json")
-    old, new = (json.loads(re.sub(r"127\.0\.0\.1(:|%3A)\d+", "INDEX", (folder / "sbom.cdx.json").read_text())) for folder in (sample, project))
+    old, new = (
+        json.loads(re.sub(r"127\.0\.0\.1(:|%3A)\d+", "INDEX", (folder / "sbom.cdx.json").read_text())) for folder in (stored_sample, project)
+    )
     assert (new["components"], new["dependencies"]) == (old["components"], old["dependencies"])
 
 
 @pytest.mark.heavy
-def test_sorted_settings_give_the_same_files(project, asaman):
+def test_sorting_lists_in_settings_changes_no_generated_file(project, asaman):
     settings = re.sub(r'(?<== )\[".*"\]', lambda array: json.dumps(sorted(json.loads(array[0]))), project.read("pyproject.toml"))
     assert '["3.11", "3.14t"]' in settings and '["yaml", "zlib"]' in settings
     project.write({"pyproject.toml": settings}).commit()
-    asaman("sync --locked --no-install", KEPT)
+    asaman("sync --locked --no-install", ALL_WHEELS_KEPT)
     assert "match" not in asaman("verify wheels --since HEAD~")
-    asaman("verify wheels", PROOF)
+    asaman("verify wheels", ALL_WHEELS_MATCH)
     project.run(f"rm wheels/*.whl; asaman sync --no-install; asaman lock; asaman-generate; {ASSERT_CLEAN_TREE}")
