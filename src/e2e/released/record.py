@@ -3,6 +3,7 @@
 Usage, in src/e2e: python3 -m released.record CHECKOUT NAME
 """
 
+import contextlib
 import json
 import os
 import re
@@ -12,10 +13,13 @@ import tarfile
 import tempfile
 from pathlib import Path
 
+from harness.crates import Registry
 from harness.index import Index
-from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, pack_wheel
+from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, make_wheel, pack_wheel
 from harness.project import Project, wait_for
+from harness.scripted import scripted_sdist
 from released.releases import (
+    REGISTRY_PLACEHOLDER,
     SAMPLES,
     collect_build_and_verify_reports,
     collect_comparison_reports,
@@ -24,6 +28,7 @@ from released.releases import (
     serve_directory,
     serve_synced_packages,
     serve_tiny_package,
+    use_crate_registry,
     verify_tampered_wheel,
 )
 
@@ -100,6 +105,13 @@ C_EXTENSION = """#include <Python.h>
 static PyModuleDef module = {PyModuleDef_HEAD_INIT, "fast"};
 PyMODINIT_FUNC PyInit_fast(void) { return PyModule_Create(&module); }
 """
+PATCH_SETTINGS = """[packages.web]
+patches = [{ path = "patches/fix.patch", fixes = ["CVE-2099-0001", "GHSA-2222-3333-4444"] }]
+"""
+SECURITY_PATCH = "--- a/web.py\n+++ b/web.py\n@@ -1 +1 @@\n-safe = False\n+safe = True\n"
+# This build script writes the crates that Cargo would compile into the wheel, which is faster than compiling them.
+LIST_CRATES = """import subprocess
+MADE = sorted(" ".join(line.split()[:2]) for line in subprocess.check_output("cargo tree --prefix none".split(), text=True).splitlines()[1:])"""
 
 
 def list_options(project):
@@ -118,9 +130,14 @@ def pack_cache(project):
     with tarfile.open(project / "cache.tar.gz", "w:gz") as archive:
         for file in sorted((project / "cache").rglob("*")):
             name = file.relative_to(project)
-            portable = file.is_file() and not re.search(rb"/(tmp|usr|home|root|work|opt)\b", file.read_bytes())
+            portable = file.is_file() and not re.search(rb"(/|%2F)(tmp|usr|home|root|work|opt)\b", file.read_bytes())
             if len(name.parts) <= 3 or (name.parts[2] in ("ac", "cas") and portable):
                 archive.add(file, name, recursive=False)
+
+
+def hide_python_path(file):
+    """Replaces the directory of the recording machine's Python in the `PATH` of a build record."""
+    file.write_text(file.read_text().replace(f":{sys.base_prefix}/bin:", ":/opt/python/bin:", 1))
 
 
 def record_tiny_package(project, target):
@@ -138,7 +155,7 @@ def record_tiny_package(project, target):
     verify_tampered_wheel(project, "--accept --reason 'a sample'")
     project.run("mv asaman-accepted.toml accepted.toml; tar -czf data.tar.gz data")
     for file in (project / "reports.json", project.find_one("wheels/*.json")):
-        file.write_text(file.read_text().replace(f":{sys.base_prefix}/bin:", ":/opt/python/bin:", 1))
+        hide_python_path(file)
     target.mkdir()
     for name in STORED_FILES.split():
         shutil.move(project / name, target)
@@ -190,6 +207,68 @@ def record_tagged_project(folder, target):
     shutil.copytree(folder, target)
 
 
+def make_rust_packages():
+    """Returns two sdists: `rusty` depends on crates from a registry and has no Cargo.lock, and `copied` has a vendored crate."""
+
+    def make_crate(name, dependencies="", directory=""):
+        manifest = f'[package]\nname = "{name}"\nversion = "1.0.0"\nedition = "2021"\n[dependencies]\n{dependencies}\n'
+        return {f"{directory}Cargo.toml": manifest, f"{directory}src/lib.rs": ""}
+
+    copied = make_crate("copied", 'inner = "1"\n[patch.crates-io]\ninner = { path = "vendor/inner" }') | make_crate("inner", "", "vendor/inner/")
+    copied["Cargo.lock"] = (
+        'version = 3\n\n[[package]]\nname = "copied"\nversion = "1.0.0"\ndependencies = ["inner"]\n'
+        '\n[[package]]\nname = "inner"\nversion = "1.0.0"\n'
+    )
+    rusty = make_crate("rusty", 'small-vec = "1"')
+    return scripted_sdist("rusty", LIST_CRATES, rusty, ["maturin"]) | scripted_sdist("copied", LIST_CRATES, copied, ["maturin"])
+
+
+@contextlib.contextmanager
+def record_patched_project(folder, target, sdists, settings):
+    """Yields a project with `sdists` and the patched package `web` to sync. Then records it with its index, SBOM, VEX and bundle."""
+    sdists = sdists | scripted_sdist("web", 'FILES = {"web.py": open("web.py").read()}', {"web.py": "safe = False\n"})
+    project = folder.at("project")
+    with serve_directory(folder.at("index").write(sdists | make_wheel("maturin", "1.0", {"maturin.py": ""})).path) as index:
+        requirements = index.publish(sdists, "2020-01-01T00:00:00Z")
+        # The mock is an additional index, because a hermetic bundle also needs auditwheel from the default one.
+        project.write({"requirements.txt": requirements, "uv.toml": f'[[index]]\nurl = "{index.url}"\n'})
+        yield project.write({"asaman.toml": PATCH_SETTINGS + settings, "patches/fix.patch": SECURITY_PATCH})
+        project.run("asaman sbom -o ../sbom.cdx.json --vex ../vex.json; asaman bundle -o ../full.tar")
+    # Conda packages and other third-party files must stay out of the repository, so the bundle stores them as empty files.
+    with tarfile.open(folder / "full.tar") as full, tarfile.open(folder / "bundle.tar", "w") as stored:
+        for member in full:
+            name = Path(member.name).name
+            if name != "lock.build.toml" and not name.endswith(".crate") and not (folder / "index" / name).exists():
+                member.size = 0
+            stored.addfile(member, full.extractfile(member))
+    shutil.copytree(folder, target, ignore=shutil.ignore_patterns("full.tar", "cargo"))
+
+
+def record_older_python_project(folder, target):
+    """Records a hermetic project for Python 3.12 whose package `old` is built by Python 3.11, which still has the module `imp`."""
+    sdists = scripted_sdist("old", "import imp, sys\nMADE = sys.version_info[:2]")
+    with record_patched_project(folder, target, sdists, '\n[packages.old]\nbuild-python = "3.11"\n') as project:
+        project.run("asaman sync --no-install --python 3.12")
+
+
+def record_crates_project(folder, target):
+    """Records a project with two crate upgrades and a vendored crate. It is not hermetic, which saves the download of Rust."""
+    settings = '\n[sync."requirements.txt"]\nhermetic = false\n'
+    with Registry() as registry, record_patched_project(folder, target, make_rust_packages(), settings) as project:
+        registry_source = use_crate_registry(project, registry)
+        # The first upgrade writes a patch that creates Cargo.lock, and the second one a patch that edits it.
+        for version, upgrades in {"1.0.0": [""], "1.1.0": ["--upgrade small-vec", "--upgrade leaf"]}.items():
+            registry.add("leaf", version, "2020-01-01")
+            registry.add("small-vec", version, "2020-01-01", {"leaf": "1"})
+            for upgrade in upgrades:
+                project.run(f"asaman sync --no-install {upgrade}")
+        folder.at("registry").write({path: content for path, content in registry.files.items() if "leaf" in path or "small-vec" in path})
+    for patch in target.glob("project/patches/*"):
+        patch.write_text(patch.read_text().replace(registry_source, REGISTRY_PLACEHOLDER))
+    for record in target.glob("project/wheels/*.json"):
+        hide_python_path(record)
+
+
 if __name__ == "__main__":
     if len(sys.argv) != 3:
         sys.exit(__doc__)
@@ -202,8 +281,12 @@ if __name__ == "__main__":
         synced = project.at("application", PIP_FIND_LINKS=None)
         platforms = project.at("team", PIP_FIND_LINKS=None)
         tagged = project.at("tagged", PIP_FIND_LINKS=None)
+        older_python = project.at("older-python", PIP_FIND_LINKS=None)
+        crates = project.at("crates", PIP_FIND_LINKS=None)
         prepare_inputs(project, index)
         record_tiny_package(project.at(XDG_CACHE_HOME=f"{folder}/cache"), SAMPLES / sys.argv[2])
         record_synced_project(synced, SAMPLES / sys.argv[2] / "synced")
         record_platforms_project(platforms, SAMPLES / sys.argv[2] / "platforms")
         record_tagged_project(tagged, SAMPLES / sys.argv[2] / "tagged")
+        record_older_python_project(older_python, SAMPLES / sys.argv[2] / "older-python")
+        record_crates_project(crates, SAMPLES / sys.argv[2] / "crates")

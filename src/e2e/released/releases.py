@@ -16,6 +16,8 @@ from harness.project import free_port
 SAMPLES = CHECKOUT / "src/test/released"
 WHEEL, SDIST = "tiny-1.0-py3-none-any.whl", SAMPLES / "index/tiny-1.0.tar.gz"
 ASSERT_CLEAN_TREE = 'git diff --exit-code; test -z "$(git status --porcelain)"'
+# Stored patches of Cargo.lock have this text in place of the URL of Cargo's default registry, so that no sample names a real registry.
+REGISTRY_PLACEHOLDER = "DEFAULT-REGISTRY"
 
 
 def serve_directory(folder):
@@ -41,6 +43,22 @@ def prepare_inputs(project, index):
 def serve_synced_packages():
     """Starts a package index for the `synced` sample projects, which need the package `old` only on Python 3.11."""
     return serve_directory(SAMPLES / "synced-index")
+
+
+def use_crate_registry(project, registry):
+    """Makes Cargo download from the mock `registry`. Returns the `source` value that Cargo.lock still records for its crates."""
+    project.env["CARGO_HOME"] = project.at(project.path.with_name("cargo")).write({"config.toml": registry.cargo_config}).path
+    registry.add("probe", "1.0.0", "2020-01-01")
+    manifest = '[package]\nname = "user"\nversion = "1.0.0"\n[dependencies]\nprobe = "1"\n'
+    crate = project.at(project.env["CARGO_HOME"] / "user").write({"Cargo.toml": manifest, "src/lib.rs": ""})
+    crate.run("cargo generate-lockfile -q")
+    return re.search(r'source = "(.*)"', crate.read("Cargo.lock"))[1]
+
+
+def read_sbom(folder):
+    """Returns the components and dependencies in the folder's sbom.cdx.json, with the index's address masked."""
+    sbom = json.loads(re.sub(r"127\.0\.0\.1(:|%3A)\d+", "INDEX", (folder / "sbom.cdx.json").read_text()))
+    return sbom["components"], sbom["dependencies"]
 
 
 def run_for_json_report(project, arguments, code=0):

@@ -27,7 +27,7 @@ from released.releases import (
 )
 
 pytestmark = [pytest.mark.faketime, pytest.mark.slow]
-FIRST_RELEASE, LATEST_RELEASE = "91e5e65", "52afb5f2"
+FIRST_RELEASE, LATEST_RELEASE = "91e5e65", "8c2f6fd9"
 
 
 def for_releases_with(name):

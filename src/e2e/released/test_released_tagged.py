@@ -7,7 +7,7 @@ import json
 import re
 
 import pytest
-from released.releases import ASSERT_CLEAN_TREE, SAMPLES, serve_directory
+from released.releases import ASSERT_CLEAN_TREE, SAMPLES, read_sbom, serve_directory
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 ALL_WHEELS_KEPT = "3 wheels for Python 3.14t, 3.11: 3 kept"
@@ -31,10 +31,7 @@ def test_sync_and_verify_accept_released_wheels_with_build_tags(project, asaman)
 
 def test_sbom_lists_same_components_as_earlier_release(project, asaman, stored_sample):
     asaman("sbom -o sbom.cdx.json")
-    old, new = (
-        json.loads(re.sub(r"127\.0\.0\.1(:|%3A)\d+", "INDEX", (folder / "sbom.cdx.json").read_text())) for folder in (stored_sample, project)
-    )
-    assert (new["components"], new["dependencies"]) == (old["components"], old["dependencies"])
+    assert read_sbom(project) == read_sbom(stored_sample)
 
 
 @pytest.mark.heavy
