@@ -45,6 +45,12 @@ def serve_synced_packages():
     return serve_directory(SAMPLES / "synced-index")
 
 
+def commit_with_build_records(project):
+    """Commits all files, even the build records that wheels/.gitignore excludes, so that ASSERT_CLEAN_TREE detects changes to them."""
+    project.run("git init -qb main; git add --all --force")
+    project.commit()
+
+
 def use_crate_registry(project, registry):
     """Makes Cargo download from the mock `registry`. Returns the `source` value that Cargo.lock still records for its crates."""
     project.env["CARGO_HOME"] = project.at(project.path.with_name("cargo")).write({"config.toml": registry.cargo_config}).path

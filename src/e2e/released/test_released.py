@@ -25,20 +25,26 @@ from released.releases import (
     serve_tiny_package,
     verify_tampered_wheel,
 )
+from released.sample_groups import find_files, format_test_id, group_identical_samples
 
 pytestmark = [pytest.mark.faketime, pytest.mark.slow]
-FIRST_RELEASE, LATEST_RELEASE = "91e5e65", "8c2f6fd9"
+FIRST_RELEASE = SAMPLES / "91e5e65"
+LOCK = "requirements.build.toml"
 
 
-def for_releases_with(name):
-    """Parametrizes a test over the releases that stored the file `name`. All but the first and the latest are marked heavy."""
-    releases = sorted(file.parent.name for file in SAMPLES.glob(f"*/{name}"))
-    return pytest.mark.parametrize("release", [
-        pytest.param(release, marks=[] if release in (FIRST_RELEASE, LATEST_RELEASE) else pytest.mark.heavy) for release in releases
-    ])
+def with_stored_files(*patterns, only=None):
+    """Runs a test with the files for `patterns` copied into its project, once for each distinct set of them.
+
+    The test covers every release that stored a file for the first pattern, or `only` one release.
+    Its parameter `releases` lists the directories of the releases that stored the set.
+    """
+    folders = [only] if only else [file.parent for file in SAMPLES.glob("*/reports.json") if find_files(file.parent, patterns[:1])]
+    assert folders, f"no release stored {patterns[0]}"
+    cases = [pytest.param(group, patterns, id=format_test_id(group)) for group in group_identical_samples(folders, patterns)]
+    return pytest.mark.parametrize(("releases", "stored_patterns"), cases)
 
 
-for_each_release, for_first_release = for_releases_with("reports.json"), pytest.mark.parametrize("release", [FIRST_RELEASE])
+for_first_release = with_stored_files("*", only=FIRST_RELEASE)
 
 
 @pytest.fixture(scope="module")
@@ -48,19 +54,29 @@ def index():
 
 
 @pytest.fixture(autouse=True)
-def restored_release_files(project, index, release):
-    """Copies the release's files into the project, and rewrites them for this run's Python version and index URL."""
+def restored_release_files(project, index, releases, stored_patterns):
+    """Copies stored files into the project, and rewrites them for this run's Python version and index URL.
+
+    The test gets a cache of its own, which is empty unless cache.tar.gz is among the files.
+    """
     prepare_inputs(project, index)
-    shutil.copytree(SAMPLES / release, project, dirs_exist_ok=True)
-    project.at("..").run("tar --no-same-owner -xf project/cache.tar.gz")
+    project.write({path: (releases[0] / path).read_bytes() for path in find_files(releases[0], stored_patterns)})
     project.env["XDG_CACHE_HOME"] = project.path.with_name("cache")
+    if (project / "cache.tar.gz").exists():
+        project.at("..").run("tar --no-same-owner -xf project/cache.tar.gz")
     for key in project.path.glob("*.pem"):
         key.chmod(0o600)
-    lock = project / "requirements.build.toml"
     current_interpreter = f'version = "{platform.python_version()}"\nplatform = "linux-{platform.machine()}"'
-    lock.write_text(re.sub(r'version = ".*"\nplatform = ".*"', current_interpreter, lock.read_text()))
-    for file in [lock, *project.path.glob("wheels/*.json"), *project.path.glob("recipes/*")]:
-        file.write_text(re.sub(r"http://127.0.0.1:\d+", index.root, file.read_text()))
+    for lock in project.path.glob(LOCK):
+        lock.write_text(re.sub(r'version = ".*"\nplatform = ".*"', current_interpreter, lock.read_text()))
+    for file in find_files(project.path, [LOCK, "wheels/*.json", "recipes"]):
+        project.write({file: re.sub(r"http://127.0.0.1:\d+", index.root, (project / file).read_text())})
+
+
+@pytest.fixture
+def project_with_shared_cache(project, workspace, restored_release_files):
+    """Provides the project with the cache that this file's tests share, so that only the first of them has to build `tiny`."""
+    return project.at(XDG_CACHE_HOME=workspace.env["XDG_CACHE_HOME"])
 
 
 def list_json_fields(value, path=""):
@@ -83,55 +99,64 @@ def has_older_rules(file):
         return dict(database.execute("select * from wheel").fetchone()).get("rules", 0) < int(current)
 
 
-@for_each_release
+@with_stored_files("cache.tar.gz", LOCK, "wheels")
 def test_build_reproduces_wheel_from_released_cache_and_lock(project, asaman):
     asaman("-r requirements.txt --locked -o again")
     assert file_hashes(project / "again") == file_hashes(project / "wheels")
 
 
-@for_each_release
-def test_build_reproduces_wheel_from_released_bundle(project, asaman, release):
-    with tarfile.open(SAMPLES / release / "bundle.tar") as old, tarfile.open(project / "bundle.tar", "w") as new:
+@with_stored_files("bundle.tar", LOCK, "wheels/*.whl")
+def test_build_reproduces_wheel_from_released_bundle(project, asaman, releases):
+    with tarfile.open(releases[0] / "bundle.tar") as old, tarfile.open(project / "bundle.tar", "w") as new:
         for member in old:
             if member.name == "lock.build.toml":
-                new.add(project / "requirements.build.toml", member.name)
+                new.add(project / LOCK, member.name)
             else:
                 new.addfile(member, old.extractfile(member))
     asaman("-r requirements.txt --bundle bundle.tar --store empty -o offline")
     assert file_hashes(project / "offline") == file_hashes(project / "wheels")
 
 
-@for_each_release
+@with_stored_files("wheels", LOCK, "verified-requirements.txt")
 def test_commands_read_released_build_record_and_verified_requirements(project, asaman):
     project.run("asaman-generate --check requirements.txt")
     asaman("verify wheels --require match")
     asaman("affected maker==1.0 wheels", "tiny", code=1)
 
 
-@for_each_release
+@with_stored_files("recipes")
 def test_verify_rebuilds_wheel_from_released_recipe(asaman):
     asaman(f"verify recipes/{WHEEL}.recipe.json --require match")
 
 
-@for_each_release
-def test_build_accepts_settings_of_earlier_release(project, asaman, release):
-    project.at("set").write({"requirements.txt": project.read("requirements.txt"), "asaman.toml": (SAMPLES / f"settings-{release}.toml").read_text()})
-    asaman("-r set/requirements.txt -o configured")
+@pytest.mark.parametrize(
+    ("releases", "stored_patterns"),
+    [pytest.param([SAMPLES], [file.name], id=file.stem.removeprefix("settings-")) for file in sorted(SAMPLES.glob("settings-*.toml"))],
+)
+def test_build_accepts_settings_of_earlier_release(project_with_shared_cache):
+    project = project_with_shared_cache
+    project.at("set").write({"requirements.txt": project.read("requirements.txt"), "asaman.toml": project.read("settings-*.toml")})
+    # Every patch that the settings list must exist, even if its package is not built.
+    project.at("set").write(dict.fromkeys(["patches/plain.patch", "patches/fix.patch"], "--- a/a\n+++ b/a\n@@ -1 +1 @@\n-old\n+new\n"))
+    project.run("asaman -r set/requirements.txt -o configured")
     assert json.loads(project.read("configured/tiny-1.0-*.whl.build.json"))["inputs"]["environment"]["GREETING"] == "hello"
 
 
-@for_releases_with("evidence")
-def test_released_signing_key_and_signed_results_are_accepted(project, asaman):
+@with_stored_files("evidence", "*.pem", "cache.tar.gz")
+def test_released_signing_key_and_signed_results_are_accepted(project, asaman, project_with_shared_cache):
     asaman("key show sample-key.pem --pem > shown.pem")
     assert project.read("shown.pem") == project.read("public.pem")
     key = "".join(project.read("public.pem").strip().splitlines()[1:-1])
     trust = f'[trust]\nquorum = 1\n[[trust.builder]]\nname = "old"\nkey = "{key}"\nevidence = "../evidence"\n'
     project.at("trusting").write({"requirements.txt": project.read("requirements.txt"), "asaman.toml": trust})
     asaman("verify trusting/requirements.txt --no-rebuild --require match")
+    # `key show` reads only the public key. Signing also decrypts the private one.
+    project_with_shared_cache.run("asaman verify tiny==1.0 --sign sample-key.pem")
 
 
-@for_releases_with("routes.json")
-def test_serve_reads_released_database_and_answers_released_routes(project):
+@with_stored_files("routes.json", "data.tar.gz", "sample-token.txt")
+def test_serve_reads_released_database_and_answers_released_routes(project_with_shared_cache):
+    project = project_with_shared_cache
     project.run("tar --no-same-owner -xf data.tar.gz")
     outdated = has_older_rules(project / "data/asaman.db")
     with run_server(project) as send_request:
@@ -148,18 +173,22 @@ def test_serve_reads_released_database_and_answers_released_routes(project):
         assert send_request("/api/wheels/SHA/again", "POST")["answer"].startswith("204")
 
 
-@for_each_release
-def test_json_reports_have_every_field_of_earlier_releases(project, release):
-    first = release == FIRST_RELEASE
-    old, new = json.loads(project.read("reports.json")), collect_comparison_reports(project, first) | collect_build_and_verify_reports(project, first)
-    assert list_json_fields(old) <= list_json_fields(new)
-    for name in ("verify", "differs"):
-        assert new[name]["schema"] == old[name]["schema"]
-        for field in old[name]["wheels"][0].keys() & {"grade", "result"}:
-            assert new[name]["wheels"][0][field] == old[name]["wheels"][0][field]
+@with_stored_files(LOCK, "wheels/*.whl", "recipes")
+def test_json_reports_have_every_field_of_earlier_releases(project, asaman, releases):
+    first = FIRST_RELEASE in releases
+    if not first:
+        asaman("key new sample-key.pem")
+    new = collect_comparison_reports(project, first) | collect_build_and_verify_reports(project, first)
+    for release in releases:
+        old = json.loads((release / "reports.json").read_text())
+        assert list_json_fields(old) <= list_json_fields(new), release.name
+        for name in ("verify", "differs"):
+            assert new[name]["schema"] == old[name]["schema"], release.name
+            for field in old[name]["wheels"][0].keys() & {"grade", "result"}:
+                assert new[name]["wheels"][0][field] == old[name]["wheels"][0][field], release.name
 
 
-@for_releases_with("accepted.toml")
+@with_stored_files("accepted.toml")
 def test_verify_passes_findings_accepted_with_earlier_release(project):
     verify_tampered_wheel(project, code=1)
     shutil.copy(project / "accepted.toml", project / "asaman-accepted.toml")

@@ -12,7 +12,16 @@ import tarfile
 import pytest
 from harness.crates import Registry
 from harness.packages import file_hashes, read_archive
-from released.releases import ASSERT_CLEAN_TREE, REGISTRY_PLACEHOLDER, SAMPLES, read_sbom, serve_directory, use_crate_registry
+from released.releases import (
+    ASSERT_CLEAN_TREE,
+    REGISTRY_PLACEHOLDER,
+    SAMPLES,
+    commit_with_build_records,
+    read_sbom,
+    serve_directory,
+    use_crate_registry,
+)
+from released.sample_groups import format_test_id, group_identical_samples
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 # Each wheel has one module, which shows what went into its build.
@@ -21,8 +30,9 @@ EXPECTED_MODULES = {
     "crates": {"web": "safe = True\n", "rusty": "['leaf v1.1.0', 'small-vec v1.1.0']", "copied": "['inner v1.0.0']"},
 }
 PROJECTS = [
-    *sorted(SAMPLES.glob("*/older-python")),
-    *(pytest.param(folder, marks=pytest.mark.cargo) for folder in sorted(SAMPLES.glob("*/crates"))),
+    pytest.param(group[0], id=f"{name}-{format_test_id(group)}", marks=marks)
+    for name, marks in {"older-python": [], "crates": [pytest.mark.cargo]}.items()
+    for group in group_identical_samples(SAMPLES.glob(f"*/{name}"), ["*"])
 ]
 
 
@@ -40,7 +50,7 @@ def serve_crates(project, sample):
         yield
 
 
-@pytest.fixture(autouse=True, params=PROJECTS, ids=lambda folder: f"{folder.parent.name}-{folder.name}")
+@pytest.fixture(autouse=True, params=PROJECTS)
 def stored_sample(project, request):
     """Commits a stored project with the URL of this run's index, and yields the sample's directory."""
     sample = request.param
@@ -48,7 +58,7 @@ def stored_sample(project, request):
         project.run(f"cp -r '{sample}'/project/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml wheels/*.json")
         if (sample / "registry").exists():
             stack.enter_context(serve_crates(project, sample))
-        project.commit()
+        commit_with_build_records(project)
         yield sample
 
 

@@ -15,6 +15,7 @@ from harness.packages import file_hashes
 from harness.project import wrapped_text
 from packaging.requirements import Requirement
 from released.releases import ASSERT_CLEAN_TREE, SAMPLES, serve_directory
+from released.sample_groups import for_distinct_samples
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 # The cache is empty, so every wheel must be downloaded from the wheelhouse.
@@ -22,8 +23,12 @@ SYNC_BY_DOWNLOAD = "sync --locked --no-build --cache-dir ../empty"
 ALL_WHEELS_MATCH = "4 of 4 wheels match", "published wheels: 1 of 1"
 MIXED_HASHES_WARNING = "an index could give pip the wheel of another platform or Python"
 OLDEST_SAMPLE = SAMPLES / "088a57c9/platforms"
-# For later releases, CI runs the project of test_released_tagged.py.
-PROJECTS = [pytest.param(folder, marks=[] if folder == OLDEST_SAMPLE else pytest.mark.heavy) for folder in sorted(SAMPLES.glob("*/platforms"))]
+LATEST_SAMPLE = SAMPLES / "8c2f6fd9/platforms"
+
+
+def for_each_project(*patterns):
+    """Runs a test once for each distinct sample project. `patterns` match the files that it reads besides the project, index and wheels."""
+    return for_distinct_samples("platforms", "project", "index", "wheels/*.whl", *patterns)
 
 
 @pytest.fixture
@@ -33,7 +38,7 @@ def wheelhouse():
         yield server
 
 
-@pytest.fixture(autouse=True, params=PROJECTS, ids=lambda folder: folder.parent.name)
+@pytest.fixture(autouse=True)
 def stored_sample(project, wheelhouse, request):
     """Commits a stored project with the URLs of this run's index and wheelhouse, and yields the sample's directory."""
     with serve_directory(request.param / "index") as index:
@@ -75,6 +80,7 @@ def hashes_match_each_platform(project, stored_sample):
     return True
 
 
+@for_each_project()
 def test_sync_downloads_released_wheels_from_wheelhouse(project, asaman, stored_sample, uploaded_wheels):
     asaman(SYNC_BY_DOWNLOAD, "5 wheels for Python 3.11 on linux-x86_64 and linux-aarch64: 5 fetched")
     assert file_hashes(project / "wheels") == file_hashes(stored_sample / "wheels")
@@ -82,7 +88,7 @@ def test_sync_downloads_released_wheels_from_wheelhouse(project, asaman, stored_
     assert "Tag: py3-none-any" in project.read(".venv/lib/*/site-packages/mixed-1.0.dist-info/WHEEL")
 
 
-@pytest.mark.heavy
+@for_each_project()
 def test_sync_requests_wheels_by_recorded_name_if_wheelhouse_has_no_listing(asaman, stored_sample):
     """Release 088a57c9 wrote no `# wheel:` comment for the built wheel of `mixed`, so sync may fail to find that wheel."""
     with Index(folder=stored_sample) as bucket:
@@ -91,6 +97,7 @@ def test_sync_requests_wheels_by_recorded_name_if_wheelhouse_has_no_listing(asam
     assert not re.search("(fast|plain)==", output)
 
 
+@for_each_project("wheels")
 def test_sync_preserves_released_lock_and_wheel_hashes(project, asaman, stored_sample, stored_wheels):
     asaman("sync --no-install", "5 kept")
     project.run("git diff --exit-code -- . ':!verified-uv.txt'")
@@ -107,7 +114,7 @@ def test_sync_preserves_released_lock_and_wheel_hashes(project, asaman, stored_s
     project.run("mv wheels ../wheels; asaman-generate --check", "hashes not checked")
 
 
-@pytest.mark.heavy
+@for_each_project("wheels", "asaman-installed.json", "site-packages.tar.gz")
 def test_sync_uninstalls_package_that_earlier_release_installed(project, stored_sample, stored_wheels):
     """In an environment outside the project, sync removes only the packages that asaman-installed.json lists."""
     external = project.at(UV_PROJECT_ENVIRONMENT=project.path.with_name("environment"))
@@ -118,7 +125,7 @@ def test_sync_uninstalls_package_that_earlier_release_installed(project, stored_
     external.run("../environment/bin/python -c 'import fast, mixed, plain'", "No module named 'plain'", code=1)
 
 
-@pytest.mark.heavy
+@for_each_project()
 def test_sync_rebuilds_identical_wheels_for_both_platforms_from_released_lock(project, asaman, stored_sample):
     """The test removes `wheels-from`, because with that setting sync reuses any cached wheel with a listed hash instead of building."""
     project.run("sed -i /^wheels-from/d pyproject.toml")
@@ -128,19 +135,19 @@ def test_sync_rebuilds_identical_wheels_for_both_platforms_from_released_lock(pr
     project.run(ASSERT_CLEAN_TREE)
 
 
-@pytest.mark.heavy
+@for_each_project()
 def test_verify_accepts_released_hashes_without_wheels_directory(project, asaman, stored_sample):
     assert (MIXED_HASHES_WARNING in asaman("verify wheels", *ALL_WHEELS_MATCH)) == (stored_sample == OLDEST_SAMPLE)
     project.run(ASSERT_CLEAN_TREE)
 
 
-@pytest.mark.heavy
+@for_each_project("wheels")
 def test_verify_accepts_released_wheels_for_both_platforms(project, asaman, stored_wheels):
     asaman("verify wheels", *ALL_WHEELS_MATCH)
     project.run(ASSERT_CLEAN_TREE)
 
 
-@pytest.mark.heavy
+@for_each_project("wheels", "pylock.verified.toml")
 def test_regenerating_released_pylock_file_preserves_every_hash(project, stored_sample, stored_wheels):
     """The pylock file of release 088a57c9 lacks the published wheel for Arm, so the current version may add a hash."""
     shutil.copy(stored_sample / "pylock.verified.toml", project)
@@ -149,9 +156,12 @@ def test_regenerating_released_pylock_file_preserves_every_hash(project, stored_
     assert old <= new <= set(file_hashes(stored_sample / "wheels").values())
 
 
-@pytest.mark.heavy
+@pytest.mark.parametrize("stored_sample", [OLDEST_SAMPLE, LATEST_SAMPLE], ids=lambda folder: folder.parent.name, indirect=True)
 def test_verify_rejects_any_change_that_mixes_up_wheels_of_platforms(project, asaman, stored_sample, stored_wheels, pytestconfig):
-    """Complements VerifyWheelsPropertyTest with the random edits that need a project with two platforms."""
+    """Complements VerifyWheelsPropertyTest with the random edits that need a project with two platforms.
+
+    The edits apply to files that the current version has rewritten, so the oldest and the latest sample are enough.
+    """
     print(f"E2E_SEED={seed()}")
     rng = random.Random(seed())
     project.run("asaman sync --no-install; asaman-generate --format pylock; cp -r wheels ../honest")
