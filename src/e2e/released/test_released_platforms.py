@@ -162,7 +162,6 @@ def test_verify_rejects_any_change_that_mixes_up_wheels_of_platforms(project, as
 
     The edits apply to files that the current version has rewritten, so the oldest and the latest sample are enough.
     """
-    print(f"E2E_SEED={seed()}")
     rng = random.Random(seed())
     project.run("asaman sync --no-install; asaman-generate --format pylock; cp -r wheels ../honest")
     project.commit()
