@@ -20,6 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Compares asaman's tar and ZIP readers with Python's on randomly corrupted archives. If asaman
 /// accepts an archive, Python must read the same files from it.
 class ArchiveDifferentialTest {
+  private static final int MIN_ROUNDS = 1500;
+  private static final int MIN_ENTRIES = 100;
+
   @TempDir Path folder;
 
   @Test
@@ -50,8 +53,8 @@ class ArchiveDifferentialTest {
     int tarMemberCount = asamanMembers.size();
     asamanMembers.addAll(listAcceptedMutants(".zip", zip, bytes -> bytes));
 
-    assertThat(tarMemberCount).isGreaterThan(100);
-    assertThat(asamanMembers).hasSizeGreaterThan(tarMemberCount + 100);
+    assertThat(tarMemberCount).isGreaterThan(MIN_ENTRIES);
+    assertThat(asamanMembers).hasSizeGreaterThan(tarMemberCount + MIN_ENTRIES);
     assertThat(listWithPython()).containsExactlyInAnyOrderElementsOf(asamanMembers);
   }
 
@@ -60,7 +63,9 @@ class ArchiveDifferentialTest {
   private List<String> listAcceptedMutants(
       String suffix, byte[] validArchive, UnaryOperator<byte[]> postProcessor) throws IOException {
     List<String> lines = new ArrayList<>();
-    for (int seed = RandomSeed.VALUE; seed < RandomSeed.VALUE + 1500; seed++) {
+    // Few mutants are readable, so an unlucky seed needs more rounds to yield enough entries.
+    for (int round = 0; round < MIN_ROUNDS || (lines.size() <= MIN_ENTRIES && round < 10 * MIN_ROUNDS); round++) {
+      int seed = RandomSeed.VALUE + round;
       String name = seed + suffix;
       Path file = folder.resolve(name);
       Files.write(
