@@ -1,4 +1,6 @@
-"""A tiny build backend for tampering tests. Its output depends on the source's contents, symlinks, modes, folders and stray files."""
+"""A tiny build backend for tampering tests. Its output depends on the source tree's contents, symlinks, modes, directories and stray files."""
+
+# The tests in src/e2e/verify derive other backends by replacing and appending text, so they depend on this file's names and exact code.
 
 import base64
 import hashlib
@@ -10,23 +12,25 @@ INFO = "tool-1.0.dist-info/"
 NAME = "tool-1.0-py3-none-any.whl"
 
 
-def record(files):
-    def row(name, content):
+def format_record(files):
+    """Returns the text of a wheel's RECORD file, with the hash and size of each of these files."""
+    def format_row(name, content):
         return f'"{name}",sha256={base64.urlsafe_b64encode(hashlib.sha256(content).digest()).decode().rstrip("=")},{len(content)}\n'
 
-    return "".join(row(name, file[0]) for name, file in files.items() if not name.endswith("/")) + INFO + "RECORD,,\n"
+    return "".join(format_row(name, member[0]) for name, member in files.items() if not name.endswith("/")) + INFO + "RECORD,,\n"
 
 
 def write(path, files):
-    """Writes a wheel. `files` maps each member's name to its content, its mode and its ZIP `create_system` value."""
+    """Writes a wheel, adding RECORD if it is missing. `files` maps each member's name to (content, Unix mode, ZIP `create_system`)."""
     with zipfile.ZipFile(path, "w") as wheel:
-        for name, (content, mode, system) in {**files, INFO + "RECORD": (record(files).encode(), 0o100644, 3), **files}.items():
+        for name, (content, mode, create_system) in {**files, INFO + "RECORD": (format_record(files).encode(), 0o100644, 3), **files}.items():
             member = zipfile.ZipInfo(name)
-            member.external_attr, member.create_system = mode << 16, system
+            member.external_attr, member.create_system = mode << 16, create_system
             wheel.writestr(member, content)
 
 
 def collect(root):
+    """Returns the wheel members for the source tree at `root`: the files in src/, a module per patch file, a config module and metadata."""
     files = {}
     for path in sorted((root / "src").rglob("*")):
         name = path.relative_to(root / "src").as_posix()
@@ -34,13 +38,13 @@ def collect(root):
             files[name] = (path.read_bytes(), 0o100755 if path.stat().st_mode & 0o100 else 0o100644, 3)
         elif path.is_dir() and not os.listdir(path):
             files[name + "/"] = (b"", 0o40755, 3)
-    texts = {f"tool/{patch.stem}.py": patch.read_text() for patch in sorted(root.glob("*/*.patch"))}
-    texts["tool/config.py"] = (root / "config.py.in").read_text().replace("@DEBUG@", str((root / "debug").is_dir()))
-    # Like hatchling, this backend prefers the sdist's metadata file if there is one.
-    texts[INFO + "METADATA"] = next(path for path in (root / "PKG-INFO", root / "fields.txt") if path.exists()).read_text()
-    texts[INFO + "WHEEL"] = "Wheel-Version: 1.0\nGenerator: steered\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
-    texts[INFO + "entry_points.txt"] = "[console_scripts]\ntool3.11 = tool:main\n"
-    return {**files, **{name: (text.encode(), 0o100644, 3) for name, text in texts.items()}}
+    generated_texts = {f"tool/{patch.stem}.py": patch.read_text() for patch in sorted(root.glob("*/*.patch"))}
+    generated_texts["tool/config.py"] = (root / "config.py.in").read_text().replace("@DEBUG@", str((root / "debug").is_dir()))
+    # Like hatchling, this backend copies the metadata from PKG-INFO when it builds from an sdist.
+    generated_texts[INFO + "METADATA"] = next(path for path in (root / "PKG-INFO", root / "fields.txt") if path.exists()).read_text()
+    generated_texts[INFO + "WHEEL"] = "Wheel-Version: 1.0\nGenerator: steered\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
+    generated_texts[INFO + "entry_points.txt"] = "[console_scripts]\ntool3.11 = tool:main\n"
+    return {**files, **{name: (text.encode(), 0o100644, 3) for name, text in generated_texts.items()}}
 
 
 def build_wheel(wheel_directory, config_settings=None, metadata_directory=None):

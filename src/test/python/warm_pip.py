@@ -10,16 +10,16 @@ import os
 import sys
 
 sys.path.insert(0, sys.argv[1])
-main = importlib.import_module("pip._internal.cli.main").main
-for module in ("commands.install", "network.session", "resolution.resolvelib.resolver"):
-    importlib.import_module("pip._internal." + module)
+pip_main = importlib.import_module("pip._internal.cli.main").main
+for module_name in ("commands.install", "network.session", "resolution.resolvelib.resolver"):
+    importlib.import_module("pip._internal." + module_name)
 gc.disable()
 
 for line in sys.stdin:
-    log, *arguments = line.rstrip("\n").split("\t")
+    log_path, *pip_arguments = line.rstrip("\n").split("\t")
     if os.fork() == 0:
-        output = os.open(log, os.O_WRONLY | os.O_CREAT)
-        os.dup2(output, 1)
-        os.dup2(output, 2)
-        os._exit(main(arguments))
+        log_descriptor = os.open(log_path, os.O_WRONLY | os.O_CREAT)
+        os.dup2(log_descriptor, 1)
+        os.dup2(log_descriptor, 2)
+        os._exit(pip_main(pip_arguments))
     print(os.waitstatus_to_exitcode(os.wait()[1]), flush=True)
