@@ -16,7 +16,7 @@
   </licenses>
 
   <properties>
-    <!-- The quick tests have a folder of their own, or a full build would keep their classes unchecked. -->
+    <!-- ./check fast has a folder of its own, or a full build would keep its classes unchecked. -->
     <target>${project.basedir}/target</target>
     <!-- SystemPathsTest needs indyWithConstants, which keeps the parts of a text together. -->
     <concat>inline</concat>
