@@ -103,9 +103,10 @@ def workspace(shared, resident_jvm, request):
 
 
 @pytest.fixture
-def project(workspace):
+def project(workspace, request):
     """Provides an empty project directory. The test may also use its parent directory, which no other test shares."""
-    return workspace.at(create_public_folder("test", workspace) / "project")
+    resident_jvm = None if request.node.get_closest_marker("cold_jvm") else workspace.resident_jvm
+    return Project(create_public_folder("test", workspace) / "project", workspace.env, resident_jvm)
 
 
 @pytest.fixture

@@ -97,7 +97,6 @@ def test_pip_and_documented_dockerfile_install_wheels_built_from_source(app, asa
     asaman("verify image --wheels wheels", "pip", code=1)
 
 
-@pytest.mark.heavy
 def test_build_applies_uv_build_settings_like_uv(app, asaman):
     write_pyproject(app, ["web", "helper==1"], UV_BUILD_SETTINGS)
     app.run("uv sync")

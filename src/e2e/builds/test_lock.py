@@ -54,6 +54,7 @@ def test_seed_wheel_breaks_build_dependency_cycle(project, asaman):
     assert file_hashes(project / "wheels") == {six_wheel: EXPECTED_WHEEL_HASHES[six_wheel]}
 
 
+@pytest.mark.cold_jvm
 def test_building_build_dependencies_from_source_yields_identical_wheels(project, asaman):
     """These six packages cover different build backends. The full example would take minutes, because it needs Cython built from source."""
     project.write({"chain.txt": example_pins("six", "pluggy", "packaging", "attrs", "poetry-core", "fastapi")})

@@ -83,7 +83,7 @@ class Project:
         """Runs a command, and asserts that it exits with `code` (a number or a tuple) and prints each expected string or regex."""
         __tracebackhide__ = True
         variables = self.resident_jvm.prepare_command() if self.resident_jvm and "asaman" in str(command) else {}
-        with tempfile.TemporaryFile() as log:
+        with tempfile.TemporaryFile("a+b") as log:
             try:
                 with self.at(**variables).start(command, **{"stdin": subprocess.PIPE, "stdout": log, "stderr": log} | options) as process:
                     process.communicate(input.encode())

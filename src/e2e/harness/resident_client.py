@@ -15,9 +15,10 @@ import sys
 
 CHECKOUT = os.path.realpath(os.path.join(__file__, "../../../.."))
 SERVER_VARIABLE = "E2E_RESIDENT_JVM"
+CRASH_EXIT_CODE = 70
 # The JVM or its launcher reads these variables at startup.
 STARTUP_VARIABLES = ("JAVA_HOME", "LD_LIBRARY_PATH", "LD_PRELOAD", "TZ")
-INHERITED_STATUS = re.compile(r"(?m)^(?:Umask|Uid|Gid|Groups|Cap...|NoNewPrivs|Seccomp|Cpus_allowed):.*")
+INHERITED_STATUS = re.compile(r"(?m)^(?:Umask|Uid|Gid|Groups|Cap...|NoNewPrivs|Seccomp.*|Cpus_allowed):.*")
 
 
 def read_process_state(pid):
@@ -44,9 +45,12 @@ def connect(server_folder, arguments):
     if "serve" in arguments or any("/dev/" in argument or not argument.isascii() for argument in arguments):
         return None
     try:
-        with open(f"{server_folder}/state.json") as state:
-            if json.load(state) != read_startup_state() or not all(map(can_reopen, range(3))) or "PATH" not in os.environ:
-                return None
+        with open(f"{server_folder}/state.json") as file:
+            initial = json.load(file)
+        if initial["client"] != read_startup_state() or initial["server"] != read_process_state(initial["pid"]):
+            return None
+        if not all(map(can_reopen, range(3))) or "PATH" not in os.environ:
+            return None
         # This process holds the lock until it exits, so that a concurrent command gets its own JVM.
         fcntl.flock(os.open(server_folder, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
         server = socket.socket(socket.AF_UNIX)
@@ -64,10 +68,15 @@ def run_on_server(server, server_folder, program, arguments):
     request = {"pid": os.getpid(), "program": program, "arguments": arguments, "environment": launcher.environment()}
     # If this client is killed, the file remains, and the harness replaces the server.
     open(f"{server_folder}/busy", "w").close()
-    server.sendall(json.dumps({**request, "directory": os.getcwd(), "python": sys.executable}).encode() + b"\n")
-    (exit_code,) = server.recv(1)
+    try:
+        server.sendall(json.dumps({**request, "directory": os.getcwd(), "python": sys.executable}).encode() + b"\n")
+        (exit_code,) = server.recv(1)
+    except (OSError, ValueError):
+        # Python would exit with 1, which a test could mistake for a refusal. Project.run treats this text as a crash.
+        print("error: this is a bug in asaman (the resident JVM died)", file=sys.stderr)
+        return CRASH_EXIT_CODE
     os.remove(f"{server_folder}/busy")
-    # The server wrote through its own file descriptors. The next command of the shell must not overwrite that output.
+    # The server has appended to redirected files through its own descriptors. The shell's next command must not overwrite that output.
     for descriptor in (1, 2):
         if stat.S_ISREG(os.fstat(descriptor).st_mode):
             os.lseek(descriptor, 0, os.SEEK_END)

@@ -59,7 +59,8 @@ class ResidentJvm:
         wait_for(lambda: self.process.poll() is not None or (self.folder / "socket").exists(), pause=0.02)
         assert self.process.poll() is None, "the resident JVM did not start"
         self.initial_state = resident_client.read_process_state(self.process.pid)
-        (self.folder / "state.json").write_text(json.dumps(resident_client.read_startup_state()))
+        state = {"pid": self.process.pid, "server": self.initial_state, "client": resident_client.read_startup_state()}
+        (self.folder / "state.json").write_text(json.dumps(state))
 
     def stop(self):
         if self.process:

@@ -1,6 +1,6 @@
 """Compares build locks, build records and action digests with the frozen samples for each kind of build system.
 
-    RECORD=1 ./check -k frozen    writes src/test/frozen/KIND.*; -k "frozen and KIND" writes one kind
+    RECORD=1 ./check -k frozen    writes src/test/frozen/KIND.*
 
 Only hermetic actions have the same digest on every machine. For the other kinds, ./check all compares digests with a released asaman.
 """

@@ -78,7 +78,6 @@ def test_verify_sbom_lock_bundle_and_build_respect_build_python(project, asaman)
     assert "build-pythons" not in project.read(BUILD_LOCK)
 
 
-@pytest.mark.heavy
 @pytest.mark.parametrize(
     ("details", "cause"),
     [
@@ -111,6 +110,7 @@ def test_package_needs_build_python_if_its_build_dependency_has_it(project, asam
 
 
 @pytest.mark.heavy
+@pytest.mark.cold_jvm
 def test_wheel_shared_by_two_pythons_runs_backend_on_only_one(project, asaman):
     write_requirements(project, make_probe_sdist("old", FAILS_AFTER_3_11))
     project.run(f"{SYNC} --python 3.11")

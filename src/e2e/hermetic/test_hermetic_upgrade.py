@@ -131,6 +131,7 @@ def test_verify_rejects_inconsistent_mix_of_pre_and_post_upgrade_files(upgraded_
 
 @pytest.mark.heavy
 @pytest.mark.micromamba
+@pytest.mark.cold_jvm
 def test_sbom_matches_cyclonedx_schema_and_is_readable_by_syft_and_trivy(upgraded_clone, asaman, shared):
     upgraded_clone.run("echo orjson==3.13.0 >> requirements.txt")
     asaman(f"{SYNC} --only-binary orjson")

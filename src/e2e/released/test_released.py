@@ -117,7 +117,7 @@ def test_build_reproduces_wheel_from_released_bundle(project, asaman, releases):
     assert file_hashes(project / "offline") == file_hashes(project / "wheels")
 
 
-@with_stored_files("wheels", LOCK, "verified-requirements.txt")
+@with_stored_files("wheels", LOCK, "verified-requirements.txt", "cache.tar.gz")
 def test_commands_read_released_build_record_and_verified_requirements(project, asaman):
     project.run("asaman-generate --check requirements.txt")
     asaman("verify wheels --require match")

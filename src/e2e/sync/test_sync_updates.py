@@ -65,6 +65,7 @@ def test_sync_updates_wheels_and_environment_when_lock_changes(application, asam
     application.run("mkdir -p system/lib; UV_PROJECT_ENVIRONMENT=system asaman sync", "is not a CPython virtual environment", code=2)
 
 
+@pytest.mark.cold_jvm
 def test_sync_reuses_only_wheels_that_match_recorded_hashes(application, asaman):
     write_pyproject(application, ["web"])
     application.run("uv lock; asaman lock; asaman sync & asaman sync; wait $!")
