@@ -32,7 +32,7 @@ final class SyncedProjectFixture implements AutoCloseable {
   private static final String PACK_BUNDLE_SCRIPT =
       "(cd ../packed; tar cf ../bundle.tar $(find * -type f))";
 
-  /// The project is synced only once in each JVM. Later tests get a copy of its files, its cache
+  /// The project is built only once in each JVM. Later tests get a copy of its files, its cache
   /// and its index.
   private static final Map<TemplateKey, Template> TEMPLATES = new ConcurrentHashMap<>();
 
@@ -62,7 +62,14 @@ final class SyncedProjectFixture implements AutoCloseable {
     } else {
       template.files().copyInto(directory);
       buildFixture.index.restore(template.index());
+      // This sync builds nothing. It makes the cache record that asaman wrote the wheels at their
+      // new path.
+      assertExitCode(0, sync(), "3 kept");
     }
+    // Commit the build records too, so that tests can change them as a pull request could.
+    runShell("rm wheels/.gitignore");
+    runShell("git init -q -b main; git config user.name t; git config user.email t@example.org");
+    commit();
   }
 
   private void createAndSync(Path directory, boolean autoBuildTag) throws Exception {
@@ -102,10 +109,6 @@ final class SyncedProjectFixture implements AutoCloseable {
         (autoBuildTag ? "build-tag = 'auto'\n" : "")
             + "[sync.\"requirements.txt\"]\nhermetic = false\n");
     assertExitCode(0, sync("--only-binary", "closed"));
-    // Commit the build records too, so that tests can change them as a pull request could.
-    runShell("rm wheels/.gitignore");
-    runShell("git init -q -b main; git config user.name t; git config user.email t@example.org");
-    commit();
   }
 
   /// Commits all project files. [#reset] restores this commit.
