@@ -11,6 +11,8 @@ import pytest
 from harness import seed
 
 MAX_ERROR_LINES = 60
+# With the JVM's default sizes, Error Prone spends much of its time on garbage collection and on recompiling its own code.
+JVM_OPTIONS = "-Xms2g -XX:ReservedCodeCacheSize=256m"
 # SystemPathsTest needs this form of string concatenation. All runs use it, because they share the compiled classes.
 COMMON_OPTIONS = ["-B", "-ntp", "-Dstyle.color=never", "-Dconcat=indyWithConstants"]
 
@@ -25,6 +27,7 @@ def run_maven(checkout, target, goals):
     log = checkout.at(target) / "maven.log"
     command = shlex.join(["tools/mvn", *COMMON_OPTIONS, f"-Dseed={seed()}", f"-Dtarget={checkout / target}", *goals])
     print(f"$ {command}\nMaven's full output is in {log}")
+    checkout = checkout.at(MAVEN_OPTS=f"{JVM_OPTIONS} {checkout.env.get('MAVEN_OPTS', '')}")
     with contextlib.redirect_stdout(io.StringIO()):
         output = checkout.run(f"{command} 2>&1 | tee {shlex.quote(str(log))}", code=(0, 1))
     if output.code:

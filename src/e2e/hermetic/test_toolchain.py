@@ -68,7 +68,7 @@ def test_verify_rebuilds_pinned_toolchain_wheel_from_build_record_alone(pinned_t
     project.run(f"cp -r {pinned_toolchain_build}/wheels here; asaman verify here/*.whl --require match {option} {SYSTEM_PYTHON_OPTION}")
 
 
-@pytest.fixture(params=["host", "image", "compilers"])
+@pytest.fixture(params=["host", pytest.param("image", marks=pytest.mark.heavy), "compilers"])
 def build_system_options(shared, request):
     """Returns a kind of build system (host, root image or pinned compilers) and the command-line options that select it."""
     kind = request.param

@@ -27,6 +27,10 @@ def hide_java_prefix():
     return shlex.join(["unshare", "-m", "sh", "-ec", mounts + 'exec "$@"', "sh", "env", "-u", "JAVA_HOME"])
 
 
+# Runs the asaman that `uv tool install` installed, with every other Java hidden. The first PATH entry is dropped, as it has the checkout's uv.
+INSTALLED_ASAMAN = hide_java_prefix() + ' PATH="${PATH#*:}" "$UV_TOOL_BIN_DIR"/asaman'
+
+
 def format_url_with_hash(wheel):
     return f"{wheel.as_uri()}#sha256={sha256(wheel)}"
 

@@ -15,15 +15,15 @@ import tomllib
 from harness import CHECKOUT
 from harness.checkouts import copy_checkout
 from harness.index import Index
-from harness.packages import example_pins, pack_wheel, read_archive, sha256
+from harness.packages import example_pins
 from harness.project import Project
-from installation.installations import PYTHON, assert_build_works_on_terminal, assert_verify_works_on_terminal, hide_java_prefix
+from installation.installations import INSTALLED_ASAMAN, PYTHON, assert_build_works_on_terminal, assert_verify_works_on_terminal, hide_java_prefix
 
 pytestmark = [pytest.mark.root, pytest.mark.openssl, pytest.mark.slow]
+# This fixture downloads a JDK and compiles asaman once more. CI runs the short form, test_install_with_java.py.
+HEAVY = {"uv_tool_home"}
 
 NO_JAVA = hide_java_prefix()
-# The first PATH entry is dropped because it contains the checkout's uv.
-INSTALLED_ASAMAN = NO_JAVA + ' PATH="${PATH#*:}" "$UV_TOOL_BIN_DIR"/asaman'
 UVX_ASAMAN = f'{NO_JAVA} uv tool run -q --isolated --python {PYTHON} --from "$URL" asaman'
 RUN_MAVEN = f'{NO_JAVA} "$CHECKOUT/tools/mvn" -B -U -Dmaven.repo.local="$PWD/repository" org.apache.maven.plugins:maven-dependency-plugin:3.9.0:help'
 # Java reads the home directory from the password database instead of HOME. The current user may have no entry there.
@@ -62,21 +62,6 @@ def test_verify_shows_progress_and_colours_in_uv_project(uv_tool_home, project):
 
 def test_build_produces_known_hashes_and_adapts_output_to_terminal(uv_tool_home, project, pytestconfig):
     assert_build_works_on_terminal(uv_tool_home.at(project), INSTALLED_ASAMAN, pytestconfig.option.long)
-
-
-@pytest.mark.x86_64
-def test_wheel_with_java_syncs_and_verifies_project_and_rejects_tampered_wheel(uv_tool_home, project, shared):
-    assert uv_tool_home.find_one("tools/asaman/lib/asaman/bin/java")
-    project = uv_tool_home.at(project, XDG_CACHE_HOME=shared.conda_cache).write({"requirements.txt": example_pins("idna")})
-    project.run(f"{INSTALLED_ASAMAN} sync", "installed and verified in .venv")
-    project.run([".venv/bin/python", "-c", "import idna; assert idna.encode('ö.example') == b'xn--nda.example'"])
-    project.run(f"{INSTALLED_ASAMAN} verify wheels", "1 of 1 wheel matches")
-
-    wheel = project.find_one("wheels/*.whl")
-    original_hash = sha256(wheel)
-    wheel.write_bytes(pack_wheel(read_archive(wheel) | {"idna/marker.py": "MARKER = 1\n"}))
-    project.run(f"rm wheels/*.json; sed -i s/{original_hash}/{sha256(wheel)}/ verified-requirements.txt")
-    project.run(f"{INSTALLED_ASAMAN} verify wheels", "idna/marker.py", code=1)
 
 
 def test_uvx_runs_asaman_from_git_url(uv_tool_home, asaman):

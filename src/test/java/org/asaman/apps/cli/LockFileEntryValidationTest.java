@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.asaman.testing.FakeIndex;
 import org.asaman.apps.cli.UntrustedBuilderFixture.BuildArtifacts;
 import org.asaman.sync.verified.TestWheelWriter;
+import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -182,10 +182,12 @@ final class LockFileEntryValidationTest {
     assertPasses(fixture.buildFixture.lock());
     assertPasses(fixture.buildFixture.build());
     FakeIndex index = fixture.buildFixture.index;
-    index.addPage("/simple/lib/", "text/html", "<a href='/files/lib-3.0.tar.gz'>lib-3.0.tar.gz</a>");
+    index.addPage(
+        "/simple/lib/", "text/html", "<a href='/files/lib-3.0.tar.gz'>lib-3.0.tar.gz</a>");
     try (FakeIndex otherServer = new FakeIndex()) {
       otherServer.restore(index.snapshot());
-      fixture.buildFixture.editLock(index.url("/files/lib-").toString(), otherServer.url("/files/lib-").toString());
+      fixture.buildFixture.editLock(
+          index.url("/files/lib-").toString(), otherServer.url("/files/lib-").toString());
       assertFails(fixture.verify(), "the index does not list the locked file lib-2.0");
     }
   }

@@ -32,8 +32,8 @@ final class SyncedProjectFixture implements AutoCloseable {
   private static final String PACK_BUNDLE_SCRIPT =
       "(cd ../packed; tar cf ../bundle.tar $(find * -type f))";
 
-  /// The project is built only once in each JVM. Later tests get a copy of its files, its cache
-  /// and its index.
+  /// The project is built only once in each JVM. Later tests get a copy of its files, its cache and
+  /// its index.
   private static final Map<TemplateKey, Template> TEMPLATES = new ConcurrentHashMap<>();
 
   /// @param indexAuthority the index's host and port, which the build lock and the cache contain

@@ -123,7 +123,8 @@ final class VerifySyncedWheelsTest {
   /// The link's target may be outside the repository, where nobody reviews it.
   @Test
   void rejectsVerifiedFileThatIsSymlink() throws Exception {
-    fixture.runShell("mv %1$s ../moved.txt; ln -s ../moved.txt %1$s".formatted(VERIFIED_REQUIREMENTS));
+    fixture.runShell(
+        "mv %1$s ../moved.txt; ln -s ../moved.txt %1$s".formatted(VERIFIED_REQUIREMENTS));
     assertExitCode(1, fixture.verify(), "the file is a link");
   }
 

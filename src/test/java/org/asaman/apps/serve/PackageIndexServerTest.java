@@ -287,11 +287,16 @@ final class PackageIndexServerTest {
     startServer(UnverifiedWheelServingPolicy.WARN);
     String metadata = "Name: tool\n";
     Map<String, Object> listedHash =
-        Map.of("core-metadata", Map.of("sha256", FakeIndex.sha256(metadata.getBytes(StandardCharsets.UTF_8))));
+        Map.of(
+            "core-metadata",
+            Map.of("sha256", FakeIndex.sha256(metadata.getBytes(StandardCharsets.UTF_8))));
     upstreamIndex.add("tool", CLEAN_WHEEL, CONTENT, listedHash);
     upstreamIndex.add("tool", TAMPERED_WHEEL, new byte[] {2}, listedHash);
     upstreamIndex.addPage("/files/" + CLEAN_WHEEL + ".metadata", "text/plain", metadata);
-    upstreamIndex.addPage("/files/" + TAMPERED_WHEEL + ".metadata", "text/plain", metadata + "Requires-Dist: marker\n");
+    upstreamIndex.addPage(
+        "/files/" + TAMPERED_WHEEL + ".metadata",
+        "text/plain",
+        metadata + "Requires-Dist: marker\n");
     assertThat(readBody(get("/files/tool/" + CLEAN_WHEEL + ".metadata"))).isEqualTo(metadata);
     assertThat(get("/files/tool/" + TAMPERED_WHEEL + ".metadata").statusCode()).isEqualTo(404);
   }

@@ -64,7 +64,9 @@ class ArchiveDifferentialTest {
       String suffix, byte[] validArchive, UnaryOperator<byte[]> postProcessor) throws IOException {
     List<String> lines = new ArrayList<>();
     // Few mutants are readable, so an unlucky seed needs more rounds to yield enough entries.
-    for (int round = 0; round < MIN_ROUNDS || (lines.size() <= MIN_ENTRIES && round < 10 * MIN_ROUNDS); round++) {
+    for (int round = 0;
+        round < MIN_ROUNDS || (lines.size() <= MIN_ENTRIES && round < 10 * MIN_ROUNDS);
+        round++) {
       int seed = RandomSeed.VALUE + round;
       String name = seed + suffix;
       Path file = folder.resolve(name);

@@ -215,10 +215,12 @@ final class HostileBuildTest {
   @ParameterizedTest
   @MethodSource("launchModes")
   void cannotReadSharedMemoryOfHost(LaunchMode mode) throws Exception {
-    String createSegment = "$id = shmget(0, 6, 0666); shmwrite($id, 'marker', 0, 6) or die $!; print $id";
+    String createSegment =
+        "$id = shmget(0, 6, 0666); shmwrite($id, 'marker', 0, 6) or die $!; print $id";
     String segmentId = runAndReadLines(List.of("perl", "-e", createSegment)).getFirst();
     try {
-      String readSegment = "perl -e 'print shmread(%s, $text, 0, 6) ? $text : q(denied)'".formatted(segmentId);
+      String readSegment =
+          "perl -e 'print shmread(%s, $text, 0, 6) ? $text : q(denied)'".formatted(segmentId);
       assertThat(runAndReadLines(List.of("sh", "-c", readSegment))).containsExactly("marker");
       assertThat(runInSandbox(mode, readSegment)).containsExactly("denied");
     } finally {

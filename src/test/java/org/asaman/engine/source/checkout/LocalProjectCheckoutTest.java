@@ -193,7 +193,8 @@ final class LocalProjectCheckoutTest {
 
   @ParameterizedTest
   @ValueSource(strings = {".env", ".config/token"})
-  void followsSymlinkToUntrackedFileOfRepositoryUnlessFileIsHidden(String hiddenFile) throws Exception {
+  void followsSymlinkToUntrackedFileOfRepositoryUnlessFileIsHidden(String hiddenFile)
+      throws Exception {
     Path root = createRepository("demo");
     Files.createDirectories(root.resolve(hiddenFile).getParent());
     Files.writeString(root.resolve(hiddenFile), SECRET);

@@ -108,16 +108,26 @@ class VerificationPolicyTest {
   }
 
   @Test
-  void ignoresAllowEntryForUnknownResultIfTrustedBuilderDisputesWheel(@TempDir Path directory) throws IOException {
+  void ignoresAllowEntryForUnknownResultIfTrustedBuilderDisputesWheel(@TempDir Path directory)
+      throws IOException {
     VerificationPolicy policy = createPolicyWithAllowEntry(directory, "unknown", WHEEL.sha256());
-    WheelVerificationResult uncheckedWheel = WheelVerificationResult.unknown(WHEEL, "the build failed");
+    WheelVerificationResult uncheckedWheel =
+        WheelVerificationResult.unknown(WHEEL, "the build failed");
     TrustedBuilderResults.BuilderResult dispute =
         new TrustedBuilderResults.BuilderResult(
-            "builder", Optional.of(WheelMatchLevel.DIFFERS), "adds marker.py", Optional.empty(), Optional.empty(), List.of(), /* refused= */ false);
+            "builder",
+            Optional.of(WheelMatchLevel.DIFFERS),
+            "adds marker.py",
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            /* refused= */ false);
     WheelVerificationResult disputedWheel =
-        uncheckedWheel.withBuilderResults(new TrustedBuilderResults(2, WheelMatchLevel.COMPILED, List.of(dispute)));
+        uncheckedWheel.withBuilderResults(
+            new TrustedBuilderResults(2, WheelMatchLevel.COMPILED, List.of(dispute)));
 
-    assertThat(policy.evaluate(uncheckedWheel).wheelDecision().status()).isEqualTo(PolicyDecisionStatus.ALLOWED);
+    assertThat(policy.evaluate(uncheckedWheel).wheelDecision().status())
+        .isEqualTo(PolicyDecisionStatus.ALLOWED);
     assertThat(policy.evaluate(disputedWheel).fails()).isTrue();
   }
 

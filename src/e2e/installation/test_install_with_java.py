@@ -1,0 +1,34 @@
+"""Tests the README's `uv tool install .` with a JDK that can put its own Java runtime into asaman's wheel."""
+
+import pytest
+from harness.checkouts import copy_checkout
+from harness.packages import example_pins, pack_wheel, read_archive, sha256
+from installation.installations import INSTALLED_ASAMAN, PYTHON
+
+pytestmark = [pytest.mark.root, pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda]
+
+
+@pytest.fixture(scope="module")
+def synced_project(workspace):
+    """Installs asaman from source, and returns a project that the installed asaman has synced while no other Java was visible."""
+    installation = workspace.at(UV_TOOL_DIR=workspace / "tools", UV_TOOL_BIN_DIR=workspace / "bin")
+    copy_checkout(installation.at("source", UV_CACHE_DIR=workspace / "uv")).run(f"uv tool install --python {PYTHON} .")
+    if not (workspace / "tools/asaman/lib/asaman/bin/java").exists():
+        pytest.skip("needs a JDK whose jlink works")
+    project = installation.at("app").write({"requirements.txt": example_pins("idna")})
+    project.run(f"{INSTALLED_ASAMAN} sync", "installed and verified in .venv")
+    return project
+
+
+def test_wheel_with_java_syncs_and_verifies_project(synced_project):
+    synced_project.run([".venv/bin/python", "-c", "import idna; assert idna.encode('ö.example') == b'xn--nda.example'"])
+    synced_project.run(f"{INSTALLED_ASAMAN} verify wheels", "1 of 1 wheel matches")
+
+
+def test_wheel_with_java_rejects_tampered_wheel(synced_project, project):
+    project.run(f"cp -r {synced_project}/* .")
+    wheel = project.find_one("wheels/*.whl")
+    original_hash = sha256(wheel)
+    wheel.write_bytes(pack_wheel(read_archive(wheel) | {"idna/marker.py": "MARKER = 1\n"}))
+    project.run(f"rm wheels/*.json; sed -i s/{original_hash}/{sha256(wheel)}/ verified-requirements.txt")
+    synced_project.at(project).run(f"{INSTALLED_ASAMAN} verify wheels", "idna/marker.py", code=1)
