@@ -1,8 +1,10 @@
-"""Compares build locks, build records and action digests with the frozen samples for each kind of build system.
+"""Builds two small sdists, and compares the build lock and each wheel's .build.json with the expected files in src/test/frozen.
 
-    RECORD=1 ./check -k frozen    writes src/test/frozen/KIND.*
+    RECORD=1 ./check -k frozen    rewrites the expected files, src/test/frozen/KIND.*
 
-Only hermetic actions have the same digest on every machine. For the other kinds, ./check all compares digests with a released asaman.
+KIND is the build environment: `host`, `image` (a Debian root), `compilers` (pinned compilers) or `hermetic` (all tools pinned).
+The action digest is the hash of all inputs of a build. Only in `hermetic` builds is that digest equal on every machine.
+For the other kinds, `./check all` compares the digest with the one that an earlier asaman version computes on the same machine.
 """
 
 import json
@@ -18,25 +20,25 @@ SAMPLE_SDISTS = [RELEASED_DIR / "index/tiny-1.0.tar.gz", RELEASED_DIR / "58ef136
 BUILD_LOCK = "requirements.build.toml"
 
 
-def build_sample_packages(project, kind, options):
-    """Locks and builds the sample sdists, and returns their build records."""
+def lock_and_build_test_packages(project, kind, options):
+    """Locks and builds one pure and one native test package, and returns the parsed .build.json file of each wheel."""
     project.write({f"index/{file.name}": file.read_bytes() for file in [*SAMPLE_SDISTS, RELEASED_DIR / "index/maker-1.0-py3-none-any.whl"]})
     project.write({"requirements.txt": "".join(f"./index/{file.name} --hash=sha256:{sha256(file)}\n" for file in SAMPLE_SDISTS)})
     project.write({"uv.toml": 'build-constraint-dependencies = ["maker==1.0"]\nextra-build-variables = { tiny = { MODE = "small" } }\n'})
     if kind in ("hermetic", "compilers") and (FROZEN_DIR / f"{kind}.toml").exists():
-        shutil.copy(FROZEN_DIR / f"{kind}.toml", project / BUILD_LOCK)  # A new lock would change with each conda-forge update.
+        shutil.copy(FROZEN_DIR / f"{kind}.toml", project / BUILD_LOCK)  # Resolving anew would pick up conda-forge updates.
     for command in ("lock --upgrade tiny --exclude-newer 2024-01-01", "build"):
         project.run(f"asaman {command} -q --find-links index {options}")
     return [json.loads(file.read_text()) for file in sorted(project.path.glob("wheels/*.json"))]
 
 
 def strip_machine_specific_fields(kind, records):
-    """Removes the fields of build records that describe the machine or depend on it, and returns the records."""
+    """Removes the fields that vary between machines or runs from the parsed .build.json files in `records`, and returns `records`."""
     for record in records:
         run, inputs = record["run"], record["inputs"]
         del run["program"], run["sandbox"]
         if not record["wheel"]["pure"]:
-            del run["raw-sha256"], run["changes"]  # The native package's backend writes a timestamp into the raw wheel.
+            del run["raw-sha256"], run["changes"]  # Both vary, because this package's build writes a timestamp into the wheel.
         if kind != "hermetic":
             del run["interpreter"], run["path"], run["action"], inputs["python"]
             inputs.update(toolchain=bool(inputs["toolchain"]), root="root" in inputs)
@@ -45,14 +47,17 @@ def strip_machine_specific_fields(kind, records):
     return records
 
 
-def build_and_read_digests(project, kind, options):
-    """Builds the sample sdists, and returns the action digest and the wheel description from each build record."""
-    return [(record["run"]["action"], record["wheel"]) for record in build_sample_packages(project, kind, options)]
+def build_and_read_input_and_wheel_hashes(project, kind, options):
+    """Builds the test packages. Returns, for each wheel, the hash of all build inputs and the `wheel` section of its .build.json."""
+    return [(record["run"]["action"], record["wheel"]) for record in lock_and_build_test_packages(project, kind, options)]
 
 
-def assert_matches_frozen_sample(project, kind, options):
-    """Builds the sample sdists and compares the lock and the records with src/test/frozen. RECORD=1 rewrites those files first."""
-    actual = {"records": strip_machine_specific_fields(kind, build_sample_packages(project, kind, options))}
+def assert_build_output_matches_snapshots(project, kind, options):
+    """Builds the test packages, and asserts that the build lock and the .build.json files equal the expected files in src/test/frozen.
+
+    If the environment variable RECORD is set, the expected files are overwritten with the actual ones first.
+    """
+    actual = {"records": strip_machine_specific_fields(kind, lock_and_build_test_packages(project, kind, options))}
     lock = re.sub(r'(?m)^version = "3\..*', 'version = "3.11"', project.read(BUILD_LOCK))
     if os.environ.get("RECORD"):
         (FROZEN_DIR / f"{kind}.json").write_text(json.dumps(actual, indent=1) + "\n")

@@ -1,9 +1,10 @@
-"""Provides the sample projects that the hermetic tests copy. Each project is built once per test run."""
+"""Provides projects for testing hermetic builds, which use pinned conda-forge tools instead of the host's. Each is built once per run."""
 
 from harness.packages import IN_TREE_BACKEND, example_pins, make_sdist
 
 HERMETIC_OPTIONS = "--hermetic --python 3.11"
-# The demo project's extension module links OpenSSL and libyaml. Its setup.py records details of the build system in the wheel.
+# The test package asaman-demo has a C++ extension that links OpenSSL and libyaml.
+# Its setup.py writes details of the build environment into the wheel, so any difference between environments changes the wheel's hash.
 DEMO_PYPROJECT = """[build-system]
 requires = ["setuptools==80.9.0"]
 [project]
@@ -59,15 +60,16 @@ def build_wheel(folder, config_settings=None, metadata_directory=None):
 LOAD_LIBRARY = "import ctypes; library = ctypes.CDLL({})"
 
 
-def make_shell_sdist(name, script, files):
+def make_shell_script_sdist(name, script, files):
     """Returns an sdist whose build runs the shell script and packs the directory `out` into the wheel."""
     return make_sdist(name, "1.0", files | {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": IN_TREE_BACKEND})
 
 
-def create_locked_pure_project(shared):
-    """Returns a shared directory with a hermetic build lock for six in `app`, and the wheel built from that lock in `pure`.
+def create_locked_pure_python_project(shared):
+    """Returns a directory, created once per test run, in which the pure Python package six was locked with `--hermetic` and built.
 
-    The lock records the hermetic options, so later builds do not need them.
+    `app/` contains requirements.txt and the build lock, and `pure/` contains the wheel.
+    The lock stores the `--hermetic` and `--python` options, so later builds can omit them.
     """
 
     def populate(folder):
@@ -78,8 +80,11 @@ def create_locked_pure_project(shared):
     return shared.create_once("hermetic-app", populate)
 
 
-def create_demo_release(shared):
-    """Returns a shared directory with the demo project and its build lock in `demo`, and its hermetic release in `dist`."""
+def build_demo_package_for_publishing(shared):
+    """Returns a directory, created once per test run, in which `asaman build --release --hermetic` built the package asaman-demo.
+
+    `demo/` contains the source and the build lock, and `dist/` contains the sdist and the wheel.
+    """
 
     def populate(folder):
         folder.at("demo").write(DEMO_FILES).commit()

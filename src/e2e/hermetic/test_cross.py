@@ -1,4 +1,4 @@
-"""Tests that hermetic wheels for Arm can be cross-built and verified on x86-64."""
+"""Tests that an x86-64 machine can cross-compile wheels for Arm and verify them."""
 
 import json
 import re
@@ -12,11 +12,11 @@ ARM_WHEEL = "wheels/fast-*aarch64.whl"
 
 
 @pytest.fixture
-def synced_cross_project(project, shared):
+def project_synced_for_x86_and_arm(project, shared):
     project.run(f"cp -r {cross_built_project(shared)}/. .")
 
 
-def test_sync_builds_native_wheel_per_platform_and_pure_wheel_once(synced_cross_project, project, asaman):
+def test_sync_for_two_platforms_builds_only_native_packages_twice(project_synced_for_x86_and_arm, project, asaman):
     assert "4 wheels for Python 3.11 on linux-x86_64 and linux-aarch64: 4 built" in project.read("first-sync.log")
     assert 'platform = ["linux-x86_64", "linux-aarch64"]' in project.read("asaman.toml")
     assert "platform=linux-aarch64,builder=linux-x86_64" in project.read("requirements.build.toml")
@@ -24,14 +24,14 @@ def test_sync_builds_native_wheel_per_platform_and_pure_wheel_once(synced_cross_
     project.run(".venv/bin/python -c 'import fast, plain; print(fast.text); import armonly'", "x86_64 x86_64 linux-x86_64 1 1,", "armonly", code=1)
 
 
-def test_sync_rejects_arm_only_install_and_unknown_platform_without_changing_files(synced_cross_project, project, asaman):
+def test_sync_with_unusable_platform_fails_without_changing_files(project_synced_for_x86_and_arm, project, asaman):
     original_state = project.read("asaman.toml"), file_hashes(project / "wheels")
     asaman("sync --platform linux-aarch64", "pass `--no-install`", "asaman sync --platform linux-x86_64 --platform linux-aarch64", code=2)
     asaman("sync --only-binary plain:linux-arm64", "unsupported platform 'linux-arm64'", code=2)
     assert (project.read("asaman.toml"), file_hashes(project / "wheels")) == original_state
 
 
-def test_arm_wheel_is_built_for_aarch64_repaired_and_hardened(synced_cross_project, project):
+def test_cross_compiled_wheel_contains_hardened_aarch64_binaries(project_synced_for_x86_and_arm, project):
     installed = project.at("../installed").write(read_archive(project.find_one(ARM_WHEEL)))
     assert b"aarch64 aarch64 linux-aarch64 0 0\0" in installed.find_one("fast.cpython-311-aarch64-linux-gnu.so").read_bytes()
     assert installed.find_one("fast-1.0.dist-info/licenses/bundled/yaml/*").stat().st_size
@@ -41,7 +41,7 @@ def test_arm_wheel_is_built_for_aarch64_repaired_and_hardened(synced_cross_proje
 
 
 @pytest.mark.heavy
-def test_x86_64_wheel_is_identical_with_and_without_arm_in_lock(synced_cross_project, project, asaman):
+def test_adding_arm_platform_does_not_change_x86_64_wheel(project_synced_for_x86_and_arm, project, asaman):
     original_hashes = file_hashes(project / "wheels", "fast*x86_64.whl")
     project.run("rm -r wheels requirements.build.toml verified-requirements.txt")
     asaman("sync --platform linux-x86_64 --no-install", "2 wheels for Python 3.11: ")
@@ -49,7 +49,7 @@ def test_x86_64_wheel_is_identical_with_and_without_arm_in_lock(synced_cross_pro
     asaman(f"sync {BOTH_PLATFORMS} --no-install", "platform linux-x86_64 -> linux-x86_64, linux-aarch64", "2 kept")
 
 
-def test_verify_rejects_tampered_arm_wheel_with_updated_hashes(synced_cross_project, project, asaman):
+def test_verify_rejects_tampered_arm_wheel_even_if_recorded_hashes_match(project_synced_for_x86_and_arm, project, asaman):
     asaman("verify wheels", "4 of 4 wheels match")
     wheel = project.find_one(ARM_WHEEL)
     original_hash, members = sha256(wheel), read_archive(wheel)
@@ -59,7 +59,7 @@ def test_verify_rejects_tampered_arm_wheel_with_updated_hashes(synced_cross_proj
     asaman("verify wheels", "marker.py", code=1)
 
 
-def test_build_rejects_arm_pin_of_library_that_only_build_tools_need(synced_cross_project, project, asaman):
+def test_build_rejects_lock_that_pins_unneeded_arm_library(project_synced_for_x86_and_arm, project, asaman):
     lock = project.read("requirements.build.toml")
     start, _, end = lock.rpartition('    "linux-aarch64/yaml-')
     gmp_pin = re.search(r'    "linux-64/gmp-.*\n', lock)[0].replace("linux-64", "linux-aarch64")
@@ -67,13 +67,13 @@ def test_build_rejects_arm_pin_of_library_that_only_build_tools_need(synced_cros
     asaman("build --platform linux-aarch64 -o other", "no requirement or setting needs conda-forge's gmp:linux-aarch64", code=1)
 
 
-def test_sync_rejects_x86_program_included_in_arm_wheel(synced_cross_project, project, asaman):
+def test_sync_rejects_x86_program_included_in_arm_wheel(project_synced_for_x86_and_arm, project, asaman):
     project.write({"asaman.toml": project.read("asaman.toml") + '[packages.fast]\ninclude = { "bin/bzip2" = "fast_tools/bzip2" }\n'})
     asaman("sync --platform linux-aarch64 --no-install", "fast_tools/bzip2 was compiled for x86", code=1)
 
 
 @pytest.mark.heavy
-def test_offline_landlock_build_from_bundle_reproduces_arm_wheel(synced_cross_project, project, asaman):
+def test_build_from_offline_bundle_reproduces_arm_wheel_in_landlock_sandbox(project_synced_for_x86_and_arm, project, asaman):
     asaman("bundle --platform linux-aarch64")
     asaman("build --platform linux-aarch64 --bundle bundle.tar --sandbox landlock --cache-dir ../empty -o other --json report.json")
     assert file_hashes(project / "other", "fast*.whl") == file_hashes(project / "wheels", "fast*aarch64.whl")
@@ -87,7 +87,7 @@ def test_offline_landlock_build_from_bundle_reproduces_arm_wheel(synced_cross_pr
     ("open('fast.c', 'w').write('int absent(void); int PyInit_fast(void) { return absent(); }')", "has the undefined symbol absent"),
     ("open('fast.c', 'a').write('#include <immintrin.h>')", "the build failed"),
 ], ids=["x86-code", "no-load", "x86-source"])
-def test_failed_cross_build_reports_cause_and_writes_no_wheel(project, asaman, setup, cause):
+def test_failed_cross_compilation_reports_its_cause(project, asaman, setup, cause):
     setup += "\nfrom setuptools import Extension, setup\nsetup(ext_modules=[Extension('fast', ['fast.c'], define_macros=[('SEEN', '0')])])"
     source = make_sdist("fast", "1.0", project_files("fast", setup))
     project.write(source | {"requirements.txt": format_requirements(source)})
@@ -96,7 +96,7 @@ def test_failed_cross_build_reports_cause_and_writes_no_wheel(project, asaman, s
 
 
 @pytest.mark.heavy
-def test_suggested_command_uses_published_wheel_only_for_arm(project, asaman):
+def test_hint_after_failed_arm_build_switches_only_arm_to_published_wheel(project, asaman):
     setup = "import platform, setuptools, subprocess\nassert 'x86_64' in (platform.machine(), subprocess.getoutput('uname -m'))\n"
     setup += "setuptools.setup(py_modules=['picky'], has_ext_modules=lambda: True)"
     links = project.at("links").write(make_sdist("picky", "1.0", project_files("picky", setup) | {"picky.py": ""}))
@@ -115,7 +115,7 @@ def test_suggested_command_uses_published_wheel_only_for_arm(project, asaman):
 
 
 @pytest.mark.heavy
-def test_verify_matches_two_platform_release_with_and_without_build_records(project, asaman):
+def test_verify_reproduces_package_published_with_x86_and_arm_wheels(project, asaman):
     project.at("fast").write(project_files("asaman-cross-demo") | {"MANIFEST.in": "include fast.c\n"}).commit()
     asaman(f"build fast --release {BOTH_PLATFORMS} --python 3.11 -o dist")
     project.run("mkdir published; cp dist/*.whl dist/*.tar.gz published")

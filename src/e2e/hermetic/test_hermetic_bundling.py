@@ -1,4 +1,4 @@
-"""Tests the warnings about bundled libraries and compiler flags, and that following their hints fixes the wheel."""
+"""Tests the warnings about compiler flags and about C libraries copied into a wheel, and that their hints fix the wheel."""
 
 import hashlib
 import io
@@ -9,7 +9,7 @@ import tarfile
 import pytest
 from harness.packages import read_archive
 from harness.project import Project
-from hermetic.hermetic_projects import LOAD_LIBRARY, make_shell_sdist
+from hermetic.hermetic_projects import LOAD_LIBRARY, make_shell_script_sdist
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda, pytest.mark.heavy]
 SYNC = "asaman sync --no-install --no-hash --python 3.11"
@@ -18,7 +18,7 @@ COMPILE_SCRIPT = "set -x; cc ${{CFLAGS--O2}} -fPIC -c a.c -o a.o; cc -shared a.o
 
 def write_c_library_project(project: Project, code: str, options: str, settings: str) -> None:
     files = {"a.c": code, "out/demo/__init__.py": LOAD_LIBRARY.format("__path__[0] + '/libown.so'")}
-    project.write(make_shell_sdist("demo", COMPILE_SCRIPT.format(options), files))
+    project.write(make_shell_script_sdist("demo", COMPILE_SCRIPT.format(options), files))
     project.write({"requirements.txt": "./demo-1.0.tar.gz\n", "asaman.toml": f"[packages.demo]\n{settings}\n"})
 
 
@@ -29,29 +29,29 @@ def apply_suggested_setting(project: Project, log: str, key: str) -> None:
     project.write({"asaman.toml": settings.replace("[packages.demo]\n", f"[packages.demo]\n{line}\n")})
 
 
-def evaluate_with_built_library(project: Project, expression: str) -> str:
-    """Unpacks the demo wheel, and evaluates the expression in the system Python with the wheel's C library bound to `library`."""
+def evaluate_expression_using_built_c_library(project: Project, expression: str) -> str:
+    """Returns the printed value of `expression` in the system Python, where `library` is the built wheel's C library loaded by ctypes."""
     installed = project.at("installed").write(read_archive(project.find_one("wheels/demo-*.whl")))
     return installed.run(["/usr/bin/python3", "-c", f"from demo import library; print({expression})"]).strip()
 
 
-def test_following_hints_enables_optimization_and_system_openssl(project: Project) -> None:
+def test_suggested_settings_fix_warnings_about_openssl_and_unoptimized_code(project: Project) -> None:
     code = "#include <openssl/crypto.h>\nint version(void) { return OpenSSL_version_num(); }\n"
     code += "#ifdef __OPTIMIZE__\nint optimized;\n#endif\n"
     write_c_library_project(project, code, "-lcrypto", 'libraries = ["openssl"]\nenvironment = { CFLAGS = "-g" }')
 
     log = project.run(SYNC, "demo: OpenSSL ignores your system's crypto policy", "compiled without optimization")
-    assert evaluate_with_built_library(project, "hasattr(library, 'optimized')") == "False"
+    assert evaluate_expression_using_built_c_library(project, "hasattr(library, 'optimized')") == "False"
     assert "OpenSSL" not in project.run(SYNC, "1 kept")
 
     apply_suggested_setting(project, log, "environment")
     apply_suggested_setting(project, log, "system-libraries")
     assert not re.search("OpenSSL|optimization", project.run(SYNC))
     expression = "hasattr(library, 'optimized'), library.version() == __import__('ssl').OPENSSL_VERSION_NUMBER"
-    assert evaluate_with_built_library(project, expression) == "True True"
+    assert evaluate_expression_using_built_c_library(project, expression) == "True True"
 
 
-def test_following_gpl_hint_builds_wheel_without_gpl_library(project: Project) -> None:
+def test_setting_suggested_by_gpl_warning_removes_gpl_library_from_wheel(project: Project) -> None:
     code = "int archive_version_number(void); int version(void) { return archive_version_number(); }"
     write_c_library_project(project, code, "-larchive", 'libraries = ["libarchive=*=gpl*", "yaml"]\nsystem-libraries = []')
 
@@ -59,11 +59,11 @@ def test_following_gpl_hint_builds_wheel_without_gpl_library(project: Project) -
     assert "OpenSSL" not in log, "the empty list chose to bundle it"
     apply_suggested_setting(project, log, "libraries")
     assert "under the GPL" not in project.run(SYNC)
-    assert int(evaluate_with_built_library(project, "library.version()")) >= 3_000_000
+    assert int(evaluate_expression_using_built_c_library(project, "library.version()")) >= 3_000_000
 
 
 def test_upgrade_replaces_library_withdrawn_from_conda_channel(project: Project) -> None:
-    """The mirror serves every pinned file, but its repodata first omits libyaml and later lists a newer version."""
+    """A local conda mirror simulates the withdrawal: its repodata.json first omits libyaml, and later lists only a newer version."""
     code = "char *yaml_get_version_string(void); int version(void) { return *yaml_get_version_string(); }"
     write_c_library_project(project, code, "-lyaml", 'libraries = ["yaml"]')
     project.run(f"{SYNC}; asaman bundle requirements.txt -o bundle.tar")
@@ -100,4 +100,4 @@ def test_upgrade_replaces_library_withdrawn_from_conda_channel(project: Project)
     project.write({"mirror/linux-64/yaml-99-0.tar.bz2": package})
     add_to_repodata("linux-64", "yaml-99-0.tar.bz2", "yaml", "99", "0", len(package), hashlib.sha256(package).hexdigest())
     project.run(upgrade_command, re.compile(r"yaml \S+ -> 99"))
-    assert evaluate_with_built_library(project, "chr(library.version())") == "9"
+    assert evaluate_expression_using_built_c_library(project, "chr(library.version())") == "9"

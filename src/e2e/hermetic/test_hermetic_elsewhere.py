@@ -1,33 +1,36 @@
-"""Tests that a hermetic lock builds identical wheels in every sandbox, on another Debian release and on a build server."""
+"""Tests that `--hermetic` wheels are identical in every sandbox, on another Debian version and on a build server."""
 
 import pytest
 from harness.buildbox import run_build_server
 from harness.packages import example_pins, file_hashes, sha256
-from hermetic.hermetic_projects import create_demo_release, create_locked_pure_project
+from hermetic.hermetic_projects import build_demo_package_for_publishing, create_locked_pure_python_project
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.faketime, pytest.mark.slow, pytest.mark.heavy]
 
 
 @pytest.fixture(scope="module")
-def reference_build(workspace, shared):
-    """Adds a native package to the build lock of a pure package, and builds both wheels into the directory `here`."""
+def locally_built_project(workspace, shared):
+    """Returns a directory in which the native package asaman-demo was added to a project that had locked only six.
+
+    `here/` contains both wheels, for comparison with builds in other environments. before.toml is the build lock before the addition.
+    """
     build_dir = workspace.at("built", XDG_CACHE_HOME=shared.conda_cache)
-    build_dir.run(f"cp -r {create_locked_pure_project(shared)}/. .;"
-                  f" cp {create_demo_release(shared)}/dist/*.tar.gz app/demo.tar.gz; cp app/*.build.toml before.toml")
+    build_dir.run(f"cp -r {create_locked_pure_python_project(shared)}/. .;"
+                  f" cp {build_demo_package_for_publishing(shared)}/dist/*.tar.gz app/demo.tar.gz; cp app/*.build.toml before.toml")
     build_dir.write({"app/requirements.txt": example_pins("six") + f"./app/demo.tar.gz --hash=sha256:{sha256(build_dir / 'app/demo.tar.gz')}\n"})
     build_dir.run("asaman lock app/requirements.txt; asaman build app/requirements.txt -o here")
     return build_dir
 
 
 @pytest.fixture
-def project(project, reference_build):
-    project.run(f"cp -r {reference_build}/app .")
-    return reference_build.at(project)
+def project(project, locally_built_project):
+    project.run(f"cp -r {locally_built_project}/app .")
+    return locally_built_project.at(project)
 
 
-def test_adding_native_package_preserves_existing_lock_lines_and_pure_wheel(reference_build):
-    assert "\n<" not in reference_build.run("diff before.toml app/requirements.build.toml", code=1)
-    assert file_hashes(reference_build / "here", "six*.whl") == file_hashes(reference_build / "pure")
+def test_adding_native_package_does_not_affect_already_locked_pure_package(locally_built_project):
+    assert "\n<" not in locally_built_project.run("diff before.toml app/requirements.build.toml", code=1)
+    assert file_hashes(locally_built_project / "here", "six*.whl") == file_hashes(locally_built_project / "pure")
 
 
 def test_build_is_reproducible_in_unshare_sandbox_with_shifted_clock(asaman):
@@ -35,18 +38,18 @@ def test_build_is_reproducible_in_unshare_sandbox_with_shifted_clock(asaman):
 
 
 @pytest.mark.mmdebstrap
-def test_bundle_builds_offline_on_bare_debian_13_without_root_or_namespaces(reference_build, project, asaman):
+def test_offline_bundle_reproduces_wheels_as_unprivileged_user_on_minimal_debian_13(locally_built_project, project, asaman):
     asaman("bundle app/requirements.txt -o bundle.tar")
     in_debian = f'"$CHECKOUT/tools/bare-debian.sh" {project.path.with_name("debian")} {project}'
     project.run(f"{in_debian} --version")  # The first call creates the Debian root, which needs the network.
     project.run(f"unshare --net {in_debian} build app/requirements.txt --bundle bundle.tar --json result.json")
-    assert file_hashes(project / "wheels") == file_hashes(reference_build / "here")
+    assert file_hashes(project / "wheels") == file_hashes(locally_built_project / "here")
     assert '"sandbox" : "landlock"' in project.read("wheels/asaman_demo*.json")
     assert '"status" : "loads"' in project.read("result.json")
 
 
 @pytest.mark.mmdebstrap
-def test_verify_passes_project_with_large_published_wheels_without_host_compiler(project):
+def test_verify_needs_no_installed_compiler_for_project_with_only_binary_packages(project):
     published = {"numpy": "2.6.0", "cryptography": "51.0.1", "pydantic-core": "2.50.5"}
     app = project.at("shop").write({"requirements.txt": "six==1.17.0\n" + "".join(f"{name}=={pin}\n" for name, pin in published.items())})
     app.run(["asaman", "sync", "--no-install", "--no-hash", "--python=3.14", *(f"--only-binary={name}" for name in published)])
@@ -61,13 +64,13 @@ def test_build_is_reproducible_on_remote_build_server(project, asaman, shared):
         asaman(f"stress app/requirements.txt --remote {address}")
 
 
-def test_changed_libraries_setting_requires_relock_and_missing_header_gets_hint(project, asaman):
+def test_excluding_required_c_library_fails_build_with_hint_about_libraries_setting(project, asaman):
     project.write({"app/asaman.toml": '[packages.asaman-demo]\nlibraries = ["!yaml"]\n'})
     asaman("build app/requirements.txt", "added libraries", code=2)
     asaman("lock app/requirements.txt")
     asaman("build app/requirements.txt", "which conda-forge's yaml provides", "hint: check `libraries`", code=1)
 
 
-def test_lock_rejects_unknown_library(project, asaman):
+def test_lock_command_rejects_unknown_name_in_libraries_setting(project, asaman):
     project.write({"app/asaman.toml": '[packages.asaman-demo]\nlibraries = ["no-such-library"]\n'})
     asaman("lock app/requirements.txt", "no-such-library", code=1)

@@ -1,4 +1,7 @@
-"""Tests that `verify wheels` detects tampering with a hermetic build lock. Complements VerifyWheelsPropertyTest."""
+"""Tests that `verify wheels` detects edits to the lock of a `--hermetic` build.
+
+VerifyWheelsPropertyTest does the same for builds without `--hermetic`.
+"""
 
 import re
 
@@ -14,7 +17,7 @@ LOCK_FIELDS_TABLE = (CHECKOUT / "src/test/resources/org/asaman/lock-fields.txt")
 HERMETIC_FIELD_EDITS = [line.split(" | ") for line in LOCK_FIELDS_TABLE.splitlines() if " | hermetic | " in line]
 
 
-def make_sqlite_probe_sdist(requires=()):
+def make_sdist_that_detects_old_sqlite(requires=()):
     """Returns an sdist that builds a different wheel if the build sees the old SQLite 3.37.0."""
     (wheel_name, new_sqlite_wheel), (_, old_sqlite_wheel) = (make_wheel("demo", "1.0", {"demo.py": text}).popitem() for text in ("", "OLD = 1"))
     wheel_expression = f"{old_sqlite_wheel} if '\"3.37.0\"' in open('/usr/include/sqlite3.h').read() else {new_sqlite_wheel}"
@@ -25,13 +28,16 @@ def make_sqlite_probe_sdist(requires=()):
 @pytest.fixture(autouse=True)
 def synced_project(project):
     settings = 'no-hash = true\n[packages.demo]\nlibraries = ["libsqlite>=3.50"]\n'
-    project.write(make_sqlite_probe_sdist() | {"requirements.txt": "./demo-1.0.tar.gz\n", "asaman.toml": settings})
+    project.write(make_sdist_that_detects_old_sqlite() | {"requirements.txt": "./demo-1.0.tar.gz\n", "asaman.toml": settings})
     project.run(f"{SYNC} --python 3.11")
     project.commit()
 
 
-def test_edited_lock_field_fails_verify_or_leaves_wheel_unchanged(project, asaman):
-    """Only the fields that lock-fields.txt marks as "free" may pass verification after an edit."""
+def test_verify_accepts_edited_lock_field_only_if_wheel_is_unchanged(project, asaman):
+    """lock-fields.txt classifies each lock field as "derived" from the project's reviewed files, or as "free" to vary.
+
+    An edit to a derived field must always fail verification.
+    """
     asaman("verify wheels")
     original_lock = project.read(BUILD_LOCK)
     for field, kind, _, pattern, replacement in HERMETIC_FIELD_EDITS:
@@ -46,7 +52,7 @@ def test_edited_lock_field_fails_verify_or_leaves_wheel_unchanged(project, asama
         project.run("git reset -q --hard")
 
 
-def test_verify_rejects_pins_that_contradict_compiler_python_or_cutoff_date(project, asaman):
+def test_verify_rejects_conda_packages_that_violate_version_or_date_constraints(project, asaman):
     project.run(f"sed -i s/gcc=14.2/gcc=13/ {BUILD_LOCK}; {SYNC}")
     asaman("verify wheels", wrapped_text("does not satisfy gxx_impl_linux-64 13.*"), code=1)
     project.run(f"git reset -q --hard; sed -Ei 's/^version = \"3.11.*/version = \"3.11.0\"/' {BUILD_LOCK}")
@@ -55,17 +61,17 @@ def test_verify_rejects_pins_that_contradict_compiler_python_or_cutoff_date(proj
     asaman("verify wheels", wrapped_text("conda-forge packages are newer than `exclude-newer` allows"), wrapped_text("demo 1.0 uses"), code=1)
 
 
-def test_verify_requires_exact_python_setting_if_marker_depends_on_patch_version(project, asaman):
-    """An unreviewed lock must not be able to drop a build dependency by choosing an older patch release of Python."""
+def test_verify_requires_full_python_version_setting_if_marker_tests_patch_version(project, asaman):
+    """Nobody reviews the generated lock, so an attacker could lower its Python patch version to make a marker skip a build dependency."""
     version = re.search(r'version = "(3\.11\.\d+)"', project.read(BUILD_LOCK))[1]
-    project.write(make_sqlite_probe_sdist([f"packaging; python_full_version > '{version}'"]))
+    project.write(make_sdist_that_detects_old_sqlite([f"packaging; python_full_version > '{version}'"]))
     project.run(SYNC)
     asaman("verify wheels", wrapped_text(f'change `python` in your asaman settings: python = "{version}"'), code=1)
     project.run(f"sed -i 's/\"3.11\"/\"{version}\"/' asaman.toml")
     asaman("verify wheels")
 
 
-def test_verify_requires_shared_published_wheel_to_be_best_match_for_each_python(project, asaman, index):
+def test_verify_rejects_only_binary_wheel_if_index_has_better_match_for_one_python(project, asaman, index):
     ((file, content),) = make_wheel("closed", "1.0", {"closed.py": ""}).items()
     project.write({"requirements.txt": index.publish({file: content}), "asaman.toml": 'only-binary = ["closed"]\n'})
     project.run(f"{SYNC} --python 3.11 --python 3.12")

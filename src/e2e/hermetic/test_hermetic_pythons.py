@@ -1,4 +1,7 @@
-"""Tests building a pure wheel with one Python version for another, through `build-python` or a shared wheel."""
+"""Tests building a pure wheel with one Python version for use on another, as the `build-python` setting requests.
+
+The tests also cover projects with several Python versions, where one version builds a pure wheel that all of them use.
+"""
 
 import re
 
@@ -15,8 +18,11 @@ BUILD_PYTHON_FIELD_EDITS = [settings_entry.split(" | ") for settings_entry in LO
 FAILS_AFTER_3_11 = "import imp\n"  # Python 3.12 removed the module imp.
 
 
-def make_probe_sdist(name, script="", requires=(), **details):
-    """Returns an sdist whose backend first runs `script`. The built module sets OLD = True if Python 3.11 built it."""
+def make_python_detecting_sdist(name, script="", requires=(), **details):
+    """Returns an sdist whose wheel has a module with `OLD = True` if Python 3.11 built it, and `OLD = False` if a newer Python did.
+
+    The build backend runs the Python code in `script` when it is imported.
+    """
     (file, old_python_wheel), (_, new_python_wheel) = (
         make_wheel(name, "1.0", {f"{name}.py": f"OLD = {is_old}"}, **details).popitem() for is_old in (True, False)
     )
@@ -31,33 +37,34 @@ def write_requirements(project, *sources, settings=""):
     project.write(files | {"requirements.txt": "".join(f"./{name}\n" for name in files), "asaman.toml": f"no-hash = true\n{settings}"})
 
 
-def format_build_python(name):
+def format_build_python_setting(name):
     return f'[packages.{name}]\nbuild-python = "3.11"\n'
 
 
-def read_built_module(project, name):
+def read_module_from_built_wheel(project, name):
     return read_archive(project.find_one(f"wheels/{name}-*.whl"))[f"{name}.py"].decode()
 
 
 def test_first_sync_falls_back_to_older_python_for_legacy_sdist(project, asaman):
-    write_requirements(project, make_probe_sdist("old", FAILS_AFTER_3_11, more_metadata="Requires-Dist: absent\n"), make_probe_sdist("new"))
+    write_requirements(project, make_python_detecting_sdist("old", FAILS_AFTER_3_11, more_metadata="Requires-Dist: absent\n"),
+                       make_python_detecting_sdist("new"))
     asaman("sync --no-install --python 3.14", 'build-python = "3.11"', "old 1.0 needs absent, which requirements.txt lacks", "2 wheels")
-    assert (read_built_module(project, "old"), read_built_module(project, "new")) == ("OLD = True", "OLD = False")
+    assert (read_module_from_built_wheel(project, "old"), read_module_from_built_wheel(project, "new")) == ("OLD = True", "OLD = False")
     asaman("verify wheels --require match", "2 of 2 ")
 
 
 @pytest.mark.heavy
 def test_first_sync_falls_back_to_older_python_for_legacy_git_dependency(project, asaman, repository):
-    checkout = repository("old").write(make_probe_sdist("old", FAILS_AFTER_3_11))
+    checkout = repository("old").write(make_python_detecting_sdist("old", FAILS_AFTER_3_11))
     checkout.run("tar xf old-1.0.tar.gz --strip-components=1; rm old-1.0.tar.gz")
     project.write({"requirements.txt": f"old @ git+https://code.example/team/old@{checkout.commit()}\n"})
     asaman("sync --no-install --python 3.14", 'build-python = "3.11"')
-    assert read_built_module(project, "old") == "OLD = True"
+    assert read_module_from_built_wheel(project, "old") == "OLD = True"
 
 
 @pytest.mark.heavy
-def test_verify_sbom_lock_bundle_and_build_respect_build_python(project, asaman):
-    write_requirements(project, make_probe_sdist("old", FAILS_AFTER_3_11), tiny("new"), settings=format_build_python("old"))
+def test_commands_other_than_sync_respect_build_python_setting(project, asaman):
+    write_requirements(project, make_python_detecting_sdist("old", FAILS_AFTER_3_11), tiny("new"), settings=format_build_python_setting("old"))
     project.run(f"{SYNC} --python 3.14")
     project.commit()
     original_hashes = file_hashes(project / "wheels")
@@ -87,32 +94,34 @@ def test_verify_sbom_lock_bundle_and_build_respect_build_python(project, asaman)
     ],
     ids=["native", "tag", "requires-python"],
 )
-def test_build_python_rejects_native_or_incompatible_wheel(project, asaman, details, cause):
-    write_requirements(project, make_probe_sdist("old", **details), settings=format_build_python("old"))
+def test_sync_rejects_build_python_setting_unless_wheel_is_pure_and_compatible(project, asaman, details, cause):
+    write_requirements(project, make_python_detecting_sdist("old", **details), settings=format_build_python_setting("old"))
     asaman("sync --no-install --python 3.14", "`build-python` needs a pure wheel", wrapped_text(cause), code=1)
 
 
 @pytest.mark.heavy
-def test_build_python_rejects_wheel_incompatible_with_newly_added_python(project, asaman):
-    write_requirements(project, make_probe_sdist("old", more_metadata="Requires-Python: <3.13\n"), settings=format_build_python("old"))
+def test_sync_rejects_adding_python_version_that_already_built_wheel_does_not_support(project, asaman):
+    write_requirements(project, make_python_detecting_sdist("old", more_metadata="Requires-Python: <3.13\n"),
+                       settings=format_build_python_setting("old"))
     project.run(f"{SYNC} --python 3.11")
     asaman("sync --no-install --python 3.11 --python 3.14", wrapped_text("the wheel requires Python <3.13"), code=1)
 
 
 @pytest.mark.heavy
-def test_package_needs_build_python_if_its_build_dependency_has_it(project, asaman):
+def test_build_python_setting_of_build_dependency_is_required_on_dependent_package_too(project, asaman):
     write_requirements(
-        project, make_probe_sdist("old", FAILS_AFTER_3_11), make_probe_sdist("new", requires=["old"]), settings=format_build_python("old")
+        project, make_python_detecting_sdist("old", FAILS_AFTER_3_11), make_python_detecting_sdist("new", requires=["old"]),
+        settings=format_build_python_setting("old")
     )
     asaman("sync --no-install --python 3.14", wrapped_text("set `build-python` for that one too"), code=1)
-    project.write({"asaman.toml": project.read("asaman.toml") + format_build_python("new")})
+    project.write({"asaman.toml": project.read("asaman.toml") + format_build_python_setting("new")})
     asaman("sync --no-install", "2 wheels")
 
 
 @pytest.mark.heavy
 @pytest.mark.cold_jvm
-def test_wheel_shared_by_two_pythons_runs_backend_on_only_one(project, asaman):
-    write_requirements(project, make_probe_sdist("old", FAILS_AFTER_3_11))
+def test_pure_wheel_for_two_python_versions_is_built_with_only_one_version(project, asaman):
+    write_requirements(project, make_python_detecting_sdist("old", FAILS_AFTER_3_11))
     project.run(f"{SYNC} --python 3.11")
     original_hashes = file_hashes(project / "wheels")
     asaman("sync --no-install --python 3.11 --python 3.14", "1 wheel for Python 3.11, 3.14: 1 kept")
@@ -135,16 +144,16 @@ def test_wheel_shared_by_two_pythons_runs_backend_on_only_one(project, asaman):
 
 
 @pytest.mark.heavy
-def test_wheel_stays_shared_between_pythons_when_another_package_fails(project, asaman):
-    write_requirements(project, make_probe_sdist("old", FAILS_AFTER_3_11), make_probe_sdist("broken", "raise SystemExit(1)\n"))
+def test_failure_of_other_package_does_not_cause_pure_wheel_to_be_built_per_python(project, asaman):
+    write_requirements(project, make_python_detecting_sdist("old", FAILS_AFTER_3_11), make_python_detecting_sdist("broken", "raise SystemExit(1)\n"))
     output = asaman("sync --no-install --python 3.11 --python 3.14", "cannot build broken", code=1)
     assert "old 1.0" not in output and "build-python" not in project.read("asaman.toml")
 
 
 @pytest.mark.heavy
-def test_sync_resolves_lock_merge_conflict_with_build_python_on_both_branches(project, asaman):
-    write_requirements(project, make_probe_sdist("one", FAILS_AFTER_3_11), make_probe_sdist("two", FAILS_AFTER_3_11), tiny("new"),
-                       settings=format_build_python("one") + format_build_python("two"))
+def test_sync_resolves_lock_merge_conflict_if_both_branches_use_build_python_setting(project, asaman):
+    write_requirements(project, make_python_detecting_sdist("one", FAILS_AFTER_3_11), make_python_detecting_sdist("two", FAILS_AFTER_3_11),
+                       tiny("new"), settings=format_build_python_setting("one") + format_build_python_setting("two"))
     project.run(f"{SYNC} --python 3.14")
     all_requirements, lock = project.read("requirements.txt"), project.read(BUILD_LOCK)
     branch_locks = []
@@ -159,8 +168,11 @@ def test_sync_resolves_lock_merge_conflict_with_build_python_on_both_branches(pr
 
 @pytest.mark.slow
 def test_verify_rejects_lock_that_contradicts_build_python_setting(project, asaman):
-    """Complements VerifyWheelsPropertyTest: no generated file may change which Python version builds a wheel."""
-    write_requirements(project, make_probe_sdist("old"), make_probe_sdist("new"), settings=format_build_python("old"))
+    """Editing a generated file, such as the lock, must not change which Python version builds a wheel without `verify` failing.
+
+    VerifyWheelsPropertyTest checks edits to the other fields of the lock.
+    """
+    write_requirements(project, make_python_detecting_sdist("old"), make_python_detecting_sdist("new"), settings=format_build_python_setting("old"))
     project.run(f"{SYNC} --python 3.14")
     project.commit()
     asaman("verify wheels")
@@ -177,11 +189,12 @@ def test_verify_rejects_lock_that_contradicts_build_python_setting(project, asam
         project.write({BUILD_LOCK: edited_lock})
         assert_verify_fails(field)
 
-    # Sync with different settings, then restore the reviewed settings and optionally edit the lock to claim that it used them.
+    # Simulate an attacker who syncs with other `build-python` settings and then restores the original asaman.toml.
+    # Each `disguise` function also edits the resulting lock so that it appears to come from the original settings.
     settings_entry = 'settings = [\n    "build-python 3.11",\n]\n'
     for other_settings, disguise in (
-        (settings + format_build_python("new"), lambda lock: lock.replace(settings_entry, "", 1)),
-        (settings.replace(format_build_python("old"), ""), lambda lock: lock + settings_entry),
+        (settings + format_build_python_setting("new"), lambda lock: lock.replace(settings_entry, "", 1)),
+        (settings.replace(format_build_python_setting("old"), ""), lambda lock: lock + settings_entry),
         (settings.replace('build-python = "3.11"', 'build-python = "3.14"'), lambda lock: lock.replace("build-python 3.14", "build-python 3.11")),
     ):
         for change in (str, disguise):
@@ -192,7 +205,7 @@ def test_verify_rejects_lock_that_contradicts_build_python_setting(project, asam
             assert_verify_fails(other_settings)
 
 
-def test_rejects_lock_that_shares_version_specific_wheel_between_pythons(project, asaman):
+def test_lock_that_reuses_cp311_wheel_for_python_3_14_is_rejected(project, asaman):
     (_, old_python_wheel), (_, new_python_wheel) = (
         make_wheel("own", "1.0", {"own.py": ""}, tag=f"cp{minor}-none-any").popitem() for minor in (311, 314)
     )

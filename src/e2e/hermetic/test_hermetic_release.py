@@ -1,27 +1,30 @@
-"""Tests that a hermetic release runs on the host system and that others can verify it against its sdist."""
+"""Tests that a wheel from `asaman build --release --hermetic` runs on the host and can be verified against its sdist."""
 
 import re
 
 import pytest
 from harness.packages import pack_wheel, read_archive
 from harness.project import wrapped_text
-from hermetic.hermetic_projects import create_demo_release
+from hermetic.hermetic_projects import build_demo_package_for_publishing
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy]
 
 
 @pytest.fixture
 def project(project, shared):
-    """Copies the demo release into the project. The directory `published` gets the wheel and the sdist, but no build records."""
-    project.run(f"cp -r {create_demo_release(shared)}/. .; mkdir published; cp dist/*.whl dist/*.tar.gz published")
+    """Provides a project with the output of `asaman build --release` in `dist/`.
+
+    `published/` contains only what a package index would offer: the wheel and the sdist, without asaman's .build.json files.
+    """
+    project.run(f"cp -r {build_demo_package_for_publishing(shared)}/. .; mkdir published; cp dist/*.whl dist/*.tar.gz published")
     return project.at(XDG_CACHE_HOME=shared.conda_cache)
 
 
-def test_release_sdist_contains_build_lock(project):
+def test_sdist_built_for_publishing_contains_build_lock(project):
     assert b"/yaml-" in read_archive(project.find_one("dist/*.tar.gz"))["asaman_demo-1.0/pyproject.build.toml"]
 
 
-def test_release_wheel_runs_on_debian_with_system_libstdcxx_and_certificates(project):
+def test_wheel_built_with_conda_toolchain_runs_on_debian_system_python(project):
     wheel = project.find_one("dist/*.whl")
     assert re.search("manylinux_2_(17|2[4-8])_x86_64.whl", wheel.name)
     installed = project.at("installed").write(read_archive(wheel))
@@ -30,15 +33,15 @@ def test_release_wheel_runs_on_debian_with_system_libstdcxx_and_certificates(pro
     assert "/tmp" not in installed.run("readelf -d asaman_demo/*.so"), "it looks for libraries in the folder of its build"
 
 
-def test_affected_reports_openssl_bundled_in_release_wheel(asaman):
+def test_affected_command_reports_openssl_library_inside_wheel(asaman):
     asaman("affected openssl dist", "bundled library openssl 3", code=1)
 
 
-def test_verify_rebuilds_release_wheel_from_build_record(asaman):
+def test_verify_reproduces_wheel_from_its_build_json_file(asaman):
     asaman("verify dist --require match")
 
 
-def test_verify_matches_release_without_record_and_rejects_recipe_with_other_pins(project, asaman):
+def test_verify_rebuilds_published_wheel_only_with_versions_locked_in_its_sdist(project, asaman):
     asaman("verify published/*.whl --find-links published --require match --strict -v --recipes recipes > report")
     assert wrapped_text("yaml 0.").search(project.read("report"))
     asaman("verify recipes/*.json --find-links published --require match")
@@ -46,14 +49,14 @@ def test_verify_matches_release_without_record_and_rejects_recipe_with_other_pin
     asaman("verify other.recipe.json --find-links published", wrapped_text("differ from those locked in the sdist"), code=1)
 
 
-def test_evidence_lists_bundled_libraries_and_licences(project, asaman):
+def test_evidence_command_lists_c_libraries_inside_wheel_with_their_licences(project, asaman):
     asaman("evidence published/*.whl --find-links published -o evidence.zip")
     evidence = b"\n".join(read_archive(project / "evidence.zip").values())
     assert b"pkg:conda/yaml@0." in evidence
     assert b'"name" : "Apache-2.0"' in evidence
 
 
-def test_verify_rejects_repacked_release_wheel_with_changed_module(project, asaman):
+def test_verify_rejects_published_wheel_with_tampered_extension_module(project, asaman):
     wheel = project.find_one("published/*.whl")
     files = read_archive(wheel)
     module = next(name for name in files if "/fast." in name)

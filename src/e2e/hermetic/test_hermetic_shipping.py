@@ -1,4 +1,4 @@
-"""Tests that hermetic wheels load, are optimized and hardened, and declare their bundled libraries and licences."""
+"""Tests that wheels built with `--hermetic` are importable, optimized and hardened, and list the C libraries they contain."""
 
 import hashlib
 import json
@@ -7,7 +7,7 @@ import re
 import pytest
 from harness.index import Index
 from harness.packages import file_hashes, make_wheel, read_archive
-from hermetic.hermetic_projects import HERMETIC_OPTIONS, LOAD_LIBRARY, make_shell_sdist
+from hermetic.hermetic_projects import HERMETIC_OPTIONS, LOAD_LIBRARY, make_shell_script_sdist
 
 pytestmark = pytest.mark.x86_64
 HARDENING_CHECK_SOURCE = """
@@ -36,41 +36,43 @@ def list_archive_members(archive):
 
 @pytest.fixture(scope="module")
 def partly_failed_build(workspace, shared):
-    """Builds five packages, three of which fail, and returns the directory. The file `log` contains the output."""
+    """Runs `asaman build` on five packages, of which three fail, and returns the project directory. The file `log` has the command's output."""
     build_dir = workspace.at("built", XDG_CACHE_HOME=shared.conda_cache)
     script = "echo 'void _start(void) {}' | cc -static -nostdlib -xc - -o out/good/static\n"
     script += "python -c 'import sysconfig; print(sysconfig.get_config_var(\"CFLAGS\"))' > out/good/flags\n"
     script += "cc -O2 -march=native -shared -fPIC -I/usr/include/zlib-ng a.c -o out/good/libown.so -lyaml -lz-ng -Wl,--no-as-needed -lreadline"
-    build_dir.write(make_shell_sdist("Good.One", script,
+    build_dir.write(make_shell_script_sdist("Good.One", script,
                                      {"a.c": HARDENING_CHECK_SOURCE, "out/good/__init__.py": LOAD_LIBRARY.format("__path__[0] + '/libown.so'")}))
     build_dir.write(
-        make_shell_sdist("opens", "", {"a.c": "#include <yaml.h>", "out/opens/__init__.py": LOAD_LIBRARY.format("__path__[0] + '/libyaml-0.so.2'")})
+        make_shell_script_sdist("opens", "",
+                                {"a.c": "#include <yaml.h>", "out/opens/__init__.py": LOAD_LIBRARY.format("__path__[0] + '/libyaml-0.so.2'")})
     )
-    build_dir.write(make_shell_sdist("borrows", "", {"out/borrows.py": LOAD_LIBRARY.format("'libssl.so.3'")}))
+    build_dir.write(make_shell_script_sdist("borrows", "", {"out/borrows.py": LOAD_LIBRARY.format("'libssl.so.3'")}))
     script = "mkdir -p out/embeds-1.0.data/scripts; cc a.c -o out/embeds-1.0.data/scripts/server -lpython3.11"
-    build_dir.write(make_shell_sdist("embeds", script, {"a.c": "#include <yaml.h>\nvoid Py_Initialize(void); int main(void) { Py_Initialize(); }"}))
+    build_dir.write(make_shell_script_sdist("embeds", script,
+                                            {"a.c": "#include <yaml.h>\nvoid Py_Initialize(void); int main(void) { Py_Initialize(); }"}))
     with Index() as server:
         server.files["part"] = SUBPROJECT_ARCHIVE
         wraps = make_meson_wrap_file(server, "part", SUBPROJECT_ARCHIVE) | make_meson_wrap_file(server, "spare", b"an archive that no server has")
-        build_dir.write(make_shell_sdist("wraps", "cp -r subprojects/packagecache out", {"meson.build": ""} | wraps))
+        build_dir.write(make_shell_script_sdist("wraps", "cp -r subprojects/packagecache out", {"meson.build": ""} | wraps))
         pins = "".join(f"./{file} --hash=sha256:{digest}\n" for file, digest in sorted(file_hashes(build_dir, "*.tar.gz").items()))
         imports = "".join(f"[packages.{name}]\nimports = ['{name}']\n" for name in ("borrows", "opens"))
         build_dir.write({"requirements.txt": pins, "asaman.toml": "[packages.good-one]\nbuild-tag = '7'\nlibraries = ['zlib-ng']\n" + imports})
         yield build_dir.write({"log": build_dir.run(f"asaman build {HERMETIC_OPTIONS}", code=1)})
 
 
-def test_build_outputs_only_loadable_wheels_with_normalized_names(partly_failed_build):
+def test_build_outputs_only_wheels_that_pass_load_check(partly_failed_build):
     assert re.fullmatch(r"good_one-1.0-7-py3-none-many\S+ wraps\S+", " ".join(sorted(file_hashes(partly_failed_build / "wheels"))))
     causes = "  cause: the built wheel does not load\n  cause: import borrows does not find the library libssl"
     assert f"error: cannot build borrows 1.0\n{causes}" in partly_failed_build.read("log"), "Python's own OpenSSL counted"
     assert re.search("error: cannot build embeds.*(\n  cause: .*)+embeds Python", partly_failed_build.read("log"))
 
 
-def test_build_warns_about_bundled_gpl_library(partly_failed_build):
+def test_build_warns_about_gpl_library_copied_into_wheel(partly_failed_build):
     assert re.search(r"under the GPL\n  readline \S+ \(GPL[^,]*\n", partly_failed_build.read("log"))
 
 
-def test_library_detected_from_header_is_listed_in_sbom_with_licence(partly_failed_build):
+def test_wheel_sbom_lists_c_library_detected_from_include_directive(partly_failed_build):
     good_wheel = partly_failed_build.find_one("wheels/good_one-*.whl")
     assert "licenses/bundled/yaml/" in list_archive_members(good_wheel)
     sbom = next(json.loads(content) for name, content in read_archive(good_wheel).items() if "/sboms/" in name)
@@ -79,7 +81,7 @@ def test_library_detected_from_header_is_listed_in_sbom_with_licence(partly_fail
     assert "MIT" in str(yaml["licenses"])
 
 
-def test_extensions_are_compiled_with_o3_and_can_link_zlib_ng(partly_failed_build):
+def test_build_environment_provides_o3_optimization_flag_and_zlib_ng_library(partly_failed_build):
     good_wheel = partly_failed_build.find_one("wheels/good_one-*.whl")
     assert set(re.findall(rb"-O\d", read_archive(good_wheel)["good/flags"])) == {b"-O3"}
     assert b"zng_inflateEnd" in read_archive(good_wheel)["good/libown.so"]
@@ -87,11 +89,13 @@ def test_extensions_are_compiled_with_o3_and_can_link_zlib_ng(partly_failed_buil
 
 
 @pytest.mark.heavy
-def test_build_links_64_bit_openblas_and_hints_at_each_missing_library(shared, project, asaman):
+def test_build_explains_each_library_that_published_wheel_has_but_built_wheel_lacks(shared, project, asaman):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     code = 'char *openblas_get_config64_(void); int is_wide(void) { return !!__builtin_strstr(openblas_get_config64_(), "USE64BITINT"); }'
     files = {"a.c": code, "out/maths/__init__.py": LOAD_LIBRARY.format("__path__[0] + '/libown.so'") + "; assert library.is_wide()"}
-    distributions = make_shell_sdist("asaman_maths", "cc -shared -fPIC a.c -o out/maths/libown.so -lopenblas64 -Wl,--no-as-needed -lfreetype", files)
+    distributions = make_shell_script_sdist(
+        "asaman_maths", "cc -shared -fPIC a.c -o out/maths/libown.so -lopenblas64 -Wl,--no-as-needed -lfreetype", files
+    )
     bundled = {f"maths.libs/lib{name}-1a2b3c4d.so.1": "" for name in ("scipy_openblas64_", "brotlidec", "yaml", "other")}
     distributions |= make_wheel("asaman_maths", "1.0", {"maths/__init__.py": ""} | bundled)
     project.write({"asaman.toml": "[packages.asaman-maths]\nlibraries = ['openblas-ilp64', 'freetype', 'yaml']\n"})
@@ -107,12 +111,12 @@ def test_build_links_64_bit_openblas_and_hints_at_each_missing_library(shared, p
     assert "not tried" not in log and "could not confirm" not in log
 
 
-def test_build_provides_meson_subproject_archives_and_reports_unavailable_ones(partly_failed_build):
+def test_build_downloads_meson_subproject_archives_or_reports_failure(partly_failed_build):
     assert "part.zip" in list_archive_members(partly_failed_build.find_one("wheels/wraps-*.whl"))
     assert "failed to download and lock the Meson subproject spare.zip" in partly_failed_build.read("log")
 
 
-def test_suggested_setting_fixes_wheel_and_unknown_meson_archive_is_rejected(partly_failed_build, project, asaman):
+def test_suggested_setting_adds_missing_shared_library_to_wheel(partly_failed_build, project, asaman):
     project.env = partly_failed_build.env
     project.run(f"cp -r {partly_failed_build}/. .")
     suggested_settings = dict(re.findall(r"into the wheel, add to asaman.toml.*\n +\[packages.(\w+)\]\n +(.*)", partly_failed_build.read("log")))
@@ -130,14 +134,15 @@ def test_suggested_setting_fixes_wheel_and_unknown_meson_archive_is_rejected(par
 
 
 @pytest.mark.heavy
-def test_first_sync_adds_missing_c_flags_and_prints_pasteable_hint_on_terminal(shared, project):
+def test_first_sync_retries_failed_build_with_missing_compiler_flags(shared, project):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
-    # asaman's header scan misses this libxml2 include. libxml2 also installs conda's iconv.h, whose functions need -liconv.
+    # This C code is meant to fail until sync adds compiler flags. asaman's header scan misses the libxml2 include, which needs -I.
+    # libxml2 also installs conda's iconv.h, whose functions need -liconv. The undeclared getpid() needs -fpermissive.
     code = "#if 1\n#include <libxml/parser.h>\n#endif\n#include <iconv.h>\n"
     code += 'int works(void) { return getpid() && iconv_open("UTF-8", "ASCII") != (iconv_t)-1; }'
     files = {"a.c": code, "out/old/__init__.py": LOAD_LIBRARY.format("__path__[0] + '/libold.so'")}
-    distributions = make_shell_sdist("old", "cc $CPPFLAGS $CFLAGS $LDFLAGS -shared -fPIC a.c -o out/old/libold.so", files)
-    distributions |= make_shell_sdist("broken", "false", {}) | make_wheel("broken", "1.0", {"broken.py": "", "broken.abi3.so": "no library"})
+    distributions = make_shell_script_sdist("old", "cc $CPPFLAGS $CFLAGS $LDFLAGS -shared -fPIC a.c -o out/old/libold.so", files)
+    distributions |= make_shell_script_sdist("broken", "false", {}) | make_wheel("broken", "1.0", {"broken.py": "", "broken.abi3.so": "no library"})
     project.write({"requirements.txt": "old==1.0\nbroken==1.0\n"}).at("a-folder-with-a-long-name").write(distributions)
     sync_command = "stty cols 80 rows 24; asaman sync --python 3.11 --no-hash --find-links a-folder-with-a-long-name"
     screen = project.at(TERM="xterm").run(["script", "-qec", sync_command, "/dev/null"], "reading requirements.txt", "old 1.0: trying again", code=1)

@@ -1,4 +1,4 @@
-"""Tests the three kinds of security fix in docs/guides/patch.md: Python code, Rust crates and bundled libraries."""
+"""Tests the three kinds of security fix in docs/guides/patch.md: to Python code, Rust crates and C libraries in wheels."""
 
 import json
 import random
@@ -39,7 +39,10 @@ def run_guide_step(step, project):
 
 @pytest.mark.heavy
 def test_patch_from_upstream_commit_fixes_python_code_in_wheel(project, repository):
-    """Tests cannot reach GitHub, so the upstream commit is recreated from the werkzeug releases before and after it."""
+    """The guide fetches a werkzeug commit from GitHub, which tests cannot reach.
+
+    A local repository stands in for GitHub, and recreates the commit as the difference between werkzeug 3.0.2 and 3.0.3.
+    """
     upstream = repository("werkzeug")
     project.run(f"git config --global --add url.file://{upstream.path.parent}/.insteadOf https://github.com/pallets/")
     for version, tag in [("3.0.2", None), ("3.0.3", "71b69dfb")]:
@@ -51,16 +54,16 @@ def test_patch_from_upstream_commit_fixes_python_code_in_wheel(project, reposito
 
 
 @pytest.mark.heavy
-def test_upgrade_replaces_locked_rust_crate_with_newer_release(project):
+def test_upgrade_replaces_locked_rust_crate_with_newer_version(project):
     api = run_guide_section("Update a Rust crate", project, "api")
     assert "pyo3 0.27.1" not in api.read(BUILD_LOCK)
 
 
 @pytest.fixture(scope="module")
-def upgraded_project(workspace):
-    """Returns the guide's project after its library upgrade, with the git tags `old` and `new`.
+def project_after_openssl_upgrade(workspace):
+    """Returns the example project of docs/guides/patch.md, with the git tags `old` and `new` before and after its OpenSSL upgrade.
 
-    The build records are committed, so that tests can tamper with them.
+    The wheels' .build.json files, which git normally ignores, are committed so that tests can tamper with them in a clone.
     """
     project = run_guide_section("Update a bundled library", workspace, "shop", setup="rm wheels/.gitignore; git add -A; git commit -qm records")
     project.run("git tag old; git add -A; git commit -qm upgrade; git tag new")
@@ -68,51 +71,54 @@ def upgraded_project(workspace):
 
 
 @pytest.fixture
-def upgraded_clone(upgraded_project, project):
-    project.run(f"git clone -q {upgraded_project} .")
+def upgraded_project_clone(project_after_openssl_upgrade, project):
+    project.run(f"git clone -q {project_after_openssl_upgrade} .")
     return project
 
 
 @pytest.mark.heavy
-def test_library_upgrade_rebuilds_only_wheel_that_bundles_it(upgraded_clone, asaman):
-    assert "markupsafe" not in upgraded_clone.run("git diff --name-only old new")
-    upgraded_clone.run("git checkout -q old")
-    markupsafe_hash = sha256(upgraded_clone.find_one("wheels/markupsafe*.whl"))
+def test_upgrading_c_library_rebuilds_only_wheel_that_contains_that_library(upgraded_project_clone, asaman):
+    assert "markupsafe" not in upgraded_project_clone.run("git diff --name-only old new")
+    upgraded_project_clone.run("git checkout -q old")
+    markupsafe_hash = sha256(upgraded_project_clone.find_one("wheels/markupsafe*.whl"))
 
     asaman(f"{SYNC} --upgrade zlib", "no wheel bundles it", "2 kept")
     cooldown_message = "it is locked at 3.6.2\n  cause: that version is too recent for your cooldown or `--exclude-newer`"
     asaman(f"{SYNC} --upgrade openssl --exclude-newer 2026-06-01 --dry-run", cooldown_message)
     asaman(f"{SYNC} --upgrade --dry-run", "\n   openssl 3.6.2 -> ", "\n   build tools in all builds: ", " + markupsafe==3.0.2")
-    assert not upgraded_clone.run("git status --porcelain").strip()
+    assert not upgraded_project_clone.run("git status --porcelain").strip()
 
-    upgraded_clone.run("rm wheels/psycopg2*")
+    upgraded_project_clone.run("rm wheels/psycopg2*")
     assert "\n   build tools" not in asaman(f"{SYNC} --upgrade libssl", "cannot upgrade the library openssl to", "1 kept")
-    assert sha256(upgraded_clone.find_one("wheels/markupsafe*.whl")) == markupsafe_hash
-    upgraded_clone.run("git add -A; git diff --exit-code new -- '*.toml' '*.txt' '*.whl'")
+    assert sha256(upgraded_project_clone.find_one("wheels/markupsafe*.whl")) == markupsafe_hash
+    upgraded_project_clone.run("git add -A; git diff --exit-code new -- '*.toml' '*.txt' '*.whl'")
 
 
 @pytest.mark.heavy
-def test_affected_detects_library_despite_tampered_record_or_missing_wheel(upgraded_clone, asaman):
-    upgraded_clone.run("sed -i s/openssl/other/g wheels/*.json")
+def test_affected_command_finds_openssl_despite_tampered_build_json_or_missing_wheel(upgraded_project_clone, asaman):
+    upgraded_project_clone.run("sed -i s/openssl/other/g wheels/*.json")
     assert "markupsafe" not in asaman("affected openssl", "built with the bundled library openssl 3", code=1)
     asaman("affected 'openssl<3'", "none of 2 wheels")
-    upgraded_clone.run("rm -r wheels")
+    upgraded_project_clone.run("rm -r wheels")
     asaman("affected openssl", re.compile("psycopg2-.* may bundle openssl 3"), code=1)
     asaman("affected 'openssl<3'", "their build dependencies are unknown", "asaman sync --locked", code=1)
 
 
-def test_verify_rejects_pin_that_violates_libraries_setting(upgraded_clone, asaman):
-    upgraded_clone.write({"asaman.toml": upgraded_clone.read("asaman.toml") + '[packages.psycopg2]\nlibraries = ["libpq>=17"]\n'})
+def test_verify_rejects_locked_library_version_that_violates_libraries_setting(upgraded_project_clone, asaman):
+    upgraded_project_clone.write({"asaman.toml": upgraded_project_clone.read("asaman.toml") + '[packages.psycopg2]\nlibraries = ["libpq>=17"]\n'})
     asaman(SYNC)
-    upgraded_clone.run(f"sed -i 's/libpq>=17/libpq>=99/' asaman.toml {BUILD_LOCK} wheels/*.json")
+    upgraded_project_clone.run(f"sed -i 's/libpq>=17/libpq>=99/' asaman.toml {BUILD_LOCK} wheels/*.json")
     asaman("verify wheels", wrapped_text("requires libpq>=99, which no locked package satisfies"), code=(1, 2))
 
 
-def test_verify_rejects_inconsistent_mix_of_pre_and_post_upgrade_files(upgraded_clone, pytestconfig):
-    """Complements VerifyWheelsPropertyTest with the cases that need a partly upgraded lock."""
+def test_verify_rejects_mix_of_files_from_before_and_after_library_upgrade(upgraded_project_clone, pytestconfig):
+    """Reverts random parts of an OpenSSL upgrade. `verify wheels` may pass only if the lock and the wheels are all old or all new.
+
+    VerifyWheelsPropertyTest makes similar random edits, but has no partly upgraded lock.
+    """
     rng = random.Random(seed())
     consistent_trees = {
-        upgraded_clone.run(f"git ls-tree -r {tag} {BUILD_LOCK} {VERIFIED_REQUIREMENTS} wheels | grep -v json") for tag in ("old", "new")
+        upgraded_project_clone.run(f"git ls-tree -r {tag} {BUILD_LOCK} {VERIFIED_REQUIREMENTS} wheels | grep -v json") for tag in ("old", "new")
     }
     changes = [f"git checkout -q old -- {files}"
                for files in (BUILD_LOCK, VERIFIED_REQUIREMENTS, "'wheels/*.whl'", "'wheels/*.json'", f"wheels {VERIFIED_REQUIREMENTS}")]
@@ -121,32 +127,34 @@ def test_verify_rejects_inconsistent_mix_of_pre_and_post_upgrade_files(upgraded_
         # Case 0 applies no change, so verification must pass.
         script = rng.sample(changes, min(case, rng.randint(1, 3)))
         since = rng.choice(["", "--since old", "--since new"])
-        if "PASSED" in upgraded_clone.run("; ".join([*script, f"asaman verify wheels {since} && echo PASSED || test $? -le 2"])):
-            tree = upgraded_clone.run(f"git add -A; git ls-tree -r $(git write-tree) {BUILD_LOCK} {VERIFIED_REQUIREMENTS} wheels | grep -v json")
+        if "PASSED" in upgraded_project_clone.run("; ".join([*script, f"asaman verify wheels {since} && echo PASSED || test $? -le 2"])):
+            tree = upgraded_project_clone.run(
+                f"git add -A; git ls-tree -r $(git write-tree) {BUILD_LOCK} {VERIFIED_REQUIREMENTS} wheels | grep -v json"
+            )
             assert tree in consistent_trees, script
         else:
             assert script
-        upgraded_clone.run("git reset -q --hard new")
+        upgraded_project_clone.run("git reset -q --hard new")
 
 
 @pytest.mark.heavy
 @pytest.mark.micromamba
 @pytest.mark.cold_jvm
-def test_sbom_matches_cyclonedx_schema_and_is_readable_by_syft_and_trivy(upgraded_clone, asaman, shared):
-    upgraded_clone.run("echo orjson==3.13.0 >> requirements.txt")
+def test_sbom_is_accepted_by_cyclonedx_validator_syft_and_trivy(upgraded_project_clone, asaman, shared):
+    upgraded_project_clone.run("echo orjson==3.13.0 >> requirements.txt")
     asaman(f"{SYNC} --only-binary orjson")
     asaman("sbom -o sbom.json; asaman sbom | cmp - sbom.json")
-    components = json.loads(upgraded_clone.read("sbom.json"))["components"]
+    components = json.loads(upgraded_project_clone.read("sbom.json"))["components"]
     purls = {re.sub(r"\?.*", "", component["purl"]) for component in components}
     assert {url.partition("/")[0] for url in purls} == {"pkg:pypi", "pkg:conda", "pkg:cargo"}
 
     imports = "from cyclonedx.schema import SchemaVersion as V; from cyclonedx.validation.json import JsonStrictValidator as Validator"
     validation_script = f"{imports}; assert not Validator(V.V1_6).validate_str(open('sbom.json').read())"
-    upgraded_clone.run([install_validator_python(shared), "-c", validation_script])
+    upgraded_project_clone.run([install_validator_python(shared), "-c", validation_script])
 
-    scanner = upgraded_clone.at(SYFT_CHECK_FOR_APP_UPDATE="false")
+    scanner = upgraded_project_clone.at(SYFT_CHECK_FOR_APP_UPDATE="false")
     scanner.run(f"{shared.install_program('syft', '1.44.0', go_package=None)} convert sbom.json -o syft-json=syft.json")
-    artifacts = json.loads(upgraded_clone.read("syft.json"))["artifacts"]
+    artifacts = json.loads(upgraded_project_clone.read("syft.json"))["artifacts"]
     assert purls <= {re.sub(r"\?.*", "", artifact["purl"]) for artifact in artifacts}
     assert {component["cpe"] for component in components if "cpe" in component} <= {cpe["cpe"] for entry in artifacts for cpe in entry["cpes"]}
 
@@ -154,5 +162,5 @@ def test_sbom_matches_cyclonedx_schema_and_is_readable_by_syft_and_trivy(upgrade
     scanner.run(
         f"{shared.install_program('trivy', '0.70.0', go_package=None)} sbom {offline_options} --list-all-pkgs -q -f json -o trivy.json sbom.json"
     )
-    packages = [package for result in json.loads(upgraded_clone.read("trivy.json"))["Results"] for package in result.get("Packages", [])]
+    packages = [package for result in json.loads(upgraded_project_clone.read("trivy.json"))["Results"] for package in result.get("Packages", [])]
     assert purls <= {re.sub(r"\?.*", "", package["Identifier"]["PURL"]) for package in packages}

@@ -1,6 +1,8 @@
-"""Records the sample files in src/test/released/NAME by running the released asaman in the directory CHECKOUT.
+"""Runs a released asaman version and stores the files that it writes, so that tests can check that later versions still read them.
 
 Usage, in src/e2e: python3 -m released.record CHECKOUT NAME
+
+CHECKOUT is a git checkout of that asaman version. The files are stored in src/test/released/NAME.
 """
 
 import contextlib
@@ -19,16 +21,16 @@ from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, make_
 from harness.project import Project, wait_for
 from harness.scripted import scripted_sdist
 from released.releases import (
+    EARLIER_VERSIONS_DIR,
     REGISTRY_PLACEHOLDER,
-    SAMPLES,
     collect_build_and_verify_reports,
     collect_comparison_reports,
-    prepare_inputs,
-    run_server,
-    serve_directory,
-    serve_synced_packages,
-    serve_tiny_package,
-    use_crate_registry,
+    configure_cargo_for_mock_registry,
+    prepare_project_for_tiny_package,
+    run_asaman_server,
+    serve_directory_as_index,
+    serve_index_for_synced_projects,
+    serve_index_with_tiny_package,
     verify_tampered_wheel,
 )
 
@@ -109,13 +111,13 @@ PATCH_SETTINGS = """[packages.web]
 patches = [{ path = "patches/fix.patch", fixes = ["CVE-2099-0001", "GHSA-2222-3333-4444"] }]
 """
 SECURITY_PATCH = "--- a/web.py\n+++ b/web.py\n@@ -1 +1 @@\n-safe = False\n+safe = True\n"
-# This build script writes the crates that Cargo would compile into the wheel, which is faster than compiling them.
+# This build script stands in for a slow Rust build: it only lists, in the wheel's module, the crates that Cargo would compile.
 LIST_CRATES = """import subprocess
 MADE = sorted(" ".join(line.split()[:2]) for line in subprocess.check_output("cargo tree --prefix none".split(), text=True).splitlines()[1:])"""
 
 
-def list_options(project):
-    """Returns the options that each command's help lists. An option that takes a value ends with `=`."""
+def list_command_line_options(project):
+    """Returns a map from each asaman command to the options in its help text. `=` is appended to each option that takes a value."""
     options_by_command = {}
     for command in [*re.findall(r"(?m)^  ([a-z]+)  +[A-Z]", project.run("asaman --help")), "generate"]:
         help_text = project.run("asaman-generate --help-all" if command == "generate" else f"asaman {command} --help-all")
@@ -125,8 +127,8 @@ def list_options(project):
     return options_by_command
 
 
-def pack_cache(project):
-    """Packs asaman's cache into cache.tar.gz, without the entries that contain paths of the recording machine."""
+def archive_asaman_cache(project):
+    """Packs asaman's cache into cache.tar.gz. Entries that contain local paths are left out, because tests unpack it on other machines."""
     with tarfile.open(project / "cache.tar.gz", "w:gz") as archive:
         for file in sorted((project / "cache").rglob("*")):
             name = file.relative_to(project)
@@ -135,42 +137,42 @@ def pack_cache(project):
                 archive.add(file, name, recursive=False)
 
 
-def hide_python_path(file):
-    """Replaces the directory of the recording machine's Python in the `PATH` of a build record."""
+def mask_local_python_path(file):
+    """Replaces this machine's Python directory with /opt/python/bin in the `PATH` value that asaman wrote into the JSON file."""
     file.write_text(file.read_text().replace(f":{sys.base_prefix}/bin:", ":/opt/python/bin:", 1))
 
 
-def record_tiny_package(project, target):
-    """Records the lock, wheel, cache, reports, signing key and server data for the package `tiny`."""
+def store_asaman_output_for_tiny_package(project, target):
+    """Runs asaman on the test package `tiny`, and stores the resulting lock, wheel, cache, reports, key and server data in `target`."""
     project.run("asaman lock requirements.txt; asaman bundle -r requirements.txt; asaman -r requirements.txt; asaman-generate requirements.txt")
-    pack_cache(project)
+    archive_asaman_cache(project)
     project.run("asaman key new sample-key.pem; asaman key show sample-key.pem --pem > public.pem")
     project.run("asaman serve --data data --new-token > sample-token.txt")
-    with run_server(project, "-r", "requirements.txt") as send_request:
+    with run_asaman_server(project, "-r", "requirements.txt") as send_request:
         wait_for(lambda: send_request("/api/wheels/SHA")["answer"].startswith("200"))
         routes = {route: send_request(route) for route in SERVER_ROUTES.split()}
     reports = collect_comparison_reports(project) | collect_build_and_verify_reports(project)
-    for name, value in {"routes": routes, "reports": reports, "options": list_options(project)}.items():
+    for name, value in {"routes": routes, "reports": reports, "options": list_command_line_options(project)}.items():
         project.write({f"{name}.json": json.dumps(value, indent=1) + "\n"})
     verify_tampered_wheel(project, "--accept --reason 'a sample'")
     project.run("mv asaman-accepted.toml accepted.toml; tar -czf data.tar.gz data")
     for file in (project / "reports.json", project.find_one("wheels/*.json")):
-        hide_python_path(file)
+        mask_local_python_path(file)
     target.mkdir()
     for name in STORED_FILES.split():
         shutil.move(project / name, target)
 
 
-def record_synced_project(project, target):
-    """Records a synced project with two Python versions, an extra and an `--only-binary` package."""
-    with serve_synced_packages() as index:
+def store_project_synced_for_two_pythons(project, target):
+    """Runs `asaman sync` with two Python versions, an extra and an `--only-binary` package, and copies the project to `target`."""
+    with serve_index_for_synced_projects() as index:
         project.write({"pyproject.toml": SYNCED_PYPROJECT.replace("INDEX", index.url)})
         project.run("uv lock; asaman sync --no-install --python 3.11 --python 3.12 --extra db --only-binary closed")
         project.run("asaman-generate --format pylock")
     shutil.copytree(project, target)
 
 
-def make_platform_packages():
+def make_pure_and_native_packages():
     """Returns three packages: `plain` is pure Python, `fast` has a C extension, and `mixed` is pure but publishes an Arm wheel."""
     packages, module, tag = {}, "value = 1\n", "py3-none-manylinux_2_17_aarch64"
     for name, code in {"plain": {"plain.py": module}, "fast": {"fast.c": C_EXTENSION}, "mixed": {"mixed.py": module}}.items():
@@ -180,28 +182,28 @@ def make_platform_packages():
     return packages | {f"mixed-1.0-{tag}.whl": pack_wheel({"mixed.py": module} | {f"mixed-1.0.dist-info/{file}": info[file] for file in info})}
 
 
-def record_platforms_project(folder, target):
-    """Records a project synced for two platforms with git-ignored wheels, and its index, wheels and installed packages."""
+def store_project_synced_for_two_platforms(folder, target):
+    """Syncs a project for x86-64 and Arm, and copies it to `target` with its package index, git-ignored wheels and installed packages."""
     project = folder.at("project", UV_PROJECT_ENVIRONMENT=folder / "environment")
-    with serve_directory(folder.at("index").write(make_platform_packages()).path) as index, Index() as wheelhouse:
+    with serve_directory_as_index(folder.at("index").write(make_pure_and_native_packages()).path) as index, Index() as wheelhouse:
         pyproject = PLATFORMS_PYPROJECT.replace("INDEX", index.url).replace("WHEELHOUSE", wheelhouse.url)
         project.write({"pyproject.toml": pyproject, ".gitignore": "/wheels/\n"})
         platforms = "--platform linux-x86_64 --platform linux-aarch64"
         project.run(f"uv lock; asaman sync --python 3.11 {platforms} --group dev --only-binary mixed:linux-aarch64")
-        # The pylock file of 088a57c9 lacks the published wheel for Arm, so `verify wheels` fails if it stays in the project.
+        # Move pylock.verified.toml out of the project: asaman version 088a57c9 omits the Arm wheel from it, which fails `verify wheels`.
         project.run("asaman-generate --format pylock; mv pylock.verified.toml wheels ..")
-    # Only the installed packages are stored, because the rest of the virtual environment contains paths of the recording machine.
+    # Keep only the installed packages and asaman's list of them. The rest of the virtual environment contains this machine's paths.
     folder.run("mv environment/asaman-installed.json environment/lib/*/site-packages .; rm -r environment")
     folder.run("rm -rf site-packages/_*; tar --owner=0 --group=0 -czf site-packages.tar.gz site-packages; rm -r site-packages")
     shutil.copytree(folder, target)
 
 
-def record_tagged_project(folder, target):
-    """Records a project with automatic build tags, a free-threaded Python and unsorted settings, and its index and SBOM."""
+def store_project_with_wheel_build_tags(folder, target):
+    """Syncs a project with `build-tag = "auto"`, a free-threaded Python and unsorted settings. Copies it, its index and SBOM to `target`."""
     project = folder.at("project")
-    with serve_directory(folder.at("index").write(make_platform_packages()).path) as index:
+    with serve_directory_as_index(folder.at("index").write(make_pure_and_native_packages()).path) as index:
         project.write({"pyproject.toml": TAGGED_PYPROJECT.replace("INDEX", index.url)})
-        # Sync appends a new Python to the saved list, so 3.14t stays first and builds the pure wheel that both Pythons share.
+        # Sync with 3.14t alone first, so that it precedes 3.11 in the saved settings and builds the pure wheel that both versions use.
         project.run("uv lock; asaman sync --no-install --python 3.14t; asaman sync --no-install --python 3.14t --python 3.11")
         project.run("asaman-generate --format pylock; asaman sbom -o ../sbom.cdx.json")
     shutil.copytree(folder, target)
@@ -224,17 +226,20 @@ def make_rust_packages():
 
 
 @contextlib.contextmanager
-def record_patched_project(folder, target, sdists, settings):
-    """Yields a project with `sdists` and the patched package `web` to sync. Then records it with its index, SBOM, VEX and bundle."""
+def store_project_with_security_patch(folder, target, sdists, settings):
+    """Yields a project for the caller to sync. The project requires `sdists` and the package `web`, which has a security patch.
+
+    On exit, copies the project to `target` with its package index, SBOM, VEX document and `asaman bundle` archive.
+    """
     sdists = sdists | scripted_sdist("web", 'FILES = {"web.py": open("web.py").read()}', {"web.py": "safe = False\n"})
     project = folder.at("project")
-    with serve_directory(folder.at("index").write(sdists | make_wheel("maturin", "1.0", {"maturin.py": ""})).path) as index:
+    with serve_directory_as_index(folder.at("index").write(sdists | make_wheel("maturin", "1.0", {"maturin.py": ""})).path) as index:
         requirements = index.publish(sdists, "2020-01-01T00:00:00Z")
-        # The mock is an additional index, because a hermetic bundle also needs auditwheel from the default one.
+        # uv.toml adds the mock index instead of replacing the default one, because `asaman bundle` must also download auditwheel.
         project.write({"requirements.txt": requirements, "uv.toml": f'[[index]]\nurl = "{index.url}"\n'})
         yield project.write({"asaman.toml": PATCH_SETTINGS + settings, "patches/fix.patch": SECURITY_PATCH})
         project.run("asaman sbom -o ../sbom.cdx.json --vex ../vex.json; asaman bundle -o ../full.tar")
-    # Conda packages and other third-party files must stay out of the repository, so the bundle stores them as empty files.
+    # Copy full.tar to bundle.tar with conda packages and other third-party files emptied, because they must not be committed to git.
     with tarfile.open(folder / "full.tar") as full, tarfile.open(folder / "bundle.tar", "w") as stored:
         for member in full:
             name = Path(member.name).name
@@ -244,19 +249,22 @@ def record_patched_project(folder, target, sdists, settings):
     shutil.copytree(folder, target, ignore=shutil.ignore_patterns("full.tar", "cargo"))
 
 
-def record_older_python_project(folder, target):
-    """Records a hermetic project for Python 3.12 whose package `old` is built by Python 3.11, which still has the module `imp`."""
+def store_project_with_build_python_setting(folder, target):
+    """Syncs a Python 3.12 project and copies it to `target`. Its package `old` imports `imp`, so `build-python` selects Python 3.11."""
     sdists = scripted_sdist("old", "import imp, sys\nMADE = sys.version_info[:2]")
-    with record_patched_project(folder, target, sdists, '\n[packages.old]\nbuild-python = "3.11"\n') as project:
+    with store_project_with_security_patch(folder, target, sdists, '\n[packages.old]\nbuild-python = "3.11"\n') as project:
         project.run("asaman sync --no-install --python 3.12")
 
 
-def record_crates_project(folder, target):
-    """Records a project with two crate upgrades and a vendored crate. It is not hermetic, which saves the download of Rust."""
+def store_project_with_upgraded_rust_crates(folder, target):
+    """Syncs a project with a vendored Rust crate, upgrades two other crates, and copies the project to `target`.
+
+    The project sets `hermetic = false` to use the host's Cargo, which avoids downloading a Rust toolchain.
+    """
     settings = '\n[sync."requirements.txt"]\nhermetic = false\n'
-    with Registry() as registry, record_patched_project(folder, target, make_rust_packages(), settings) as project:
-        registry_source = use_crate_registry(project, registry)
-        # The first upgrade writes a patch that creates Cargo.lock, and the second one a patch that edits it.
+    with Registry() as registry, store_project_with_security_patch(folder, target, make_rust_packages(), settings) as project:
+        registry_source = configure_cargo_for_mock_registry(project, registry)
+        # Two upgrades produce both kinds of patch file: the first patch creates Cargo.lock, and the second edits it.
         for version, upgrades in {"1.0.0": [""], "1.1.0": ["--upgrade small-vec", "--upgrade leaf"]}.items():
             registry.add("leaf", version, "2020-01-01")
             registry.add("small-vec", version, "2020-01-01", {"leaf": "1"})
@@ -266,7 +274,7 @@ def record_crates_project(folder, target):
     for patch in target.glob("project/patches/*"):
         patch.write_text(patch.read_text().replace(registry_source, REGISTRY_PLACEHOLDER))
     for record in target.glob("project/wheels/*.json"):
-        hide_python_path(record)
+        mask_local_python_path(record)
 
 
 if __name__ == "__main__":
@@ -274,19 +282,19 @@ if __name__ == "__main__":
         sys.exit(__doc__)
     checkout = Path(sys.argv[1]).resolve()
     os.umask(0o022)
-    with tempfile.TemporaryDirectory(prefix="asaman-released.") as folder, serve_tiny_package() as index:
+    with tempfile.TemporaryDirectory(prefix="asaman-released.") as folder, serve_index_with_tiny_package() as index:
         project = Project(folder, os.environ)
-        project.run([checkout / "asaman", "--version"])  # The first start downloads uv, so it must run before the mock index is set.
+        project.run([checkout / "asaman", "--version"])  # asaman downloads uv on its first run, which the mock index cannot serve.
         project.env["PATH"] = f"{checkout}:{next(checkout.glob('.tools/uv-*'))}:{os.environ['PATH']}"
         synced = project.at("application", PIP_FIND_LINKS=None)
         platforms = project.at("team", PIP_FIND_LINKS=None)
         tagged = project.at("tagged", PIP_FIND_LINKS=None)
         older_python = project.at("older-python", PIP_FIND_LINKS=None)
         crates = project.at("crates", PIP_FIND_LINKS=None)
-        prepare_inputs(project, index)
-        record_tiny_package(project.at(XDG_CACHE_HOME=f"{folder}/cache"), SAMPLES / sys.argv[2])
-        record_synced_project(synced, SAMPLES / sys.argv[2] / "synced")
-        record_platforms_project(platforms, SAMPLES / sys.argv[2] / "platforms")
-        record_tagged_project(tagged, SAMPLES / sys.argv[2] / "tagged")
-        record_older_python_project(older_python, SAMPLES / sys.argv[2] / "older-python")
-        record_crates_project(crates, SAMPLES / sys.argv[2] / "crates")
+        prepare_project_for_tiny_package(project, index)
+        store_asaman_output_for_tiny_package(project.at(XDG_CACHE_HOME=f"{folder}/cache"), EARLIER_VERSIONS_DIR / sys.argv[2])
+        store_project_synced_for_two_pythons(synced, EARLIER_VERSIONS_DIR / sys.argv[2] / "synced")
+        store_project_synced_for_two_platforms(platforms, EARLIER_VERSIONS_DIR / sys.argv[2] / "platforms")
+        store_project_with_wheel_build_tags(tagged, EARLIER_VERSIONS_DIR / sys.argv[2] / "tagged")
+        store_project_with_build_python_setting(older_python, EARLIER_VERSIONS_DIR / sys.argv[2] / "older-python")
+        store_project_with_upgraded_rust_crates(crates, EARLIER_VERSIONS_DIR / sys.argv[2] / "crates")

@@ -1,4 +1,7 @@
-"""Runs the commands that record.py and the tests share: record.py with a released asaman, the tests with the current one."""
+"""Provides helpers for the backward compatibility tests.
+
+record.py calls these helpers with an earlier asaman version and stores the output. The tests call them with the version under test.
+"""
 
 import contextlib
 import json
@@ -13,46 +16,49 @@ from harness.index import Index
 from harness.packages import read_archive, sha256
 from harness.project import free_port
 
-SAMPLES = CHECKOUT / "src/test/released"
-WHEEL, SDIST = "tiny-1.0-py3-none-any.whl", SAMPLES / "index/tiny-1.0.tar.gz"
+EARLIER_VERSIONS_DIR = CHECKOUT / "src/test/released"
+WHEEL, SDIST = "tiny-1.0-py3-none-any.whl", EARLIER_VERSIONS_DIR / "index/tiny-1.0.tar.gz"
 ASSERT_CLEAN_TREE = 'git diff --exit-code; test -z "$(git status --porcelain)"'
-# Stored patches of Cargo.lock have this text in place of the URL of Cargo's default registry, so that no sample names a real registry.
+# In the Cargo.lock patches under src/test/released, this placeholder replaces Cargo's default registry URL, so they name no real registry.
 REGISTRY_PLACEHOLDER = "DEFAULT-REGISTRY"
 
 
-def serve_directory(folder):
+def serve_directory_as_index(folder):
     """Starts a package index that serves the distributions in `folder`."""
     index = Index()
     index.publish({file.name: file.read_bytes() for file in sorted(folder.iterdir())}, "2020-01-01T00:00:00Z")
     return index
 
 
-def serve_tiny_package():
-    return serve_directory(SAMPLES / "index")
+def serve_index_with_tiny_package():
+    return serve_directory_as_index(EARLIER_VERSIONS_DIR / "index")
 
 
-def prepare_inputs(project, index):
-    """Writes the input files that every release is run on, and makes `index` the project's only package index."""
+def prepare_project_for_tiny_package(project, index):
+    """Writes the requirements and distributions of the test package `tiny` into the project, and makes `index` its only package index."""
     project.env = {name: value for name, value in project.env.items() if not re.match(r"(?i)PIP_|UV_(?!PYTHON_DOWNLOADS)|.*_PROXY", name)}
     project.env |= {"PIP_CONFIG_FILE": os.devnull, "PIP_INDEX_URL": index.url, "ASAMAN_KEY_PASSPHRASE": "only a sample"}
-    shutil.copytree(SAMPLES / "index", project / "published")
-    shutil.copytree(SAMPLES / "changed", project / "changed")
+    shutil.copytree(EARLIER_VERSIONS_DIR / "index", project / "published")
+    shutil.copytree(EARLIER_VERSIONS_DIR / "changed", project / "changed")
     project.write({"requirements.txt": f"tiny==1.0 --hash=sha256:{sha256(SDIST)}\n", "projects.txt": "tiny\nmaker  # has no source\n"})
 
 
-def serve_synced_packages():
-    """Starts a package index for the `synced` sample projects, which need the package `old` only on Python 3.11."""
-    return serve_directory(SAMPLES / "synced-index")
+def serve_index_for_synced_projects():
+    """Starts a package index with the dependencies of the projects stored in src/test/released/*/synced."""
+    return serve_directory_as_index(EARLIER_VERSIONS_DIR / "synced-index")
 
 
-def commit_with_build_records(project):
-    """Commits all files, even the build records that wheels/.gitignore excludes, so that ASSERT_CLEAN_TREE detects changes to them."""
+def commit_including_ignored_files(project):
+    """Commits all files, including the git-ignored wheels/*.build.json, so that a later `git diff` detects a change to any file."""
     project.run("git init -qb main; git add --all --force")
     project.commit()
 
 
-def use_crate_registry(project, registry):
-    """Makes Cargo download from the mock `registry`. Returns the `source` value that Cargo.lock still records for its crates."""
+def configure_cargo_for_mock_registry(project, registry):
+    """Makes Cargo download crates from the mock `registry`.
+
+    Returns the URL of Cargo's default registry, which Cargo still writes into Cargo.lock as the `source` of each crate.
+    """
     project.env["CARGO_HOME"] = project.at(project.path.with_name("cargo")).write({"config.toml": registry.cargo_config}).path
     registry.add("probe", "1.0.0", "2020-01-01")
     manifest = '[package]\nname = "user"\nversion = "1.0.0"\n[dependencies]\nprobe = "1"\n'
@@ -72,24 +78,34 @@ def run_for_json_report(project, arguments, code=0):
     return json.loads(project.read("report.json"))
 
 
-def collect_comparison_reports(project, first=False):
-    """Returns the JSON reports of `diff`, `stress` and a failing `verify`. With `first`, uses the first release's commands."""
+def collect_comparison_reports(project, legacy_syntax=False):
+    """Returns the JSON reports of `asaman diff`, `asaman stress` and a failing `asaman verify`.
+
+    If `legacy_syntax` is true, runs the equivalent commands of the oldest asaman version instead.
+    """
     return {
         "diff": run_for_json_report(project, f"diff wheels/{WHEEL} published/{WHEEL}", code=1),
-        "stress": run_for_json_report(project, (f"verify -s published/{SDIST.name}" if first else "stress requirements.txt") + " --vary cpu-count"),
-        "differs": run_for_json_report(project, f"reproduce changed/{WHEEL} -o unused" if first else f"verify changed/{WHEEL}", code=1),
+        "stress": run_for_json_report(
+            project, (f"verify -s published/{SDIST.name}" if legacy_syntax else "stress requirements.txt") + " --vary cpu-count"
+        ),
+        "differs": run_for_json_report(project, f"reproduce changed/{WHEEL} -o unused" if legacy_syntax else f"verify changed/{WHEEL}", code=1),
     }
 
 
-def collect_build_and_verify_reports(project, first=False):
-    """Returns the JSON that building, verifying and locking `tiny` produce. With `first`, uses the first release's commands."""
+def collect_build_and_verify_reports(project, legacy_syntax=False):
+    """Returns the JSON reports from building, verifying and locking the test package `tiny`.
+
+    If `legacy_syntax` is true, runs the equivalent commands of the oldest asaman version instead.
+    """
     reports = {
         "build": run_for_json_report(project, "-r requirements.txt -o built"),
-        "verify": run_for_json_report(project, "reproduce tiny==1.0" if first else "verify tiny==1.0 --recipes recipes --sign sample-key.pem"),
+        "verify": run_for_json_report(
+            project, "reproduce tiny==1.0" if legacy_syntax else "verify tiny==1.0 --recipes recipes --sign sample-key.pem"
+        ),
     }
     project.run("asaman lock requirements.txt --graph json > graph.json")
     reports["graph"] = json.loads(project.read("graph.json"))
-    if first:
+    if legacy_syntax:
         project.run("asaman survey projects.txt --title Tiny")
         return reports | {"survey": json.loads(project.read("survey/survey.json"))}
     project.run("asaman evidence tiny==1.0 -o evidence.zip")
@@ -105,7 +121,7 @@ def verify_tampered_wheel(project, options="", code=0):
 
 
 @contextlib.contextmanager
-def run_server(project, *options):
+def run_asaman_server(project, *options):
     """Runs `asaman serve`, and yields a function that sends it an authenticated HTTP request."""
     port, headers = free_port(), {"Authorization": "Bearer " + project.read("sample-token.txt").strip()}
     client = urllib.request.build_opener(urllib.request.ProxyHandler({}))

@@ -1,9 +1,9 @@
-"""Finds the releases that stored identical files, so that a test runs only once for all of them."""
+"""Groups the earlier asaman versions whose files in src/test/released are identical, so that a test runs once per group."""
 
 import re
 
 import pytest
-from released.releases import SAMPLES
+from released.releases import EARLIER_VERSIONS_DIR
 
 
 def find_files(folder, patterns):
@@ -12,10 +12,10 @@ def find_files(folder, patterns):
     return sorted({file.relative_to(folder) for path in matches for file in (path, *path.rglob("*")) if file.is_file()})
 
 
-def group_identical_samples(folders, patterns):
-    """Groups the sample directories whose files for `patterns` are equal apart from the port of the mock index.
+def group_directories_with_identical_files(folders, patterns):
+    """Groups the directories in `folders` whose files matching the glob `patterns` are identical, ignoring the mock index's port.
 
-    A test that reads only these files has the same result for a whole group, so it needs to run only once for each.
+    A test that reads only those files has the same result for every directory in a group, so it needs to run only once per group.
     """
     groups = {}
     for folder in sorted(folders):
@@ -25,12 +25,15 @@ def group_identical_samples(folders, patterns):
 
 
 def format_test_id(group):
-    """Returns the releases of a group of sample directories, as in `088a57c9+52afb5f2`."""
-    return "+".join(folder.relative_to(SAMPLES).parts[0] for folder in group)
+    """Returns a pytest ID such as `088a57c9+52afb5f2`: the commits of the asaman versions that wrote the directories in `group`."""
+    return "+".join(folder.relative_to(EARLIER_VERSIONS_DIR).parts[0] for folder in group)
 
 
-def for_distinct_samples(name, *patterns):
-    """Parametrizes the fixture `stored_sample` over the releases' directories `name` that differ in the files for `patterns`."""
-    groups = group_identical_samples(SAMPLES.glob(f"*/{name}"), patterns)
+def for_each_distinct_stored_project(name, *patterns):
+    """Returns a decorator that runs a test once for each directory src/test/released/*/`name`, which earlier asaman versions wrote.
+
+    Directories whose files matching the glob `patterns` are identical share one run. The fixture `stored_project_dir` receives the directory.
+    """
+    groups = group_directories_with_identical_files(EARLIER_VERSIONS_DIR.glob(f"*/{name}"), patterns)
     assert groups, f"no release stored {name}"
-    return pytest.mark.parametrize("stored_sample", [group[0] for group in groups], ids=list(map(format_test_id, groups)), indirect=True)
+    return pytest.mark.parametrize("stored_project_dir", [group[0] for group in groups], ids=list(map(format_test_id, groups)), indirect=True)

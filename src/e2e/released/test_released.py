@@ -1,6 +1,7 @@
-"""Tests that the current asaman reads the files, and supports the commands and routes, of every earlier release.
+"""Tests that asaman still supports the files, commands and HTTP routes of its earlier versions.
 
-Never change a stored sample: record a new one with record.py. New options, routes and report fields need no change here.
+Never edit the files that those versions wrote, which are in src/test/released. Use record.py to add the files of a new version.
+Adding an option, a route or a report field to asaman requires no change to these tests.
 """
 
 import contextlib
@@ -16,50 +17,51 @@ from harness import CHECKOUT
 from harness.packages import file_hashes
 from harness.project import wait_for
 from released.releases import (
-    SAMPLES,
+    EARLIER_VERSIONS_DIR,
     WHEEL,
     collect_build_and_verify_reports,
     collect_comparison_reports,
-    prepare_inputs,
-    run_server,
-    serve_tiny_package,
+    prepare_project_for_tiny_package,
+    run_asaman_server,
+    serve_index_with_tiny_package,
     verify_tampered_wheel,
 )
-from released.sample_groups import find_files, format_test_id, group_identical_samples
+from released.sample_groups import find_files, format_test_id, group_directories_with_identical_files
 
 pytestmark = [pytest.mark.faketime, pytest.mark.slow]
-FIRST_RELEASE = SAMPLES / "91e5e65"
+OLDEST_VERSION_DIR = EARLIER_VERSIONS_DIR / "91e5e65"
 LOCK = "requirements.build.toml"
 
 
-def with_stored_files(*patterns, only=None):
-    """Runs a test with the files for `patterns` copied into its project, once for each distinct set of them.
+def with_files_from_earlier_asaman(*patterns, only=None):
+    """Returns a decorator that runs a test for each earlier asaman version, with files written by that version copied into the project.
 
-    The test covers every release that stored a file for the first pattern, or `only` one release.
-    Its parameter `releases` lists the directories of the releases that stored the set.
+    The glob `patterns` select the files, and versions whose files are identical share one run.
+    Versions with no file for the first pattern are skipped. `only` restricts the test to the directory of one version.
+    The test's parameter `releases` lists the directories of the versions that share the run.
     """
-    folders = [only] if only else [file.parent for file in SAMPLES.glob("*/reports.json") if find_files(file.parent, patterns[:1])]
+    folders = [only] if only else [file.parent for file in EARLIER_VERSIONS_DIR.glob("*/reports.json") if find_files(file.parent, patterns[:1])]
     assert folders, f"no release stored {patterns[0]}"
-    cases = [pytest.param(group, patterns, id=format_test_id(group)) for group in group_identical_samples(folders, patterns)]
+    cases = [pytest.param(group, patterns, id=format_test_id(group)) for group in group_directories_with_identical_files(folders, patterns)]
     return pytest.mark.parametrize(("releases", "stored_patterns"), cases)
 
 
-for_first_release = with_stored_files("*", only=FIRST_RELEASE)
+for_oldest_asaman_version = with_files_from_earlier_asaman("*", only=OLDEST_VERSION_DIR)
 
 
 @pytest.fixture(scope="module")
 def index():
-    with serve_tiny_package() as server:
+    with serve_index_with_tiny_package() as server:
         yield server
 
 
 @pytest.fixture(autouse=True)
-def restored_release_files(project, index, releases, stored_patterns):
-    """Copies stored files into the project, and rewrites them for this run's Python version and index URL.
+def files_from_earlier_asaman(project, index, releases, stored_patterns):
+    """Copies files that an earlier asaman version wrote into the project, and updates the Python version and index URL in them.
 
-    The test gets a cache of its own, which is empty unless cache.tar.gz is among the files.
+    Each test gets a separate asaman cache, which starts empty unless the copied files include cache.tar.gz.
     """
-    prepare_inputs(project, index)
+    prepare_project_for_tiny_package(project, index)
     project.write({path: (releases[0] / path).read_bytes() for path in find_files(releases[0], stored_patterns)})
     project.env["XDG_CACHE_HOME"] = project.path.with_name("cache")
     if (project / "cache.tar.gz").exists():
@@ -74,13 +76,16 @@ def restored_release_files(project, index, releases, stored_patterns):
 
 
 @pytest.fixture
-def project_with_shared_cache(project, workspace, restored_release_files):
-    """Provides the project with the cache that this file's tests share, so that only the first of them has to build `tiny`."""
+def project_with_shared_cache(project, workspace, files_from_earlier_asaman):
+    """Returns the project, set to use one asaman cache for this whole module so that the test package `tiny` is built only once."""
     return project.at(XDG_CACHE_HOME=workspace.env["XDG_CACHE_HOME"])
 
 
 def list_json_fields(value, path=""):
-    """Returns the path of every field in a JSON value, with and without its type. A null has no type, so any type matches it."""
+    """Returns the set of field paths in a JSON value, for comparing the structure of two values.
+
+    Each path appears both alone and with its type, as in `.name` and `.name: str`. A null field appears only alone, so it matches any type.
+    """
     paths = {path}
     if value is not None:
         paths.add(f"{path}: {type(value).__name__.replace('float', 'int')}")
@@ -91,22 +96,25 @@ def list_json_fields(value, path=""):
     return paths
 
 
-def has_older_rules(file):
-    """Returns whether the result in a server database predates `FindingType.RULES_VERSION`. The oldest databases store no version."""
+def database_has_outdated_verification_result(file):
+    """Returns whether the `asaman serve` database in `file` has a result from an older version of the verification rules.
+
+    The oldest databases do not store the rules' version, and count as outdated.
+    """
     current = re.search(r"int RULES_VERSION = (\d+);", (CHECKOUT / "src/main/java/org/asaman/proof/result/FindingType.java").read_text())[1]
     with contextlib.closing(sqlite3.connect(file)) as database:
         database.row_factory = sqlite3.Row
         return dict(database.execute("select * from wheel").fetchone()).get("rules", 0) < int(current)
 
 
-@with_stored_files("cache.tar.gz", LOCK, "wheels")
-def test_build_reproduces_wheel_from_released_cache_and_lock(project, asaman):
+@with_files_from_earlier_asaman("cache.tar.gz", LOCK, "wheels")
+def test_build_reproduces_wheel_with_cache_and_lock_of_earlier_asaman_version(project, asaman):
     asaman("-r requirements.txt --locked -o again")
     assert file_hashes(project / "again") == file_hashes(project / "wheels")
 
 
-@with_stored_files("bundle.tar", LOCK, "wheels/*.whl")
-def test_build_reproduces_wheel_from_released_bundle(project, asaman, releases):
+@with_files_from_earlier_asaman("bundle.tar", LOCK, "wheels/*.whl")
+def test_build_reproduces_wheel_from_offline_bundle_of_earlier_asaman_version(project, asaman, releases):
     with tarfile.open(releases[0] / "bundle.tar") as old, tarfile.open(project / "bundle.tar", "w") as new:
         for member in old:
             if member.name == "lock.build.toml":
@@ -117,52 +125,53 @@ def test_build_reproduces_wheel_from_released_bundle(project, asaman, releases):
     assert file_hashes(project / "offline") == file_hashes(project / "wheels")
 
 
-@with_stored_files("wheels", LOCK, "verified-requirements.txt", "cache.tar.gz")
-def test_commands_read_released_build_record_and_verified_requirements(project, asaman):
+@with_files_from_earlier_asaman("wheels", LOCK, "verified-requirements.txt", "cache.tar.gz")
+def test_commands_accept_build_output_of_earlier_asaman_version(project, asaman):
     project.run("asaman-generate --check requirements.txt")
     asaman("verify wheels --require match")
     asaman("affected maker==1.0 wheels", "tiny", code=1)
 
 
-@with_stored_files("recipes")
-def test_verify_rebuilds_wheel_from_released_recipe(asaman):
+@with_files_from_earlier_asaman("recipes")
+def test_verify_rebuilds_wheel_from_recipe_json_file_of_earlier_asaman_version(asaman):
     asaman(f"verify recipes/{WHEEL}.recipe.json --require match")
 
 
 @pytest.mark.parametrize(
     ("releases", "stored_patterns"),
-    [pytest.param([SAMPLES], [file.name], id=file.stem.removeprefix("settings-")) for file in sorted(SAMPLES.glob("settings-*.toml"))],
+    [pytest.param([EARLIER_VERSIONS_DIR], [file.name], id=file.stem.removeprefix("settings-"))
+     for file in sorted(EARLIER_VERSIONS_DIR.glob("settings-*.toml"))],
 )
-def test_build_accepts_settings_of_earlier_release(project_with_shared_cache):
+def test_build_accepts_settings_file_of_earlier_asaman_version(project_with_shared_cache):
     project = project_with_shared_cache
     project.at("set").write({"requirements.txt": project.read("requirements.txt"), "asaman.toml": project.read("settings-*.toml")})
-    # Every patch that the settings list must exist, even if its package is not built.
+    # Create dummy patch files, because asaman requires every patch in the settings to exist even if the patched package is not built.
     project.at("set").write(dict.fromkeys(["patches/plain.patch", "patches/fix.patch"], "--- a/a\n+++ b/a\n@@ -1 +1 @@\n-old\n+new\n"))
     project.run("asaman -r set/requirements.txt -o configured")
     assert json.loads(project.read("configured/tiny-1.0-*.whl.build.json"))["inputs"]["environment"]["GREETING"] == "hello"
 
 
-@with_stored_files("evidence", "*.pem", "cache.tar.gz")
-def test_released_signing_key_and_signed_results_are_accepted(project, asaman, project_with_shared_cache):
+@with_files_from_earlier_asaman("evidence", "*.pem", "cache.tar.gz")
+def test_signing_key_and_signed_results_of_earlier_asaman_version_are_accepted(project, asaman, project_with_shared_cache):
     asaman("key show sample-key.pem --pem > shown.pem")
     assert project.read("shown.pem") == project.read("public.pem")
     key = "".join(project.read("public.pem").strip().splitlines()[1:-1])
     trust = f'[trust]\nquorum = 1\n[[trust.builder]]\nname = "old"\nkey = "{key}"\nevidence = "../evidence"\n'
     project.at("trusting").write({"requirements.txt": project.read("requirements.txt"), "asaman.toml": trust})
     asaman("verify trusting/requirements.txt --no-rebuild --require match")
-    # `key show` reads only the public key. Signing also decrypts the private one.
+    # Also sign a result, to check that the old private key can still be decrypted. `key show` above read only the public key.
     project_with_shared_cache.run("asaman verify tiny==1.0 --sign sample-key.pem")
 
 
-@with_stored_files("routes.json", "data.tar.gz", "sample-token.txt")
-def test_serve_reads_released_database_and_answers_released_routes(project_with_shared_cache):
+@with_files_from_earlier_asaman("routes.json", "data.tar.gz", "sample-token.txt")
+def test_server_keeps_http_api_compatible_with_earlier_asaman_version(project_with_shared_cache):
     project = project_with_shared_cache
     project.run("tar --no-same-owner -xf data.tar.gz")
-    outdated = has_older_rules(project / "data/asaman.db")
-    with run_server(project) as send_request:
+    outdated = database_has_outdated_verification_result(project / "data/asaman.db")
+    with run_asaman_server(project) as send_request:
         assert send_request("/api/wheels/SHA")["json"]["result"] == "match"
         if outdated:
-            # The server moves the outdated result to the history, and verifies the wheel again with the current rules.
+            # The server verifies a wheel again if its result came from older verification rules. The old result must remain in the history.
             assert [old["result"] for old in send_request("/api/wheels/SHA/history")["json"]] == ["match"]
         wait_for(lambda: not send_request("/api/state")["json"]["waiting"])
         for route, old in json.loads(project.read("routes.json")).items():
@@ -173,12 +182,12 @@ def test_serve_reads_released_database_and_answers_released_routes(project_with_
         assert send_request("/api/wheels/SHA/again", "POST")["answer"].startswith("204")
 
 
-@with_stored_files(LOCK, "wheels/*.whl", "recipes")
-def test_json_reports_have_every_field_of_earlier_releases(project, asaman, releases):
-    first = FIRST_RELEASE in releases
-    if not first:
+@with_files_from_earlier_asaman(LOCK, "wheels/*.whl", "recipes")
+def test_json_reports_keep_every_field_of_earlier_asaman_versions(project, asaman, releases):
+    legacy_syntax = OLDEST_VERSION_DIR in releases
+    if not legacy_syntax:
         asaman("key new sample-key.pem")
-    new = collect_comparison_reports(project, first) | collect_build_and_verify_reports(project, first)
+    new = collect_comparison_reports(project, legacy_syntax) | collect_build_and_verify_reports(project, legacy_syntax)
     for release in releases:
         old = json.loads((release / "reports.json").read_text())
         assert list_json_fields(old) <= list_json_fields(new), release.name
@@ -188,14 +197,14 @@ def test_json_reports_have_every_field_of_earlier_releases(project, asaman, rele
                 assert new[name]["wheels"][0][field] == old[name]["wheels"][0][field], release.name
 
 
-@with_stored_files("accepted.toml")
-def test_verify_passes_findings_accepted_with_earlier_release(project):
+@with_files_from_earlier_asaman("accepted.toml")
+def test_verify_allows_wheel_differences_accepted_with_earlier_asaman_version(project):
     verify_tampered_wheel(project, code=1)
     shutil.copy(project / "accepted.toml", project / "asaman-accepted.toml")
     verify_tampered_wheel(project)
 
 
-@for_first_release
+@for_oldest_asaman_version
 def test_legacy_build_and_verify_syntax_still_works(project, asaman):
     project.write({"latin.txt": b"# coding: latin-1\n# caf\xe9\n" + project.read("requirements.txt").encode()})
     asaman("-r latin.txt --reuse wheels -o reused")
@@ -204,15 +213,15 @@ def test_legacy_build_and_verify_syntax_still_works(project, asaman):
     assert "reproducible" in project.read("said") and "match" in project.read("said")
 
 
-@for_first_release
-def test_legacy_survey_command_writes_same_plan_as_first_release(project, asaman):
+@for_oldest_asaman_version
+def test_legacy_survey_command_writes_same_package_list_as_oldest_asaman_version(project, asaman):
     asaman("survey projects.txt -o fresh")
     assert json.loads(project.read("fresh/plan.json"))["list"] == json.loads(project.read("survey/plan.json"))["list"]
     assert [item["name"] for item in json.loads(project.read("fresh/survey.json"))["skipped"]] == ["maker"]
     assert (project / f"fresh/recipes/{WHEEL}.recipe.json").is_file()
 
 
-@for_first_release
+@for_oldest_asaman_version
 def test_legacy_commands_work_but_are_hidden_from_help(project, asaman):
     asaman("debug pep440 > answers", input='{"op":"version","v":"1.0.RC-1"}\n{\n')
     valid_answer, invalid_answer = map(json.loads, project.read("answers").splitlines())
@@ -223,7 +232,7 @@ def test_legacy_commands_work_but_are_hidden_from_help(project, asaman):
     assert not re.search(r"(?m)^ +(reproduce|survey|root|debug) ", asaman("--help-all"))
 
 
-@for_first_release
+@for_oldest_asaman_version
 @pytest.mark.mmdebstrap
 def test_legacy_root_command_rejects_tampered_debian_package(project, asaman):
     package_list = {"suite": "bookworm", "packages": [{"name": "a", "filename": "a.deb", "sha256": "0" * 64}]}

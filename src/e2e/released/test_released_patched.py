@@ -1,8 +1,8 @@
-"""Tests projects that earlier releases synced with security patches, `build-python` and Rust crates, and their bundles.
+"""Tests projects that earlier asaman versions synced with security patches, the `build-python` setting and Rust crates.
 
-Both sample projects patch the package `web` to fix two advisories.
-`older-python` is hermetic. It is for Python 3.12, but `build-python` has Python 3.11 build the package `old`.
-`crates` is not hermetic. `asaman sync --upgrade` updated both crates of `rusty` to 1.1.0, and `copied` has a vendored crate.
+Each test runs on two projects stored in src/test/released. Both patch the package `web` to fix two security advisories.
+`older-python` targets Python 3.12 with pinned build tools, but builds the package `old` with Python 3.11.
+`crates` uses the host's build tools. Its package `rusty` has two crates upgraded to 1.1.0, and its package `copied` has a vendored crate.
 """
 
 import contextlib
@@ -14,17 +14,17 @@ from harness.crates import Registry
 from harness.packages import file_hashes, read_archive
 from released.releases import (
     ASSERT_CLEAN_TREE,
+    EARLIER_VERSIONS_DIR,
     REGISTRY_PLACEHOLDER,
-    SAMPLES,
-    commit_with_build_records,
+    commit_including_ignored_files,
+    configure_cargo_for_mock_registry,
     read_sbom,
-    serve_directory,
-    use_crate_registry,
+    serve_directory_as_index,
 )
-from released.sample_groups import format_test_id, group_identical_samples
+from released.sample_groups import format_test_id, group_directories_with_identical_files
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
-# Each wheel has one module, which shows what went into its build.
+# The expected text of each wheel's only module, by project and package. It shows the patch, Python version or crates that the build used.
 EXPECTED_MODULES = {
     "older-python": {"web": "safe = True\n", "old": "(3, 11)"},
     "crates": {"web": "safe = True\n", "rusty": "['leaf v1.1.0', 'small-vec v1.1.0']", "copied": "['inner v1.0.0']"},
@@ -32,47 +32,53 @@ EXPECTED_MODULES = {
 PROJECTS = [
     pytest.param(group[0], id=f"{name}-{format_test_id(group)}", marks=marks)
     for name, marks in {"older-python": [], "crates": [pytest.mark.cargo]}.items()
-    for group in group_identical_samples(SAMPLES.glob(f"*/{name}"), ["*"])
+    for group in group_directories_with_identical_files(EARLIER_VERSIONS_DIR.glob(f"*/{name}"), ["*"])
 ]
 
 
 @contextlib.contextmanager
-def serve_crates(project, sample):
-    """Serves the sample's crates and newer versions that no build may use, and restores the registry's URL in the patches."""
+def serve_stored_rust_crates(project, stored_dir):
+    """Runs a mock Cargo registry with the crates stored in `stored_dir`, plus newer versions that a locked build must ignore.
+
+    Also replaces the placeholder in the project's patch files with the registry URL that Cargo expects.
+    """
     with Registry() as registry:
-        stored_files = (file for file in (sample / "registry").rglob("*") if file.is_file())
-        registry.files |= {str(file.relative_to(sample / "registry")): file.read_bytes() for file in stored_files}
+        stored_files = (file for file in (stored_dir / "registry").rglob("*") if file.is_file())
+        registry.files |= {str(file.relative_to(stored_dir / "registry")): file.read_bytes() for file in stored_files}
         for name in ("leaf", "small-vec"):
             registry.add(name, "1.2.0", "2020-01-01")
-        registry_source = use_crate_registry(project, registry)
+        registry_source = configure_cargo_for_mock_registry(project, registry)
         for patch in project.path.glob("patches/*"):
             patch.write_text(patch.read_text().replace(REGISTRY_PLACEHOLDER, registry_source))
         yield
 
 
 @pytest.fixture(autouse=True, params=PROJECTS)
-def stored_sample(project, request):
-    """Commits a stored project with the URL of this run's index, and yields the sample's directory."""
-    sample = request.param
-    with serve_directory(sample / "index") as index, contextlib.ExitStack() as stack:
-        project.run(f"cp -r '{sample}'/project/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml wheels/*.json")
-        if (sample / "registry").exists():
-            stack.enter_context(serve_crates(project, sample))
-        commit_with_build_records(project)
-        yield sample
+def stored_project_dir(project, request):
+    """Copies and commits a project that an earlier asaman version synced, pointing it at a mock index. Yields the directory it came from."""
+    stored_dir = request.param
+    with serve_directory_as_index(stored_dir / "index") as index, contextlib.ExitStack() as stack:
+        project.run(f"cp -r '{stored_dir}'/project/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml wheels/*.json")
+        if (stored_dir / "registry").exists():
+            stack.enter_context(serve_stored_rust_crates(project, stored_dir))
+        commit_including_ignored_files(project)
+        yield stored_dir
 
 
-def assert_wheels_match_sample(project, sample):
-    """Asserts that the project has the sample's wheels byte for byte, with the patched code and the upgraded crates in them."""
-    for name, content in EXPECTED_MODULES[sample.name].items():
+def assert_wheels_match_earlier_asaman(project, stored_dir):
+    """Asserts that the project's wheels contain the expected code, and are identical to those that an earlier asaman version built."""
+    for name, content in EXPECTED_MODULES[stored_dir.name].items():
         assert read_archive(project.find_one(f"wheels/{name}-*.whl"))[f"{name}.py"].decode() == content
-    assert file_hashes(project / "wheels") == file_hashes(sample / "project/wheels")
+    assert file_hashes(project / "wheels") == file_hashes(stored_dir / "project/wheels")
 
 
-def restore_bundle(project, sample):
-    """Writes the sample's bundle to ../bundle.tar. Its third-party files are stored empty, so they are copied from a new bundle."""
+def restore_offline_bundle(project, stored_dir):
+    """Recreates the `asaman bundle` archive of an earlier asaman version as ../bundle.tar.
+
+    The stored archive has empty placeholders for third-party files, so their content is taken from a newly created archive.
+    """
     with contextlib.ExitStack() as stack:
-        stored = stack.enter_context(tarfile.open(sample / "bundle.tar"))
+        stored = stack.enter_context(tarfile.open(stored_dir / "bundle.tar"))
         restored = stack.enter_context(tarfile.open(project / "../bundle.tar", "w"))
         if any(member.size == 0 for member in stored):
             project.run("asaman bundle -o ../current.tar")
@@ -80,37 +86,38 @@ def restore_bundle(project, sample):
         for member in stored:
             if member.size:
                 restored.addfile(member, stored.extractfile(member))
-            # Paths are FOLDER/SHA256/NAME. A file that the current version no longer needs is left out.
+            # Fill an empty placeholder with the file in current.tar that has the SHA-256 in its path (FOLDER/SHA256/NAME).
+            # If there is no such file, asaman no longer needs it, so the placeholder is dropped.
             elif download := next((other for other in current if member.name.split("/")[1] in other.name), None):
                 restored.addfile(download.replace(name=member.name), current.extractfile(download))
 
 
-def test_sync_and_verify_accept_released_project_with_patches(project, asaman, stored_sample):
-    count = len(EXPECTED_MODULES[stored_sample.name])
+def test_patched_wheels_from_earlier_asaman_version_pass_sync_and_verify(project, asaman, stored_project_dir):
+    count = len(EXPECTED_MODULES[stored_project_dir.name])
     assert "warning" not in asaman("sync --no-install", f": {count} kept")
     asaman("verify wheels --require match", f"{count} of {count} wheels match")
     project.run(ASSERT_CLEAN_TREE)
 
 
-def test_sync_rebuilds_identical_patched_wheels_from_released_lock(project, asaman, stored_sample):
+def test_sync_reproduces_patched_wheels_from_lock_of_earlier_asaman_version(project, asaman, stored_project_dir):
     project.run("rm -r wheels")
     asaman("sync --locked --no-install")
-    assert_wheels_match_sample(project, stored_sample)
+    assert_wheels_match_earlier_asaman(project, stored_project_dir)
     project.run("git diff --exit-code -- . ':!wheels'")
 
 
-def test_sbom_and_vex_have_same_content_as_in_earlier_release(project, asaman, stored_sample):
+def test_sbom_and_vex_documents_match_those_of_earlier_asaman_version(project, asaman, stored_project_dir):
     asaman("sbom -o sbom.cdx.json --vex vex.json")
-    assert read_sbom(project) == read_sbom(stored_sample)
-    old, new = (json.loads((folder / "vex.json").read_text())["statements"] for folder in (stored_sample, project))
+    assert read_sbom(project) == read_sbom(stored_project_dir)
+    old, new = (json.loads((folder / "vex.json").read_text())["statements"] for folder in (stored_project_dir, project))
     assert len(old) == 2 and new == old
 
 
-def test_verify_and_sync_work_offline_with_released_bundle(project, stored_sample):
-    """The commands start with an empty cache, and their network namespace hides even the mock index."""
-    restore_bundle(project, stored_sample)
+def test_offline_bundle_from_earlier_asaman_version_works_without_network(project, stored_project_dir):
+    """An empty cache and `unshare --net` ensure that every download comes from the `--bundle` archive, not even from the mock index."""
+    restore_offline_bundle(project, stored_project_dir)
     offline = "unshare --map-current-user --net asaman {} --bundle ../bundle.tar --cache-dir ../empty"
-    count = len(EXPECTED_MODULES[stored_sample.name])
+    count = len(EXPECTED_MODULES[stored_project_dir.name])
     project.run(offline.format("verify wheels"), f"{count} of {count} wheels match")
     project.run("rm -r wheels; " + offline.format("sync --locked --no-install"))
-    assert_wheels_match_sample(project, stored_sample)
+    assert_wheels_match_earlier_asaman(project, stored_project_dir)

@@ -1,52 +1,52 @@
-"""Tests projects that earlier releases synced for two Python versions, with an extra and an `--only-binary` package."""
+"""Tests projects that earlier asaman versions synced for two Pythons, with an extra and an `--only-binary` package."""
 
 import re
 import textwrap
 
 import pytest
 from harness.packages import file_hashes
-from released.releases import ASSERT_CLEAN_TREE, SAMPLES, commit_with_build_records, serve_synced_packages
-from released.sample_groups import for_distinct_samples
+from released.releases import ASSERT_CLEAN_TREE, EARLIER_VERSIONS_DIR, commit_including_ignored_files, serve_index_for_synced_projects
+from released.sample_groups import for_each_distinct_stored_project
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 
-# Release dfaa0efc did not yet save the sync options in a `[tool.asaman.sync]` table.
-OLDEST_SAMPLE = SAMPLES / "dfaa0efc/synced"
-for_each_project = for_distinct_samples("synced", "*")
+# The asaman version that wrote this project saved no `[tool.asaman.sync]` table, so later versions warn and suggest adding one.
+OLDEST_PROJECT = EARLIER_VERSIONS_DIR / "dfaa0efc/synced"
+for_each_stored_project = for_each_distinct_stored_project("synced", "*")
 
 
 @pytest.fixture(autouse=True)
-def stored_sample(project, request):
-    """Commits a stored project with the URL of this run's index, and yields the sample's directory."""
-    with serve_synced_packages() as index:
+def stored_project_dir(project, request):
+    """Copies and commits a project that an earlier asaman version synced, pointing it at a mock index. Yields the directory it came from."""
+    with serve_index_for_synced_projects() as index:
         project.run(f"cp -r '{request.param}'/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml uv.lock wheels/*.json")
-        commit_with_build_records(project)
+        commit_including_ignored_files(project)
         yield request.param
 
 
-@for_each_project
-def test_sync_lock_and_generate_leave_released_project_unchanged(project, asaman):
+@for_each_stored_project
+def test_commands_change_no_files_in_project_synced_by_earlier_asaman_version(project, asaman):
     asaman("sync --locked", "4 wheels for Python 3.11, 3.12: 4 kept\n  not built from source: closed\n")
     project.run(".venv/bin/python -c 'import web, closed, driver'")
     project.run(f"asaman sync; asaman lock; asaman-generate --check; asaman-generate; {ASSERT_CLEAN_TREE}")
 
 
-@for_each_project
-def test_verify_accepts_wheels_synced_by_earlier_release(asaman, stored_sample):
+@for_each_stored_project
+def test_verify_accepts_wheels_synced_by_earlier_asaman_version(asaman, stored_project_dir):
     output = asaman("verify wheels", "3 of 3 wheels match", "published wheels: 1 of 1")
-    assert ("run `asaman sync --fix`, or add to" in output) == (stored_sample == OLDEST_SAMPLE)
+    assert ("run `asaman sync --fix`, or add to" in output) == (stored_project_dir == OLDEST_PROJECT)
 
 
-@pytest.mark.parametrize("stored_sample", [OLDEST_SAMPLE], ids=["dfaa0efc"], indirect=True)
-def test_adding_suggested_sync_table_silences_warning_without_changing_files(project, asaman):
+@pytest.mark.parametrize("stored_project_dir", [OLDEST_PROJECT], ids=["dfaa0efc"], indirect=True)
+def test_adding_suggested_table_to_pyproject_silences_sync_warning(project, asaman):
     hint = asaman("sync --no-install", "or add to pyproject.toml:").partition("or add to pyproject.toml:")[2]
     table = re.match(r"(\n(  .*)?)+", hint)[0]
     project.write({"pyproject.toml": project.read("pyproject.toml") + textwrap.dedent(table)}).commit()
     assert "warning" not in project.run(f"asaman sync --no-install; asaman sync --locked --no-install; {ASSERT_CLEAN_TREE}")
 
 
-# The test deletes `wheels`, so the other files in that directory cannot affect it.
-@for_distinct_samples("synced", "*.*", "wheels/*.whl")
-def test_sync_and_build_reproduce_wheels_from_released_lock(project, asaman, stored_sample):
+# The patterns omit wheels/*.json: the test deletes those files, so projects that differ only in them can share one run.
+@for_each_distinct_stored_project("synced", "*.*", "wheels/*.whl")
+def test_lock_from_earlier_asaman_version_reproduces_identical_wheels(project, asaman, stored_project_dir):
     project.run("rm -r wheels; asaman sync --locked --no-install; asaman build --locked -o again")
-    assert file_hashes(project / "wheels") == file_hashes(project / "again") == file_hashes(stored_sample / "wheels")
+    assert file_hashes(project / "wheels") == file_hashes(project / "again") == file_hashes(stored_project_dir / "wheels")

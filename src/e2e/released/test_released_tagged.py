@@ -1,14 +1,15 @@
-"""Tests projects that earlier releases synced with `build-rules = 3`, automatic build tags and a free-threaded Python.
+"""Tests projects that earlier asaman versions synced with automatic wheel build tags and a free-threaded Python.
 
-`fast` has a C extension, so Python 3.14t and 3.11 each have a wheel. `plain` is pure Python, and 3.14t built it for both.
+Their locks have `build-rules = 3`. The package `fast` has a C extension, so it has one wheel for Python 3.14t and one for 3.11.
+The package `plain` is pure Python, so both versions use the one wheel that 3.14t built.
 """
 
 import json
 import re
 
 import pytest
-from released.releases import ASSERT_CLEAN_TREE, commit_with_build_records, read_sbom, serve_directory
-from released.sample_groups import for_distinct_samples
+from released.releases import ASSERT_CLEAN_TREE, commit_including_ignored_files, read_sbom, serve_directory_as_index
+from released.sample_groups import for_each_distinct_stored_project
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 ALL_WHEELS_KEPT = "3 wheels for Python 3.14t, 3.11: 3 kept"
@@ -16,28 +17,28 @@ ALL_WHEELS_MATCH = "3 of 3 wheels match"
 
 
 @pytest.fixture(autouse=True)
-def stored_sample(project, request):
-    """Commits a stored project with the URL of this run's index, and yields the sample's directory."""
-    with serve_directory(request.param / "index") as index:
+def stored_project_dir(project, request):
+    """Copies and commits a project that an earlier asaman version synced, pointing it at a mock index. Yields the directory it came from."""
+    with serve_directory_as_index(request.param / "index") as index:
         project.run(f"cp -r '{request.param}'/project/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml uv.lock wheels/*.json")
-        commit_with_build_records(project)
+        commit_including_ignored_files(project)
         yield request.param
 
 
-@for_distinct_samples("tagged", "project", "index")
-def test_sync_and_verify_accept_released_wheels_with_build_tags(project, asaman):
+@for_each_distinct_stored_project("tagged", "project", "index")
+def test_wheels_with_build_tags_from_earlier_asaman_version_pass_sync_and_verify(project, asaman):
     asaman("sync --no-install", ALL_WHEELS_KEPT)
     asaman("verify wheels", ALL_WHEELS_MATCH)
     project.run(ASSERT_CLEAN_TREE)
 
 
-@for_distinct_samples("tagged", "project", "index", "sbom.cdx.json")
-def test_sbom_lists_same_components_as_earlier_release(project, asaman, stored_sample):
+@for_each_distinct_stored_project("tagged", "project", "index", "sbom.cdx.json")
+def test_sbom_lists_same_components_as_earlier_asaman_version(project, asaman, stored_project_dir):
     asaman("sbom -o sbom.cdx.json")
-    assert read_sbom(project) == read_sbom(stored_sample)
+    assert read_sbom(project) == read_sbom(stored_project_dir)
 
 
-@for_distinct_samples("tagged", "project", "index")
+@for_each_distinct_stored_project("tagged", "project", "index")
 def test_sorting_lists_in_settings_changes_no_generated_file(project, asaman):
     settings = re.sub(r'(?<== )\[".*"\]', lambda array: json.dumps(sorted(json.loads(array[0]))), project.read("pyproject.toml"))
     assert '["3.11", "3.14t"]' in settings and '["yaml", "zlib"]' in settings
