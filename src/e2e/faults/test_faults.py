@@ -32,8 +32,11 @@ def reference_build(workspace):
     return directory
 
 
-def build_and_check_invariants(directory, reference_build, program="asaman", code=0):
-    """Runs a build and returns its output. Asserts that it leaves no wrong wheel, partial file or stack trace, even if it fails."""
+def build_and_assert_no_bad_output(directory, reference_build, program="asaman", code=0):
+    """Runs `asaman build` and returns its output.
+
+    Whether the build succeeds or fails, it must print no stack trace and leave no wrong wheel or partial file.
+    """
     output = directory.run(f"{program} {BUILD}", code=code)
     wheel_hashes = packages.built_wheel_hashes(directory)
     if output.code == 0:
@@ -47,13 +50,13 @@ def build_and_check_invariants(directory, reference_build, program="asaman", cod
     return output
 
 
-def reset_connection(request):
+def reset_tcp_connection(request):
     request.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
     request.close_connection = True
     request.connection.close()
 
 
-def send_endless_page(request):
+def send_endless_html_page(request):
     request.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Type: text/html\r\n\r\n")
     while True:
         request.wfile.write(b"<a href='x'>x</a>" * 60_000)
@@ -65,13 +68,13 @@ def send_truncated_response(request):
     request.close_connection = True
 
 
-def send_wrong_content(request):
-    """Responds with the wrong content type for a project page, or with another project's sdist for a file."""
+def send_wrong_content_type_or_wrong_sdist(request):
+    """Answers a request for an index page with an image content type, and a request for a file with another package's sdist."""
     index = request.server
     request.send(index.render_json_page(request.name) if request.name in index.projects else index.files["files/usual-1.0.tar.gz"], "image/png")
 
 
-def send_modified_page(request, **changes):
+def send_modified_index_page(request, **changes):
     request.send(request.server.render_json_page(request.name, **changes), JSON_PAGE)
 
 
@@ -82,14 +85,17 @@ def closed_port():
         yield bound_socket.getsockname()[1]
 
 
-def test_retries_transient_index_faults_and_reports_permanent_ones(project, index, closed_port):
-    """Each project's name encodes its fault, whether the fault hits the page or the file, and whether it occurs once or always."""
+def test_build_retries_transient_index_errors_and_reports_permanent_errors(project, index, closed_port):
+    """The mock index picks the fault to inject from the name of the requested package.
+
+    For example, the package `error500pageonce` gets HTTP 500 on the first request for its index page.
+    """
     transient_faults = {
         "error500": lambda request: request.send(status=500),
         "error502": lambda request: request.send(b"<html>", "text/html", status=502),
         "error503": lambda request: request.send(status=503),
         "busy429": lambda request: request.send(status=429, Retry_After=1),
-        "reset": reset_connection,
+        "reset": reset_tcp_connection,
         "cut": send_truncated_response,
     }
     permanent_faults = {
@@ -97,23 +103,23 @@ def test_retries_transient_index_faults_and_reports_permanent_ones(project, inde
         "circle": lambda request: request.send(status=302, Location=request.path),
         "elsewhere": lambda request: request.send(status=302, Location=(project / "requirements.txt").as_uri()),
         "unpacked": lambda request: request.send(b"x" * 500, JSON_PAGE, Content_Encoding="gzip"),
-        "other": send_wrong_content,
+        "other": send_wrong_content_type_or_wrong_sdist,
         "empty": lambda request: request.send(b"", JSON_PAGE),
     }
     page_faults = {
         "busy429": transient_faults["busy429"],
-        "endless": send_endless_page,
-        "wronghash": lambda request: send_modified_page(request, hashes={"sha256": "0" * 64}),
-        "short": lambda request: send_modified_page(request, size=7),
-        "nowhere": lambda request: send_modified_page(request, url=f"http://127.0.0.1:{closed_port}/x.tar.gz"),
-        "climbing": lambda request: send_modified_page(request, filename=f"../../{request.name}-1.0.tar.gz"),
+        "endless": send_endless_html_page,
+        "wronghash": lambda request: send_modified_index_page(request, hashes={"sha256": "0" * 64}),
+        "short": lambda request: send_modified_index_page(request, size=7),
+        "nowhere": lambda request: send_modified_index_page(request, url=f"http://127.0.0.1:{closed_port}/x.tar.gz"),
+        "climbing": lambda request: send_modified_index_page(request, filename=f"../../{request.name}-1.0.tar.gz"),
     }
     failing_once = {f"{name}{where}once": fault for name, fault in transient_faults.items() for where in ("page", "file")}
     failing_always = {f"{name}{where}always": fault for name, fault in permanent_faults.items() for where in ("page", "file")}
     failing_always |= {f"{name}pagealways": fault for name, fault in page_faults.items()}
     names = {"usual", *failing_once, *failing_always}
 
-    def inject_fault(request):
+    def inject_fault_for_requested_package(request):
         name = request.name.removesuffix("-1.0.tar.gz")
         fault = (failing_always if request.earlier_requests else failing_always | failing_once).get(name)
         if fault and ("page" in name) == request.path.startswith("/simple/"):
@@ -127,14 +133,14 @@ def test_retries_transient_index_faults_and_reports_permanent_ones(project, inde
     assert len(packages.built_wheel_hashes(reference_build)) == len(names)
 
     index.request_counts.clear()
-    index.answer = inject_fault
-    output = build_and_check_invariants(project, reference_build, code=1)
+    index.answer = inject_fault_for_requested_package
+    output = build_and_assert_no_bad_output(project, reference_build, code=1)
     built_names = {file.split("-")[0] for file in packages.built_wheel_hashes(project)}
     assert built_names == {"usual", *failing_once}
     assert {name for name in names if re.search(rf"(?m)^error: .*\b{name}\b", output)} == names - built_names
 
     index.answer = lambda request: False
-    build_and_check_invariants(project, reference_build)
+    build_and_assert_no_bad_output(project, reference_build)
 
 
 @pytest.fixture
@@ -146,52 +152,53 @@ def tmpfs_project(project):
 
 @pytest.mark.root
 @pytest.mark.parametrize(("limit", "percent"), [("size", 10), ("size", 60), ("nr_inodes", 50)])
-def test_reports_full_disk_and_recovers_when_space_is_available(tmpfs_project, reference_build, limit, percent):
-    """The exit code is 1 if the disk fills up during a package's build, and 2 if it fills up at another time."""
+def test_build_recovers_from_full_disk_once_space_is_available(tmpfs_project, reference_build, limit, percent):
+    """asaman exits with 1 if the disk fills up while a package builds, and with 2 at any other time, so the test accepts both."""
     required_capacity = int(reference_build.run("du -sB1" if limit == "size" else "find . | wc -l").split()[0])
     tmpfs_project.run(f"mount -o remount,{limit}={required_capacity * percent // 100} {tmpfs_project}")
-    assert re.search("(?i)no space left|disk is full", build_and_check_invariants(tmpfs_project, reference_build, code=(1, 2)))
+    assert re.search("(?i)no space left|disk is full", build_and_assert_no_bad_output(tmpfs_project, reference_build, code=(1, 2)))
     tmpfs_project.run(f"mount -o remount,size=2g,nr_inodes=1000000 {tmpfs_project}")
-    build_and_check_invariants(tmpfs_project, reference_build)
+    build_and_assert_no_bad_output(tmpfs_project, reference_build)
 
 
 @pytest.mark.root
-def test_reports_read_only_file_system(tmpfs_project, reference_build):
+def test_build_reports_read_only_file_system(tmpfs_project, reference_build):
     tmpfs_project.run(f"cp -a {reference_build}/. .; mount -o remount,ro {tmpfs_project}")
-    build_and_check_invariants(tmpfs_project, reference_build, code=2)
+    build_and_assert_no_bad_output(tmpfs_project, reference_build, code=2)
 
 
 @pytest.mark.parametrize(("limit", "code"), [("-n 60", (1, 2)), ("-f 200", 1)], ids=["open-files", "file-size"])
-def test_reports_low_open_file_or_file_size_limit(project, reference_build, limit, code):
-    """The exit code is 2 if file descriptors run out at startup, and 1 if they run out during the build."""
-    build_and_check_invariants(project, reference_build, f"ulimit {limit}; asaman", code)
+def test_build_reports_too_low_ulimit_on_open_files_or_file_size(project, reference_build, limit, code):
+    """asaman exits with 2 if file descriptors run out at startup, and with 1 if they run out later, so the test accepts both."""
+    build_and_assert_no_bad_output(project, reference_build, f"ulimit {limit}; asaman", code)
 
 
-def test_reports_unavailable_sandbox_without_caching_the_failure(project, reference_build):
-    build_and_check_invariants(project, reference_build, f"{DENY_FEATURE} landlock {DENY_FEATURE} namespaces asaman", code=1)
-    build_and_check_invariants(project, reference_build)
+def test_build_failure_caused_by_unavailable_sandbox_is_not_cached(project, reference_build):
+    build_and_assert_no_bad_output(project, reference_build, f"{DENY_FEATURE} landlock {DENY_FEATURE} namespaces asaman", code=1)
+    build_and_assert_no_bad_output(project, reference_build)
 
 
 @pytest.mark.faketime
 def test_build_succeeds_when_clock_jumps_back_a_week(project, reference_build):
     project.write({"clock": "+2d\n", "earlier": "-5d\n"})
-    (project / "rustc").symlink_to("/bin/false")  # The real rustc hangs under libfaketime.
+    (project / "rustc").symlink_to("/bin/false")  # A stub replaces rustc, because the real one hangs under libfaketime.
     fake_clock_project = project.at(LD_PRELOAD=next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")), PATH=f"{project}:{project.env['PATH']}",
                        FAKETIME_TIMESTAMP_FILE=project / "clock", FAKETIME_CACHE_DURATION=1, FAKETIME_DONT_FAKE_MONOTONIC=1,
                        FAKETIME_FORCE_MONOTONIC_FIX=0)
     with project.start("until compgen -G 'store/cas/*/*'; do sleep 0.1; done; mv earlier clock"):
-        build_and_check_invariants(fake_clock_project, reference_build)
+        build_and_assert_no_bad_output(fake_clock_project, reference_build)
     assert project.read("clock") == "-5d\n"
-    build_and_check_invariants(project, reference_build)
+    build_and_assert_no_bad_output(project, reference_build)
 
 
 @pytest.fixture(scope="module")
-def replaceable_uv(workspace):
+def uv_binary_in_checkout_copy(workspace):
     """Copies the asaman checkout, and returns the path of the copy's uv binary, which tests may replace."""
     checkout_copy = workspace.at("program")
     checkout_copy.run(f"""cd "$CHECKOUT"
         cp -a --parents asaman pom.xml .mvn src/main src/python tools .tools/current $(sed -n '1,2s|^|.tools/|p' .tools/current) {checkout_copy}""")
-    # The name of the JVM class archive depends on its directory. Renaming it saves a slow regeneration when uv is missing.
+    # The launcher looks for the JVM's class data archive (*.jsa) under a name that depends on the checkout's path.
+    # Rename the copied archive to match, or the launcher would spend time regenerating it in the test that deletes uv.
     print_archive_path = "import sys; from asaman import launcher; print(launcher.class_archive(sys.argv[1]), end='')"
     archive = checkout_copy.find_one(".tools/app-*/*.jsa")
     archive.rename(checkout_copy.at("src/python").run(["python3", "-c", print_archive_path, archive.parent]))
@@ -199,14 +206,14 @@ def replaceable_uv(workspace):
 
 
 @pytest.mark.parametrize(("script", "code"), [("exit 3", 1), ("kill -9 $$", 1), (None, 2)], ids=["ends", "killed", "missing"])
-def test_reports_failing_killed_or_missing_uv(workspace, project, reference_build, replaceable_uv, script, code):
-    """tomlkit allows a pre-release of its build backend, which forces asaman to call uv to resolve it."""
-    replaceable_uv.unlink(missing_ok=True)
+def test_build_reports_error_when_uv_fails_is_killed_or_is_missing(workspace, project, reference_build, uv_binary_in_checkout_copy, script, code):
+    """The test builds tomlkit, because its build requirements allow a pre-release, and asaman then has to run uv to resolve them."""
+    uv_binary_in_checkout_copy.unlink(missing_ok=True)
     if script:
-        replaceable_uv.write_text(f"#!/bin/sh\n{script}\n")
-        replaceable_uv.chmod(0o755)
+        uv_binary_in_checkout_copy.write_text(f"#!/bin/sh\n{script}\n")
+        uv_binary_in_checkout_copy.chmod(0o755)
     project.write({"more.txt": packages.example_pins("idna", "tomlkit")})
-    build_and_check_invariants(project.at(REQUIREMENTS="more.txt"), reference_build, workspace / "program/asaman", code)
+    build_and_assert_no_bad_output(project.at(REQUIREMENTS="more.txt"), reference_build, workspace / "program/asaman", code)
 
 
 def corrupt_cache_files(store, count, rng):
@@ -224,14 +231,14 @@ def corrupt_cache_files(store, count, rng):
             file.write_bytes(content)
 
 
-def test_corrupted_cache_never_yields_wrong_wheel_and_can_be_repaired(project, reference_build):
-    """The corrupted files are chosen at random and a run may not need any of them, so the exit code varies."""
+def test_corrupted_cache_never_yields_wrong_wheel(project, reference_build):
+    """The test corrupts random cache files. A build may or may not need those files, so it may either succeed or fail."""
     rng = random.Random(seed())
     project.run(f"cp -a {reference_build}/store .")
     for _ in range(2):
         corrupt_cache_files(project / "store", 20, rng)
         project.run("rm -rf wheels store/trees")
-        build_and_check_invariants(project, reference_build, code=(0, 1, 2))
+        build_and_assert_no_bad_output(project, reference_build, code=(0, 1, 2))
     corrupt_cache_files(project / "store", 100, rng)
     project.run("asaman cache --repair --cache-dir store; rm -rf wheels")
-    build_and_check_invariants(project, reference_build)
+    build_and_assert_no_bad_output(project, reference_build)

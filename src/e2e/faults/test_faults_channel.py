@@ -1,6 +1,7 @@
 """Tests downloads from a slow or faulty conda channel.
 
-The mock channel's packages are empty, so a run that downloads all of them then fails because `sh` is missing.
+The mock channel's packages contain no programs. So even when every download succeeds, asaman ends with the error that `sh` is missing,
+and the tests treat that error as success.
 """
 
 import base64
@@ -24,8 +25,11 @@ ERROR_AFTER_ALL_DOWNLOADS = "the program `sh` is missing"
 MISSING_FILE_ERROR = "the file is missing from the conda channel"
 
 
-def make_channel_files(versions=BASE_PACKAGES):
-    """Returns the files of a conda channel by path. All packages are old, except for an additional bash 2.0 published today."""
+def make_conda_channel_files(versions=BASE_PACKAGES):
+    """Returns the files of a mock conda channel, as a dict from path to content.
+
+    Each package in `versions` was published 900 days ago. The channel also has bash 2.0, published today, for testing --exclude-newer.
+    """
     channel_files, records = {}, {}
     for name, version, age_in_days in [*((*name_and_version, 900) for name_and_version in versions.items()), ("bash", "2.0", 0)]:
         buffer, file = io.BytesIO(), f"{name}-{version}-0_cp312.tar.bz2"
@@ -46,11 +50,14 @@ def conda_mirror():
         yield server
 
 
-def test_lock_retries_flaky_conda_mirror_and_downloads_each_file_once(project, conda_mirror):
-    """The mirror requires credentials, has no sharded repodata, returns 403 for missing files, and fails most first requests."""
-    channel_files, completed_downloads = make_channel_files(), []
+def test_lock_command_retries_failed_downloads_from_flaky_conda_mirror(project, conda_mirror):
+    """The mock conda mirror makes downloading hard: it requires a password, and fails the first request for most files.
 
-    def answer(request):
+    It also has only a plain repodata.json (no sharded index), and answers 403 instead of 404 for a missing file.
+    """
+    channel_files, completed_downloads = make_conda_channel_files(), []
+
+    def answer_like_flaky_mirror(request):
         body, package = channel_files.get(request.path[1:]), request.name.split("-")[0]
         if request.headers["Authorization"] != BASIC_AUTH_HEADER:
             return request.send(status=401)
@@ -63,12 +70,13 @@ def test_lock_retries_flaky_conda_mirror_and_downloads_each_file_once(project, c
         if not request.earlier_requests and package == "grep":
             return request.send(status=429, Retry_After=1)
         if not request.earlier_requests:
-            request.close_connection = package != "tar"  # The download of tar stalls instead of disconnecting.
+            # Send only the first 20 bytes. Then stall if the package is `tar`, and disconnect for any other package.
+            request.close_connection = package != "tar"
             return request.send(body[:20], Content_Length=len(body))
         completed_downloads.append(request.path[1:])
         return request.send(body, ETag='"1"')
 
-    conda_mirror.answer = answer
+    conda_mirror.answer = answer_like_flaky_mirror
     project.write({"requirements.txt": "", "netrc": "machine 127.0.0.1 login user password secret\n"})
     project.env |= {"NETRC": project / "netrc", "PIP_TIMEOUT": 5, "PIP_DEFAULT_TIMEOUT": 5}
     lock_command = f"asaman lock --hermetic --python 3.12 --toolchain-mirror {conda_mirror.root}/"
@@ -81,25 +89,25 @@ def test_lock_retries_flaky_conda_mirror_and_downloads_each_file_once(project, c
     project.run(f"NETRC=/dev/null {lock_command} --upgrade", "requires credentials", code=2)
 
 
-def test_sync_reads_sdists_and_prefetches_compilers_during_python_download(project, conda_mirror):
-    channel_files, compiler_requested = make_channel_files(BASE_PACKAGES | COMPILER_PACKAGES), threading.Event()
+def test_sync_prefetches_compiler_for_c_sdist_while_python_is_still_downloading(project, conda_mirror):
+    channel_files, compiler_requested = make_conda_channel_files(BASE_PACKAGES | COMPILER_PACKAGES), threading.Event()
 
-    def answer(request):
+    def delay_python_download_until_compiler_is_requested(request):
         if request.name.startswith("gxx_impl"):
             compiler_requested.set()
         if request.path[1:] not in channel_files or (request.name.startswith("python-3") and not compiler_requested.wait(90)):
             return request.send(status=404)
         return request.send(channel_files[request.path[1:]])
 
-    conda_mirror.answer = answer
+    conda_mirror.answer = delay_python_download_until_compiler_is_requested
     project.write({"requirements.txt": "--find-links links\nmarkupsafe==99\n"})
     project.at("links").write(make_sdist("markupsafe", "99", {"fast.c": "", "setup.py": ""}))
     project.run(f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {conda_mirror.root}/", ERROR_AFTER_ALL_DOWNLOADS, code=2)
 
 
-def test_prefetch_requests_only_what_build_needs_from_index(project, conda_mirror):
-    """An sdist without a hash cannot be looked up in the cache later, so it is downloaded only when its build starts."""
-    channel_files, tool_requested = make_channel_files(), threading.Event()
+def test_sync_prefetches_only_needed_index_files_while_python_is_downloading(project, conda_mirror):
+    """asaman must not download an sdist ahead of its build if the index gives no hash, because the cache finds files by hash."""
+    channel_files, tool_requested = make_conda_channel_files(), threading.Event()
     sync_command = f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {conda_mirror.root}/"
     build_requirements = ["for-windows; sys_platform == 'win32'", f"private @ {conda_mirror.root}/private-1-py3-none-any.whl", "public"]
     for name in ("unhashed", "hashed"):
@@ -108,18 +116,19 @@ def test_prefetch_requests_only_what_build_needs_from_index(project, conda_mirro
         )
     conda_mirror.projects["unhashed"]["unhashed-1.tar.gz"]["hashes"] = {}
 
-    def answer(request):
+    def delay_python_download_until_build_dependency_is_requested(request):
         if request.name == "public":
             tool_requested.set()
         if request.name.startswith("python-3"):
             tool_requested.wait(90)
 
-    # The mock index does not serve asaman's conda client, so a first run, which fails on the missing Python, caches that client.
+    # asaman installs conda packages with py-rattler, which the mock index used below does not serve.
+    # So run a first sync only to get py-rattler into the cache. That sync fails, because Python is left out of the mock channel.
     conda_mirror.files |= {path: content for path, content in channel_files.items() if "/python-3" not in path}
     project.at("empty").write({"requirements.txt": ""})
     project.at("empty").run(sync_command, MISSING_FILE_ERROR, code=1)
     conda_mirror.files |= channel_files
-    conda_mirror.answer = answer
+    conda_mirror.answer = delay_python_download_until_build_dependency_is_requested
     project.write({"requirements.txt": "unhashed==1\nhashed==1\n"})
     project.env |= {"PIP_INDEX_URL": conda_mirror.url, "UV_DEFAULT_INDEX": conda_mirror.url, "PIP_FIND_LINKS": None}
     project.run(sync_command, ERROR_AFTER_ALL_DOWNLOADS, code=2)

@@ -1,8 +1,9 @@
 """Tests asaman's parsers by fuzzing them with Jazzer.
 
-The commit hash selects a sixth of the parsers, which run for a few seconds each; -k selects among all of them.
-With --long, every parser runs for five minutes.
-Inputs that crash a parser are saved in src/test/fuzz/PARSER, where FuzzTest replays them. After a long run, also save the new corpus:
+By default, a sixth of the parsers, chosen by the current commit's hash, are fuzzed for a few seconds each.
+Pass `-k NAME` to fuzz a particular parser, or --long to fuzz every parser for five minutes.
+Inputs that crash a parser are saved in src/test/fuzz/<parser name>, and the Java test FuzzTest replays them as regression tests.
+After a run with --long, also save the inputs that the fuzzer has discovered:
     tar czf src/test/fuzz/corpus.tar.gz -C target/fuzz/corpus .
 """
 
@@ -42,23 +43,23 @@ def compiled_fuzz_targets(workspace):
     fuzz_dir = workspace.at(CLASSPATH=classpath, PATH=f"{program.jdk}/bin:{workspace.env['PATH']}")
     fuzz_dir.run("javac -J-XX:TieredStopAtLevel=1 -proc:none -d classes -sourcepath src/test/java"
               " src/test/java/org/asaman/{fuzz/FuzzerEntryPoint,proof/compare/diff/ElfFuzzSeedGenerator}.java")
-    # Install the Python reference parser's dependencies now, so that their installation does not use up the fuzzing time.
+    # Some fuzz targets compare asaman's parser with a Python library. Install those libraries now, outside the fuzzer's time limit.
     pins = re.findall(r'"(\w+==[\d.]+)"', fuzz_dir.read("src/test/java/org/asaman/fuzz/PythonReferenceParserClient.java"))
     fuzz_dir.run(["uv", "pip", "install", "--python", "python3", "--target", "target/oracle/fuzz", *pins])
     return fuzz_dir
 
 
 @pytest.fixture(scope="module")
-def seed_corpus(workspace, pytestconfig):
-    """Unpacks the inputs saved from earlier fuzzing runs, which cover all parts of the parsers."""
+def fuzzing_seed_corpus(workspace, pytestconfig):
+    """Unpacks the inputs saved from earlier fuzzing runs, which the fuzzer starts from, and returns their directory."""
     folder = workspace.at(CHECKOUT / "target/fuzz/corpus" if pytestconfig.option.long else "corpus")
     folder.run('tar xzf "$CHECKOUT/src/test/fuzz/corpus.tar.gz" --skip-old-files')
     return folder
 
 
-def test_parser_accepts_or_rejects_fuzzed_input_without_crashing(compiled_fuzz_targets, seed_corpus, project, pytestconfig, parser):
-    """Where a Python reference parser exists, the fuzz target also parses each input with it for comparison."""
-    inputs, regressions, crashes = seed_corpus.at(parser), project.at(CHECKOUT / "src/test/fuzz" / parser), project.at("crashes")
+def test_parser_does_not_crash_on_fuzzed_input(compiled_fuzz_targets, fuzzing_seed_corpus, project, pytestconfig, parser):
+    """If a Python library parses the same format, the fuzzer also compares that library's result with asaman's for each input."""
+    inputs, regressions, crashes = fuzzing_seed_corpus.at(parser), project.at(CHECKOUT / "src/test/fuzz" / parser), project.at("crashes")
     if parser == "ELF":
         compiled_fuzz_targets.run(["java", "org.asaman.proof.compare.diff.ElfFuzzSeedGenerator", project / "seeds", inputs])
     options = [f"-max_total_time={300 if pytestconfig.option.long else 5}", f"--reproducer_path={project}", f"-artifact_prefix={crashes}/"]

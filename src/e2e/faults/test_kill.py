@@ -1,6 +1,6 @@
 """Tests interrupted runs and concurrent runs that share a cache.
 
-With --long, 200 runs are interrupted.
+By default, three builds are interrupted, each with a different signal. With the option --long, 200 builds are interrupted.
 """
 
 import contextlib
@@ -15,7 +15,8 @@ import pytest
 from harness import packages, seed
 from harness.project import wait_for
 
-# The delay before an interrupt is a fraction of the time that an uninterrupted build takes, including the start of its JVM.
+# The cold_jvm marker makes every asaman command start a new JVM instead of reusing a running one.
+# The tests time a normal build to decide when to interrupt another, so both builds must include the JVM's startup.
 pytestmark = pytest.mark.cold_jvm
 PACKAGE_NAMES = ("six", "idna", "zipp", "markupsafe")
 PINS = packages.example_pins(*PACKAGE_NAMES)
@@ -28,22 +29,22 @@ def pytest_generate_tests(metafunc):
         metafunc.parametrize("signal_name", [SIGNALS[number % 3] for number in range(200 if metafunc.config.option.long else 3)])
 
 
-def start_asaman(directory, command):
-    """Starts asaman in the background with default signal handlers, because a script's background jobs would ignore SIGINT."""
+def start_asaman_in_background(directory, command):
+    """Starts asaman in the background. Resets its signal handlers, because a shell script's background jobs otherwise ignore SIGINT."""
     return directory.start(f"exec env --default-signal asaman {command} --store {directory}/store")
 
 
-def build_to_completion(directory):
+def run_uninterrupted_build(directory):
     """Runs an uninterrupted build, and returns the hashes of the wheels."""
     directory.run(f"asaman {BUILD_ARGUMENTS} --store store")
     return packages.built_wheel_hashes(directory)
 
 
 def find_leftover_mounts_and_processes(directory):
-    """Returns the mounts and the processes that refer to the directory in their path, command line, environment or working directory."""
+    """Returns the mounts under `directory`, and the processes whose command line, environment or working directory mentions it."""
     entries = Path("/proc/mounts").read_bytes().splitlines()
     for process in Path("/proc").glob("[0-9]*"):
-        with contextlib.suppress(OSError):  # The process may have exited.
+        with contextlib.suppress(OSError):  # The process may have exited since /proc was listed.
             entries.append((process / "cmdline").read_bytes() + (process / "environ").read_bytes() + bytes((process / "cwd").readlink()))
     return [entry[:200] for entry in entries if os.fsencode(directory) in entry]
 
@@ -54,10 +55,10 @@ def project(project):
 
 
 @pytest.fixture(scope="module")
-def reference_run(workspace):
+def uninterrupted_build_result(workspace):
     """Returns the wheel hashes of an uninterrupted build, and its duration in seconds."""
     directory, start_time = workspace.at("undisturbed").write({"requirements.txt": PINS}), time.monotonic()
-    wheel_hashes = build_to_completion(directory)
+    wheel_hashes = run_uninterrupted_build(directory)
     assert len(wheel_hashes) == len(PACKAGE_NAMES)
     for name in wheel_hashes:
         with zipfile.ZipFile(directory / "wheels" / name) as archive:
@@ -65,27 +66,27 @@ def reference_run(workspace):
     return wheel_hashes, time.monotonic() - start_time
 
 
-def test_interrupted_build_leaves_no_partial_wheel_and_next_build_succeeds(project, reference_run, signal_name, request):
-    """SIGKILL goes only to the asaman process. The other signals go to its whole process group, as they do from a terminal."""
-    expected, seconds = reference_run
+def test_interrupted_build_leaves_no_partial_wheel(project, uninterrupted_build_result, signal_name, request):
+    """The test sends SIGKILL to the asaman process alone, but SIGINT and SIGTERM to its whole process group, as a terminal would."""
+    expected, seconds = uninterrupted_build_result
     delay = random.Random(seed() + request.node.name).uniform(0.1, 1) * seconds
     print(f"interrupting after {delay:.1f} of {seconds:.1f} seconds")
-    with start_asaman(project, BUILD_ARGUMENTS) as process:
+    with start_asaman_in_background(project, BUILD_ARGUMENTS) as process:
         time.sleep(delay)
         (os.kill if signal_name == "SIGKILL" else os.killpg)(process.pid, signal.Signals[signal_name])
         process.wait()
         assert packages.built_wheel_hashes(project).items() <= expected.items()
-        with contextlib.suppress(AssertionError):  # On a timeout, the next assertion lists the leftovers.
+        with contextlib.suppress(AssertionError):  # Ignore a timeout here, because the assertion below gives a better message.
             wait_for(lambda: not find_leftover_mounts_and_processes(project), 10)
         assert find_leftover_mounts_and_processes(project) == []
-    assert build_to_completion(project) == expected
+    assert run_uninterrupted_build(project) == expected
     assert list((project / "store/tmp").iterdir()) == []
     project.run("rm -rf store")
 
 
-def test_concurrent_builds_can_share_cache_and_output_directory(project, reference_run):
-    expected, _ = reference_run
-    with start_asaman(project, BUILD_ARGUMENTS) as first, start_asaman(project, BUILD_ARGUMENTS) as second:
+def test_concurrent_builds_can_share_cache_and_output_directory(project, uninterrupted_build_result):
+    expected, _ = uninterrupted_build_result
+    with start_asaman_in_background(project, BUILD_ARGUMENTS) as first, start_asaman_in_background(project, BUILD_ARGUMENTS) as second:
         assert (first.wait(), second.wait()) == (0, 0)
     assert packages.built_wheel_hashes(project) == expected
 
@@ -99,6 +100,6 @@ def test_different_commands_can_run_concurrently_on_one_cache(project):
     with contextlib.ExitStack() as stack:
         running = []
         for command in commands:
-            running.append((command, stack.enter_context(start_asaman(project, command))))
+            running.append((command, stack.enter_context(start_asaman_in_background(project, command))))
             time.sleep(1)  # Stagger the starts, so that each command begins while the earlier ones are busy.
         assert [(command, process.returncode) for command, process in running if process.wait() != 0] == []

@@ -19,31 +19,32 @@ COLOUR_ESCAPE = re.compile(r"\x1b\[[0-9;]*3[1-6][0-9;]*m")
 SPINNER_CHARACTER = re.compile("[⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏]")
 
 
-def hide_java_prefix():
-    """Returns a command prefix that hides every JDK and Maven from the command. The prefix requires root."""
+def command_prefix_hiding_java():
+    """Returns a shell command prefix that hides every JDK and Maven by mounting over their directories, which requires root."""
     maven = shutil.which("mvn")
     folders = ["/usr/lib/jvm", os.environ.get("JAVA_HOME"), maven and str(Path(maven).resolve().parent)]
     mounts = "".join(f"[ ! -d {folder} ] || mount -t tmpfs none {folder}; " for folder in map(shlex.quote, filter(None, folders)))
     return shlex.join(["unshare", "-m", "sh", "-ec", mounts + 'exec "$@"', "sh", "env", "-u", "JAVA_HOME"])
 
 
-# Runs the asaman that `uv tool install` installed, with every other Java hidden. The first PATH entry is dropped, as it has the checkout's uv.
-INSTALLED_ASAMAN = hide_java_prefix() + ' PATH="${PATH#*:}" "$UV_TOOL_BIN_DIR"/asaman'
+# This shell command runs the asaman that `uv tool install` installed, while the machine's JDKs are hidden.
+# It drops the first PATH entry, so that the installed asaman cannot use the uv binary of this checkout.
+INSTALLED_ASAMAN = command_prefix_hiding_java() + ' PATH="${PATH#*:}" "$UV_TOOL_BIN_DIR"/asaman'
 
 
 def format_url_with_hash(wheel):
     return f"{wheel.as_uri()}#sha256={sha256(wheel)}"
 
 
-def add_front_ends_to_path(shared, project):
-    """Returns the project with a virtual environment first on PATH that contains asaman with bundled Java, pip, build and related tools."""
+def add_packaging_tools_to_path(shared, project):
+    """Returns `project` with PATH set to find asaman (installed from its wheel), pip, build, auditwheel, patchelf and pipx."""
     packages = f"{shlex.quote(str(shared.wheel_with_java()))} pip build auditwheel patchelf pipx"
     folder = shared.create_once("front-ends", f"uv venv -q --python {PYTHON} venv; uv pip install -q --no-cache --python venv {packages}")
     return project.at(PATH=f"{folder}/venv/bin:{project.env['PATH']}", UV_CACHE_DIR=None)
 
 
-def configure_new_user_env(project):
-    """Returns the project with the environment of a first-time user: a colour terminal and an empty cache."""
+def use_colour_terminal_and_empty_cache(project):
+    """Returns `project` with the environment variables of a first-time user: a colour terminal and an empty cache."""
     return project.at(TERM="xterm-256color", NO_COLOR=None, CI=None, XDG_CACHE_HOME=project.path.with_name("cache"))
 
 
@@ -62,8 +63,11 @@ def run_on_terminal(project, command, code=0):
 
 
 def assert_verify_works_on_terminal(project, asaman):
-    """Asserts that `verify` passes and shows progress and colour in a uv project's activated environment, which has no pip."""
-    project = configure_new_user_env(project)
+    """Asserts that `asaman verify` passes and shows a spinner and colours when run on a terminal.
+
+    The command runs in the activated virtual environment of a uv project, where pip is not installed.
+    """
+    project = use_colour_terminal_and_empty_cache(project)
     project.write({"pyproject.toml": '[project]\nname = "demo"\nversion = "1.0"\nrequires-python = ">=3.8"\ndependencies = ["idna==3.10"]\n'})
     project.run(f"uv sync -q --python {PYTHON}")
     project.run(".venv/bin/python -m pip --version", "No module named pip", code=1)
@@ -74,8 +78,8 @@ def assert_verify_works_on_terminal(project, asaman):
 
 
 def assert_build_works_on_terminal(project, asaman, long):
-    """Asserts that `build` produces the known wheel hashes, and uses colour and escape sequences only where the terminal allows them."""
-    project = configure_new_user_env(project).write({"requirements.txt": EXAMPLE_REQUIREMENTS if long else example_pins("six", "idna")})
+    """Asserts that `asaman build` produces the hashes in examples/wheels.sha256, and prints colours only on a colour terminal."""
+    project = use_colour_terminal_and_empty_cache(project).write({"requirements.txt": EXAMPLE_REQUIREMENTS if long else example_pins("six", "idna")})
     expected = {name: digest for name, digest in EXAMPLE_WHEEL_HASHES.items() if long or name.startswith(("six-", "idna-"))}
     build = f"{asaman} build requirements.txt"
     output = run_on_terminal(project, f"NO_COLOR=1 {build}")

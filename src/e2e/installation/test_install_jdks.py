@@ -27,7 +27,7 @@ def add_symlink_to_zip(archive, name, target):
     archive.writestr(member, target)
 
 
-def test_reports_platform_without_jdk_download(build_tools, monkeypatch):
+def test_reports_error_when_no_jdk_can_be_downloaded_for_platform(build_tools, monkeypatch):
     monkeypatch.setattr("sysconfig.get_platform", lambda: "linux-riscv64")
     with pytest.raises(build_tools.CannotStart, match="has no download for this system"):
         build_tools.BuildTools(print).jdk()
@@ -41,7 +41,7 @@ def test_reports_platform_without_jdk_download(build_tools, monkeypatch):
         ("win-amd64", "AMD64", "win_x64.zip", ""),
     ],
 )
-def test_downloaded_jdk_is_hash_checked_and_unpacked(build_tools, monkeypatch, tmp_path, system, machine, archive_suffix, home_prefix):
+def test_downloaded_jdk_is_unpacked_only_if_its_hash_matches(build_tools, monkeypatch, tmp_path, system, machine, archive_suffix, home_prefix):
     monkeypatch.setattr("sysconfig.get_platform", lambda: system)
     monkeypatch.setattr("platform.machine", lambda: machine)
     downloads = build_tools.downloads

@@ -1,4 +1,4 @@
-"""Tests the README's `uv tool install .` with a JDK that can put its own Java runtime into asaman's wheel."""
+"""Tests installing asaman with `uv tool install .` when the JDK's jlink can bundle a Java runtime into asaman's wheel."""
 
 import pytest
 from harness.checkouts import copy_checkout
@@ -10,7 +10,7 @@ pytestmark = [pytest.mark.root, pytest.mark.x86_64, pytest.mark.slow, pytest.mar
 
 @pytest.fixture(scope="module")
 def synced_project(workspace):
-    """Installs asaman from source, and returns a project that the installed asaman has synced while no other Java was visible."""
+    """Installs asaman from source, runs its `sync` command on a small project with the machine's JDKs hidden, and returns that project."""
     installation = workspace.at(UV_TOOL_DIR=workspace / "tools", UV_TOOL_BIN_DIR=workspace / "bin")
     copy_checkout(installation.at("source", UV_CACHE_DIR=workspace / "uv")).run(f"uv tool install --python {PYTHON} .")
     if not (workspace / "tools/asaman/lib/asaman/bin/java").exists():
@@ -20,12 +20,12 @@ def synced_project(workspace):
     return project
 
 
-def test_wheel_with_java_syncs_and_verifies_project(synced_project):
+def test_asaman_with_bundled_java_runtime_builds_wheels_that_pass_verify(synced_project):
     synced_project.run([".venv/bin/python", "-c", "import idna; assert idna.encode('ö.example') == b'xn--nda.example'"])
     synced_project.run(f"{INSTALLED_ASAMAN} verify wheels", "1 of 1 wheel matches")
 
 
-def test_wheel_with_java_rejects_tampered_wheel(synced_project, project):
+def test_asaman_with_bundled_java_runtime_rejects_tampered_wheel(synced_project, project):
     project.run(f"cp -r {synced_project}/* .")
     wheel = project.find_one("wheels/*.whl")
     original_hash = sha256(wheel)

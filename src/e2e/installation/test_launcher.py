@@ -7,66 +7,72 @@ import subprocess
 import pytest
 from harness.checkouts import copy_checkout
 from harness.project import ONE_ERROR, as_user, wait_for
-from installation.installations import hide_java_prefix
+from installation.installations import command_prefix_hiding_java
 
-HEAVY = {"started_checkout"}
+HEAVY = {"checkout_after_first_run"}
 MAIN_JAVA = "src/main/java/org/asaman/apps/cli/Main.java"
 
 
 @pytest.fixture(scope="module")
-def untrusted_directory(workspace):
-    """Returns a working directory with planted Python modules that record being imported. $COPY is the path of a copy of the checkout."""
+def cwd_with_fake_modules(workspace):
+    """Returns a directory with fake Python modules (pip, socket and others) that create the file `imported` if anything imports them.
+
+    For commands that run in this directory, $COPY is the path of a fresh copy of the asaman checkout.
+    """
     directory = workspace.at("caller", COPY=copy_checkout(workspace.at("a ✓ chéckout")))
     modules = ("pip", "zipfile", "venv", "socket", "subprocess", "asaman")
     return directory.write({f"{module}/__init__.py": f"open('{directory}/imported', 'w')" for module in modules})
 
 
 @pytest.fixture(scope="module")
-def started_checkout(untrusted_directory):
-    """Returns the copy of the checkout after one killed first start, followed by two concurrent first starts."""
-    checkout = untrusted_directory.at(untrusted_directory.env["COPY"])
-    with untrusted_directory.start('"$COPY/asaman" --version'):
+def checkout_after_first_run(cwd_with_fake_modules):
+    """Returns a copy of the asaman checkout in which ./asaman has finished its first-run setup.
+
+    The fixture kills the first attempt during the setup, and then runs two launchers concurrently.
+    """
+    checkout = cwd_with_fake_modules.at(cwd_with_fake_modules.env["COPY"])
+    with cwd_with_fake_modules.start('"$COPY/asaman" --version'):
         wait_for((checkout / ".tools/new/source/src").is_dir)
-    with untrusted_directory.start('"$COPY/asaman" --version > one.out 2> one.err') as first_process:
-        untrusted_directory.write({"other.err": untrusted_directory.run('"$COPY/asaman" --version > other.out')})
-        assert first_process.wait() == 0, untrusted_directory.read("one.err")
+    with cwd_with_fake_modules.start('"$COPY/asaman" --version > one.out 2> one.err') as first_process:
+        cwd_with_fake_modules.write({"other.err": cwd_with_fake_modules.run('"$COPY/asaman" --version > other.out')})
+        assert first_process.wait() == 0, cwd_with_fake_modules.read("one.err")
     return checkout
 
 
 @pytest.fixture
-def quiet_start_checker(started_checkout, untrusted_directory, project):
-    """Returns a function that asserts that a launcher command prints the same version as the first start, and nothing on stderr."""
+def quiet_launch_assertion(checkout_after_first_run, cwd_with_fake_modules, project):
+    """Returns a function that runs a command with --version, and asserts that it prints asaman's version and nothing on stderr."""
 
-    def assert_starts_quietly(command):
-        assert project.at(COPY=started_checkout).run(f"{command} --version > out") == ""
-        assert project.read("out") == untrusted_directory.read("one.out")
+    def assert_prints_only_version(command):
+        assert project.at(COPY=checkout_after_first_run).run(f"{command} --version > out") == ""
+        assert project.read("out") == cwd_with_fake_modules.read("one.out")
 
-    return assert_starts_quietly
+    return assert_prints_only_version
 
 
-def test_concurrent_first_starts_print_only_version_on_stdout(started_checkout, untrusted_directory):
-    assert re.fullmatch(r".*\d.*\n", untrusted_directory.read("one.out"))
-    assert untrusted_directory.read("one.out") == untrusted_directory.read("other.out")
+def test_concurrent_first_runs_of_launcher_print_only_version_on_stdout(checkout_after_first_run, cwd_with_fake_modules):
+    assert re.fullmatch(r".*\d.*\n", cwd_with_fake_modules.read("one.out"))
+    assert cwd_with_fake_modules.read("one.out") == cwd_with_fake_modules.read("other.out")
 
 
 @pytest.mark.parametrize("message", ["building the program for its first run", "downloading uv for the first run"])
-def test_concurrent_first_starts_build_asaman_and_download_uv_only_once(started_checkout, untrusted_directory, message):
-    assert len(re.findall(f"(?m)^asaman: {message}", untrusted_directory.read("one.err") + untrusted_directory.read("other.err"))) == 1
+def test_concurrent_first_runs_of_launcher_perform_each_setup_step_only_once(checkout_after_first_run, cwd_with_fake_modules, message):
+    assert len(re.findall(f"(?m)^asaman: {message}", cwd_with_fake_modules.read("one.err") + cwd_with_fake_modules.read("other.err"))) == 1
 
 
-def test_launcher_lock_file_is_accessible_only_to_owner(started_checkout):
+def test_launcher_lock_file_is_accessible_only_to_owner(checkout_after_first_run):
     """Another user who could open the lock file could hold the lock and block the launcher."""
-    assert (started_checkout / ".tools/lock").stat().st_mode & 0o777 == 0o600
+    assert (checkout_after_first_run / ".tools/lock").stat().st_mode & 0o777 == 0o600
 
 
-def test_launcher_installs_pinned_uv_version(started_checkout):
-    started_checkout.run(".tools/uv-*/uv --version", re.search(r"(?m)^uv==(\S+)", started_checkout.read("tools/requirements.in"))[1])
+def test_launcher_installs_pinned_uv_version(checkout_after_first_run):
+    checkout_after_first_run.run(".tools/uv-*/uv --version", re.search(r"(?m)^uv==(\S+)", checkout_after_first_run.read("tools/requirements.in"))[1])
 
 
-def test_launcher_ignores_python_modules_in_working_directory(started_checkout, untrusted_directory):
-    untrusted_directory.run(["sh", "-c", '. "$COPY/tools/buildbox.sh" && free_port'])
-    untrusted_directory.run('PYTHONPATH=. "$COPY/asaman" --version')
-    assert not (untrusted_directory / "imported").exists()
+def test_launcher_ignores_python_modules_in_working_directory(checkout_after_first_run, cwd_with_fake_modules):
+    cwd_with_fake_modules.run(["sh", "-c", '. "$COPY/tools/buildbox.sh" && free_port'])
+    cwd_with_fake_modules.run('PYTHONPATH=. "$COPY/asaman" --version')
+    assert not (cwd_with_fake_modules / "imported").exists()
 
 
 LATER_STARTS = {
@@ -82,25 +88,25 @@ LATER_STARTS = {
 
 
 @pytest.mark.parametrize("scenario", LATER_STARTS)
-def test_launcher_prints_no_messages_after_first_start(quiet_start_checker, scenario):
-    quiet_start_checker(LATER_STARTS[scenario])
+def test_launcher_prints_nothing_on_stderr_after_first_run(quiet_launch_assertion, scenario):
+    quiet_launch_assertion(LATER_STARTS[scenario])
 
 
-def test_launcher_needs_no_home_cache_index_or_java_home_after_first_start(quiet_start_checker, index):
-    quiet_start_checker('HOME=/nonexistent XDG_CACHE_HOME=/nonexistent JAVA_HOME=/nonexistent PATH=/usr/bin:/bin "$COPY/asaman"')
+def test_launcher_works_without_home_directory_or_package_index_after_first_run(quiet_launch_assertion, index):
+    quiet_launch_assertion('HOME=/nonexistent XDG_CACHE_HOME=/nonexistent JAVA_HOME=/nonexistent PATH=/usr/bin:/bin "$COPY/asaman"')
     assert not index.request_counts
 
 
-def test_asaman_generate_help_shows_own_command_name(started_checkout):
-    started_checkout.run("./asaman-generate --help 2> /dev/null", "asaman-generate")
+def test_help_of_asaman_generate_command_shows_that_command_name(checkout_after_first_run):
+    checkout_after_first_run.run("./asaman-generate --help 2> /dev/null", "asaman-generate")
 
 
-def test_launcher_propagates_exit_code(started_checkout):
-    started_checkout.run("./asaman --no-such-option", code=2)
+def test_launcher_propagates_exit_code(checkout_after_first_run):
+    checkout_after_first_run.run("./asaman --no-such-option", code=2)
 
 
-def test_error_shows_non_ascii_path_unchanged_in_c_locale(started_checkout):
-    started_checkout.run("LC_ALL=C LANG=C ./asaman -r fehlt-ü-✓.txt > /dev/null", "fehlt-ü-✓.txt", code=2)
+def test_error_shows_non_ascii_path_unchanged_in_c_locale(checkout_after_first_run):
+    checkout_after_first_run.run("LC_ALL=C LANG=C ./asaman -r fehlt-ü-✓.txt > /dev/null", "fehlt-ü-✓.txt", code=2)
 
 
 def test_launcher_replaces_own_process_with_jvm(project):
@@ -114,9 +120,11 @@ def test_launcher_reports_low_address_space_limit_as_single_error(project):
 
 
 @pytest.mark.root
-def test_launcher_reports_low_thread_limit(started_checkout):
-    # This user ID has no other processes, so the limit is high enough for the launcher but too low for the JVM.
-    started_checkout.run(f"{as_user(54321)} prlimit --nproc=4 env PATH=/usr/bin:/bin ./asaman --version > /dev/null", "Failed to start", code=2)
+def test_launcher_reports_low_thread_limit(checkout_after_first_run):
+    # The process limit counts per user, so use an otherwise unused user ID. Four processes suffice for the launcher, but not for the JVM.
+    checkout_after_first_run.run(
+        f"{as_user(54321)} prlimit --nproc=4 env PATH=/usr/bin:/bin ./asaman --version > /dev/null", "Failed to start", code=2
+    )
 
 
 def test_launcher_reports_corrupted_jar_as_single_error(project):
@@ -125,7 +133,7 @@ def test_launcher_reports_corrupted_jar_as_single_error(project):
 
 
 @pytest.mark.heavy
-def test_launcher_rebuilds_after_source_change_and_shows_log_on_failure(project):
+def test_launcher_recompiles_asaman_after_java_source_changes(project):
     # Replace asaman's sources with a single class, which compiles much faster.
     copy_checkout(project, built=True).run("rm -r src/main/{java,jte,proto}/*")
     source = 'package org.asaman.apps.cli; class Main { void main() { IO.println("the changed program"); } }\n'
@@ -140,5 +148,5 @@ def test_launcher_rebuilds_after_source_change_and_shows_log_on_failure(project)
 @pytest.mark.root
 def test_launcher_output_ends_with_error_when_jdk_download_fails(project):
     offline = copy_checkout(project).at(HOME=project, XDG_CACHE_HOME="", ASAMAN_CONDA_MIRROR=f"file://{project}/no-mirror")
-    output = offline.run(f"{hide_java_prefix()} JAVA_HOME= ./asaman --version > /dev/null", code=2)
+    output = offline.run(f"{command_prefix_hiding_java()} JAVA_HOME= ./asaman --version > /dev/null", code=2)
     assert re.search(r"(?m)^error: cannot download openjdk-.*\n  cause: .*\nhint: .*\n\Z", output)

@@ -1,4 +1,4 @@
-"""Tests that ./package builds identical distributions in a different directory and environment."""
+"""Tests that the ./package script builds an identical asaman sdist and wheels in a different directory and environment."""
 
 import pytest
 from harness.checkouts import copy_checkout
@@ -8,7 +8,7 @@ from installation.installations import PYTHON
 pytestmark = [pytest.mark.slow, pytest.mark.heavy]
 
 
-def test_package_script_is_reproducible_across_path_umask_time_zone_and_python(project, shared):
+def test_asaman_distributions_are_identical_when_built_in_different_environment(project, shared):
     project.run(f"uv venv -q --python {PYTHON} bare")
     checkout_copy = copy_checkout(project.at("another pläce"), built=True)
     checkout_copy.at(TZ="Asia/Kathmandu", PATH=f"{project}/bare/bin:{project.env['PATH']}").run("umask 077; ./package")

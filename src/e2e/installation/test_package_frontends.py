@@ -6,7 +6,7 @@ import os
 
 import pytest
 from harness.packages import file_hashes
-from installation.installations import PYTHON, add_front_ends_to_path, format_url_with_hash
+from installation.installations import PYTHON, add_packaging_tools_to_path, format_url_with_hash
 
 pytestmark = pytest.mark.heavy
 
@@ -36,14 +36,17 @@ BACKENDS = {
 FRONT_ENDS = {
     "pip": "umask 077; TZ=Asia/Kathmandu python3 -m pip wheel -q --no-deps --no-cache-dir -w ../out .",
     "build": "umask 022; TZ=UTC python3 -m build --installer uv -o ../out .",
-    # With -w there is no intermediate sdist, so only the wrapped backend knows a dynamic version.
+    # `build -w` builds the wheel without making an sdist first, so asaman.backend has no PKG-INFO to read a dynamic version from.
     "build -w": "umask 027; TZ=America/Caracas python3 -m build -w --installer uv -o ../out .",
     "uv": f"umask 002; TZ=Pacific/Honolulu uv build -q --python {PYTHON} -o ../out .",
 }
 
 
 def write_demo_project(folder, backend, shared):
-    """Writes a project in which asaman.backend wraps the given backend. File modification times vary with the directory's path."""
+    """Writes a demo project whose build backend is asaman.backend, which delegates to `backend` (such as hatchling).
+
+    The files' modification times depend on the path of `folder`, so tests notice if those times leak into a wheel.
+    """
     requirement, module, extra_files = BACKENDS[backend]
     files = PROJECT_FILES | extra_files
     files["pyproject.toml"] += f'[build-system]\nrequires = ["asaman @ {format_url_with_hash(shared.wheel_with_java())}", "{requirement}"]\n'
@@ -56,36 +59,36 @@ def write_demo_project(folder, backend, shared):
 
 
 @pytest.fixture(scope="module")
-def front_end_output(workspace, shared):
+def cached_demo_builder(workspace, shared):
     """Returns a cached function that builds the demo project with a backend and a front end, and returns the output directory."""
 
     @functools.cache
-    def build(backend, front_end):
-        folder = add_front_ends_to_path(shared, workspace).at(f"{front_end}/{backend}/{'deeper/folder' if front_end == 'build' else 'a folder'}")
+    def build_demo_project(backend, front_end):
+        folder = add_packaging_tools_to_path(shared, workspace).at(f"{front_end}/{backend}/{'deeper/folder' if front_end == 'build' else 'a folder'}")
         write_demo_project(folder, backend, shared).run(FRONT_ENDS[front_end])
         return folder.at(folder.path.with_name("out"))
 
-    return build
+    return build_demo_project
 
 
 @pytest.mark.parametrize("backend", BACKENDS)
-def test_uv_build_pypa_build_and_asaman_produce_identical_distributions(front_end_output, project, shared, backend):
-    uv_output, build_output = front_end_output(backend, "uv"), front_end_output(backend, "build")
-    add_front_ends_to_path(shared, project).run(f"asaman -s {uv_output.find_one('*.tar.gz')} -o out --python {PYTHON}")
+def test_backend_builds_identical_distributions_with_different_build_frontends(cached_demo_builder, project, shared, backend):
+    uv_output, build_output = cached_demo_builder(backend, "uv"), cached_demo_builder(backend, "build")
+    add_packaging_tools_to_path(shared, project).run(f"asaman -s {uv_output.find_one('*.tar.gz')} -o out --python {PYTHON}")
     assert file_hashes(uv_output) == file_hashes(build_output) == file_hashes(project / "out")
     assert file_hashes(uv_output, "*.tar.gz") == file_hashes(build_output, "*.tar.gz")
 
 
-# Only two backends are tested with pip, which is slow because it unpacks asaman again for each project.
+# Only two of the demo projects are built with pip, which is slow because it reinstalls asaman's large wheel for every build.
 @pytest.mark.parametrize("backend, front_end", [("hatchling", "pip"), ("extension", "pip"), ("extension", "build -w")])
-def test_wheel_built_from_source_tree_matches_wheel_built_from_sdist(front_end_output, backend, front_end):
-    assert file_hashes(front_end_output(backend, front_end)) == file_hashes(front_end_output(backend, "uv"))
+def test_wheel_built_from_source_tree_matches_wheel_built_from_sdist(cached_demo_builder, backend, front_end):
+    assert file_hashes(cached_demo_builder(backend, front_end)) == file_hashes(cached_demo_builder(backend, "uv"))
 
 
 @pytest.mark.parametrize("backend", ["hatchling", "setuptools"])
-def test_verify_matches_asaman_backend_wheel_on_first_rebuild(front_end_output, project, shared, backend):
-    add_front_ends_to_path(shared, project).run(
-        f"asaman verify demo==1.0 --find-links {front_end_output(backend, 'uv')} --python {PYTHON} --json report.json"
+def test_verify_reproduces_wheel_made_by_asaman_backend_on_first_attempt(cached_demo_builder, project, shared, backend):
+    add_packaging_tools_to_path(shared, project).run(
+        f"asaman verify demo==1.0 --find-links {cached_demo_builder(backend, 'uv')} --python {PYTHON} --json report.json"
     )
     (wheel,) = json.loads(project.read("report.json"))["wheels"]
     assert (wheel["result"], wheel["tries"], wheel["times-copied"]) == ("match", 1, False)
@@ -93,5 +96,5 @@ def test_verify_matches_asaman_backend_wheel_on_first_rebuild(front_end_output, 
 
 def test_editable_install_imports_from_source_directory(project, shared):
     source = write_demo_project(project.at("source"), "hatchling", shared)
-    add_front_ends_to_path(shared, project).run(f"uv venv -q --python {PYTHON} venv; pip --python venv install -q -e source")
+    add_packaging_tools_to_path(shared, project).run(f"uv venv -q --python {PYTHON} venv; pip --python venv install -q -e source")
     assert project.run("venv/bin/python -c 'import demo; print(demo.__file__)'").strip() == str(source / "demo/__init__.py")

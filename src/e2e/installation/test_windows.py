@@ -11,17 +11,17 @@ from harness.packages import example_pins, file_hashes, format_metadata, read_ar
 from harness.project import Project, wrapped_text
 from installation.emulation import (
     NETWORK_ENV,
-    PACKAGES_WITH_FINDINGS,
+    PACKAGES_FLAGGED_BY_VERIFY,
     WEB_APP_REQUIREMENTS,
-    assert_web_app_findings,
-    collect_platform_wheels,
-    unpack_debian_root,
+    assert_report_flags_expected_packages,
+    collect_wheels_to_install_asaman,
+    extract_debian_packages,
 )
 from installation.installations import EXAMPLE_REQUIREMENTS, EXAMPLE_WHEEL_HASHES
 
 pytestmark = [pytest.mark.mmdebstrap, pytest.mark.micromamba, pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy]
 
-# These host files are mounted into the Debian root. Wine fills the Windows certificate store from ca-certificates.crt.
+# Wine runs in a Debian container, which needs these files from the host. Wine loads its trusted certificates from the last one.
 HOST_FILES = ("/etc/passwd", "/etc/hosts", "/etc/resolv.conf", "/etc/ssl/certs/ca-certificates.crt")
 RUN_IN_DEBIAN = 'bwrap --bind ~/debian / --dev-bind /dev /dev --bind /proc /proc --bind /sys /sys --bind ~ ~ --chdir "$PWD"'
 RUN_IN_DEBIAN += "".join(f" --ro-bind {file} {file}" for file in HOST_FILES)
@@ -41,19 +41,19 @@ def to_crlf(text):
 
 
 @pytest.fixture(scope="module")
-def wine_home(workspace, shared):
+def wine_installation(workspace, shared):
     """Installs the asaman wheel with uv in a new Wine prefix, and returns the home directory.
 
-    In its commands, `asaman`, `asaman-generate` and `uv` run the Windows programs. Git for Windows is not installed.
+    In commands run from that directory, `asaman`, `asaman-generate` and `uv` are the Windows programs. Git for Windows is not installed.
     """
-    root = unpack_debian_root(workspace.at("debian"), "trixie", "wine,wine64,libgnutls30t64,libc-bin,base-files")
-    # Mark zlib1.dll as a Wine builtin, as the skipped install script of libwine would.
+    root = extract_debian_packages(workspace.at("debian"), "trixie", "wine,wine64,libgnutls30t64,libc-bin,base-files")
+    # Write the "Wine builtin DLL" signature into zlib1.dll. Debian's libwine install script normally does this, but it was not run.
     zlib = (root / "usr/x86_64-w64-mingw32/lib/zlib1.dll").read_bytes()
     root.write({"usr/lib/x86_64-linux-gnu/wine/x86_64-windows/zlib1.dll": zlib[:64] + b"Wine builtin DLL" + bytes(16) + zlib[96:]})
     shared.directory.run(f"micromamba create -q -y --no-pyc -p {workspace}/python --platform win-64 -c conda-forge python=3.11")
-    # micromamba installs pip into the Linux-style directory `lib`, which Wine would confuse with `Lib`.
+    # Delete the `lib` directory that micromamba creates for pip, because case-insensitive Wine would confuse it with Python's `Lib`.
     shutil.rmtree(workspace / "python/lib", ignore_errors=True)
-    wheel = collect_platform_wheels(shared, workspace, "win_amd64")
+    wheel = collect_wheels_to_install_asaman(shared, workspace, "win_amd64")
     uv_members = read_archive(workspace.find_one("wheels/uv-*.whl"))
     workspace.write({"uv.exe": next(uv_members[name] for name in uv_members if name.endswith("/uv.exe"))})
 
@@ -73,16 +73,20 @@ def wine_home(workspace, shared):
 
 
 @pytest.fixture
-def wine_project(wine_home, project):
+def wine_project(wine_installation, project):
     """Returns the test's project directory, with an environment in which commands run under Wine."""
-    return wine_home.at(project)
+    return wine_installation.at(project)
 
 
 @pytest.fixture(scope="module")
-def windows_build(wine_home, pytestconfig):
-    """Builds one package per build backend and one native package under Wine. With --long, builds all example packages."""
+def project_built_on_windows(wine_installation, pytestconfig):
+    """Runs `asaman build` under Wine, and returns the directory with the resulting `wheels` and `log`.
+
+    The packages cover several build backends; --long builds all of examples/requirements.txt.
+    The command exits with 1, because asaman cannot build markupsafe's C extension on Windows.
+    """
     pins = EXAMPLE_REQUIREMENTS if pytestconfig.option.long else example_pins("six", "idna", "attrs", "backoff", "typer", "markupsafe")
-    folder = wine_home.at("built").write({"requirements.txt": to_crlf(pins)})
+    folder = wine_installation.at("built").write({"requirements.txt": to_crlf(pins)})
     return folder.write({"log": folder.run(f"asaman build {quote_wine_path(folder / 'requirements.txt')} --sandbox none", code=1)})
 
 
@@ -91,7 +95,7 @@ def make_pyproject(backend):
     return {"pyproject.toml": '[project]\nname = "demo"\nversion = "1.0"\ndescription = "Größe ✓"\n' + build_system}
 
 
-def pack_sdist_with_script_and_symlink(project, files):
+def create_sdist_with_script_and_symlink(project, files):
     """Creates demo-1.0.tar.gz from the given files, plus an executable script, a symlink and a batch file with CRLF line endings."""
     source = project.at("demo-1.0").write(files | {"PKG-INFO": format_metadata("demo", "1.0"), "MANIFEST.in": "graft demo\n"})
     source.at("demo").write({"__init__.py": "", "run.sh": "echo\n", "run.bat": "echo\r\n"}).run("chmod +x run.sh; ln -s run.sh link.sh")
@@ -107,16 +111,16 @@ def test_version_option_prints_only_version_on_windows(wine_project):
     assert re.fullmatch(r"asaman [\d.]+\n", re.sub(r".*process group affinity failed.*\n", "", wine_project.run("asaman --version")))
 
 
-def test_verify_on_windows_reports_same_findings_as_linux_and_caches_in_localappdata(wine_project, wine_home):
+def test_verify_flags_same_packages_on_windows_as_on_linux(wine_project, wine_installation):
     folder = create_long_non_ascii_directory(wine_project).write({"web-app.txt": to_crlf(WEB_APP_REQUIREMENTS.read_text())})
     wine_project.run(f"asaman verify --quick {quote_wine_path(folder / 'web-app.txt')} --json {quote_wine_path(folder / 'report.json')}", code=1)
-    assert_web_app_findings(folder / "report.json", "win_amd64")
-    assert wine_home.find_one(CONTENT_STORE_GLOB).is_dir()
+    assert_report_flags_expected_packages(folder / "report.json", "win_amd64")
+    assert wine_installation.find_one(CONTENT_STORE_GLOB).is_dir()
 
 
-def test_verify_reads_accepted_findings_with_crlf_line_endings(wine_project):
+def test_verify_reads_asaman_accepted_toml_with_crlf_line_endings(wine_project):
     folder = create_long_non_ascii_directory(wine_project).write(
-        {"pins.txt": to_crlf(example_pins(*PACKAGES_WITH_FINDINGS, file=WEB_APP_REQUIREMENTS))}
+        {"pins.txt": to_crlf(example_pins(*PACKAGES_FLAGGED_BY_VERIFY, file=WEB_APP_REQUIREMENTS))}
     )
     verify_command = f"asaman verify --quick {quote_wine_path(folder / 'pins.txt')}"
     wine_project.run(f"""{verify_command} --accept --reason 'read by Zoë, "twice" ✓'""")
@@ -126,61 +130,61 @@ def test_verify_reads_accepted_findings_with_crlf_line_endings(wine_project):
     wine_project.run(verify_command)
 
 
-def test_verify_all_platforms_checks_wheels_for_every_platform(wine_project):
+def test_verify_with_all_platforms_option_checks_every_published_wheel(wine_project):
     wine_project.run("asaman verify --quick --all-platforms markupsafe==2.1.5 --python 3.11", re.compile(r"\b59 of 59 wheels"))
 
 
-def test_verify_repository_reports_missing_git(wine_project):
+def test_verify_with_repository_option_reports_that_git_is_not_installed(wine_project):
     wine_project.run("asaman verify --quick --repository six==1.17.0", wrapped_text("git: the program is required"), code=2)
 
 
-def test_build_on_windows_requires_explicit_sandbox_none(wine_project):
+def test_build_on_windows_fails_unless_sandbox_is_explicitly_disabled(wine_project):
     wine_project.write({"requirements.txt": to_crlf(example_pins("idna"))})
     wine_project.run("asaman build requirements.txt --cache-dir cache", "pass `--sandbox none`", code=1)
 
 
-def test_wheels_built_on_windows_match_linux_hashes(windows_build, pytestconfig):
-    assert len(file_hashes(windows_build / "wheels")) == (31 if pytestconfig.option.long else 5)
-    assert file_hashes(windows_build / "wheels").items() <= EXAMPLE_WHEEL_HASHES.items()
+def test_wheels_built_on_windows_match_linux_hashes(project_built_on_windows, pytestconfig):
+    assert len(file_hashes(project_built_on_windows / "wheels")) == (31 if pytestconfig.option.long else 5)
+    assert file_hashes(project_built_on_windows / "wheels").items() <= EXAMPLE_WHEEL_HASHES.items()
 
 
-def test_build_on_windows_rejects_package_with_native_code(windows_build):
-    assert "cannot build markupsafe 3.0.2\n  cause: it has native code" in windows_build.read("log")
+def test_build_on_windows_rejects_package_with_native_code(project_built_on_windows):
+    assert "cannot build markupsafe 3.0.2\n  cause: it has native code" in project_built_on_windows.read("log")
 
 
-def test_build_record_uses_lf_line_endings_on_windows(windows_build):
-    assert b"\r" not in windows_build.find_one("wheels/idna-*.build.json").read_bytes()
+def test_build_json_file_has_lf_line_endings_on_windows(project_built_on_windows):
+    assert b"\r" not in project_built_on_windows.find_one("wheels/idna-*.build.json").read_bytes()
 
 
-def test_asaman_generate_writes_wheel_hashes_on_windows(wine_project, windows_build):
-    shutil.copytree(windows_build / "wheels", wine_project / "wheels")
+def test_asaman_generate_command_writes_wheel_hashes_to_requirements_file_on_windows(wine_project, project_built_on_windows):
+    shutil.copytree(project_built_on_windows / "wheels", wine_project / "wheels")
     wine_project.write({"pure.txt": to_crlf(example_pins("six", "idna"))}).run(f"asaman-generate {quote_wine_path(wine_project / 'pure.txt')}")
     assert EXAMPLE_WHEEL_HASHES[IDNA_WHEEL] in wine_project.read("verified-pure.txt")
 
 
-def test_verify_on_windows_matches_wheels_published_from_linux(wine_project):
+def test_verify_on_windows_reproduces_published_wheels_that_were_built_on_linux(wine_project):
     wine_project.run("asaman verify idna==3.10 attrs==24.3.0 --sandbox none", "2 of 2 wheels match")
 
 
 @pytest.mark.parametrize("backend", BACKENDS)
 def test_sdist_with_script_and_symlink_builds_identically_on_windows_and_linux(wine_project, project, backend):
-    pack_sdist_with_script_and_symlink(project, make_pyproject(backend))
+    create_sdist_with_script_and_symlink(project, make_pyproject(backend))
     project.run(f"asaman {BUILD_DEMO} -o linux")
     wine_project.run(f"asaman {BUILD_DEMO} -o {quote_wine_path(project / 'windows')} --sandbox none")
     assert file_hashes(project / "windows") == file_hashes(project / "linux")
 
 
 def test_build_rejects_file_name_reserved_on_windows(wine_project):
-    pack_sdist_with_script_and_symlink(wine_project, make_pyproject("flit_core.buildapi") | {"demo/aux.py": ""})
+    create_sdist_with_script_and_symlink(wine_project, make_pyproject("flit_core.buildapi") | {"demo/aux.py": ""})
     wine_project.run(f"asaman {BUILD_DEMO} --sandbox none", "demo/aux.py: this file name is not allowed on Windows", code=1)
 
 
-def test_stress_reports_reproducible_project_on_windows(wine_project):
+def test_stress_command_reports_project_as_reproducible_on_windows(wine_project):
     wine_project.write(make_pyproject("flit_core.buildapi") | {"demo.py": ""}).run("asaman stress . --sandbox none", "reproducible")
 
 
-def test_diff_detects_repacked_wheel_and_canonicalize_restores_it_via_wildcard(wine_project, windows_build):
-    wheel, repacked = windows_build / "wheels" / IDNA_WHEEL, wine_project.at("packed") / IDNA_WHEEL
+def test_canonicalize_command_restores_original_bytes_of_rezipped_wheel_on_windows(wine_project, project_built_on_windows):
+    wheel, repacked = project_built_on_windows / "wheels" / IDNA_WHEEL, wine_project.at("packed") / IDNA_WHEEL
     with zipfile.ZipFile(repacked, "w") as archive:
         for name, content in read_archive(wheel).items():
             archive.writestr(name, content)
@@ -189,16 +193,16 @@ def test_diff_detects_repacked_wheel_and_canonicalize_restores_it_via_wildcard(w
     assert repacked.read_bytes() == wheel.read_bytes()
 
 
-def test_verify_passes_intact_venv_and_detects_changed_and_added_files(wine_project, wine_home, windows_build):
-    shutil.copytree(windows_build / "wheels", wine_project / "wheels")
-    wine_project.run(f"uv venv --python {quote_wine_path(wine_home / 'python/python.exe')}")
+def test_verify_detects_tampered_files_in_windows_venv(wine_project, wine_installation, project_built_on_windows):
+    shutil.copytree(project_built_on_windows / "wheels", wine_project / "wheels")
+    wine_project.run(f"uv venv --python {quote_wine_path(wine_installation / 'python/python.exe')}")
     wine_project.run("uv pip install --python .venv --link-mode=copy --compile-bytecode --no-index --find-links=wheels idna")
     wine_project.run("asaman verify .venv --wheels wheels", wrapped_text("launchers in Scripts"))
     wine_project.write({".venv/Lib/site-packages/idna/core.py": "MARKER = 1\n", ".venv/marker.pth": "\n"})
     wine_project.run("asaman verify --quick .venv", "MARKER = 1", "marker.pth", code=1)
 
 
-def test_cache_max_size_evicts_entries_on_windows(wine_home, windows_build):
-    entries_before = len(list(wine_home.find_one(CONTENT_STORE_GLOB).glob("*/*")))
-    windows_build.run("asaman cache --max-size 1MB")
-    assert len(list(wine_home.find_one(CONTENT_STORE_GLOB).glob("*/*"))) < entries_before
+def test_cache_command_with_max_size_option_evicts_entries_on_windows(wine_installation, project_built_on_windows):
+    entries_before = len(list(wine_installation.find_one(CONTENT_STORE_GLOB).glob("*/*")))
+    project_built_on_windows.run("asaman cache --max-size 1MB")
+    assert len(list(wine_installation.find_one(CONTENT_STORE_GLOB).glob("*/*"))) < entries_before

@@ -1,4 +1,4 @@
-"""Tests each main command once on real releases, with any sandbox and as any user."""
+"""Tests each main asaman command once on real PyPI packages. The tests need neither root nor a particular sandbox."""
 
 import json
 
@@ -18,13 +18,13 @@ def synced_project(workspace):
 
 
 @pytest.mark.x86_64
-def test_hermetic_sync_installs_working_c_extension(synced_project):
+def test_sync_installs_working_c_extension_built_with_conda_forge_compiler(synced_project):
     synced_project.run([".venv/bin/python", "-c", 'from markupsafe._speedups import _escape_inner as escape; assert escape("<") == "&lt;"'])
     assert b"conda-forge gcc" in synced_project.find_one(".venv/lib/*/site-packages/markupsafe/*.so").read_bytes()
 
 
 @pytest.mark.x86_64
-def test_verify_wheels_detects_tampered_wheel_with_updated_hashes(synced_project, project, asaman):
+def test_verify_detects_tampered_wheel_even_if_recorded_hashes_were_updated(synced_project, project, asaman):
     project.run(f"cp -r {synced_project}/* .")
     asaman("verify wheels --require match", "1 of 1 ")
     wheel, record_file = project.find_one("wheels/*.whl"), project.find_one("wheels/*.json")
@@ -36,17 +36,17 @@ def test_verify_wheels_detects_tampered_wheel_with_updated_hashes(synced_project
     asaman("verify wheels", "differs", "markupsafe/_native.py", code=1)
 
 
-def test_quick_verify_reports_wheel_file_missing_from_sdist(asaman):
+def test_quick_verify_reports_file_that_is_in_wheel_but_not_in_sdist(asaman):
     asaman(
         "verify --quick idna==3.10 django-taggit==6.1.0", "1 of 2 ", wrapped_text("sample_taggit/asgi.py is not in the source distribution"), code=1
     )
 
 
-def test_verify_rebuilds_wheel_that_matches_published_wheel(asaman):
+def test_verify_reproduces_published_wheel_from_its_sdist(asaman):
     asaman("verify idna==3.10 --require match", "1 of 1 ")
 
 
-def test_legacy_commands_build_known_wheel_and_installable_requirements_file(project):
+def test_legacy_command_line_without_subcommand_builds_installable_wheel(project):
     project.write({"requirements.txt": example_pins("idna")}).run("asaman -r requirements.txt; asaman-generate requirements.txt")
     ((name, digest),) = file_hashes(project / "wheels").items()
     assert f"{digest}  {name}" in (CHECKOUT / "examples/wheels.sha256").read_text()

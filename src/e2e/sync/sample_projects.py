@@ -1,4 +1,4 @@
-"""Provides the sync tests with sample releases that record their origin, and with a project for each package manager."""
+"""Provides fake packages for the `asaman sync` tests, and a project that uses them for each package manager."""
 
 import json
 import re
@@ -7,7 +7,8 @@ from builds.applications import BACKEND, POETRY_SOURCE_TOML
 from harness import locktools
 from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, make_wheel
 
-# Maps each sample release to its dependency. `large` has so many files that a test can kill asaman while it installs them.
+# Maps each fake package ("name-version") to the package that it depends on, if any.
+# The package `large` has many files, so that a test has time to kill asaman during its installation.
 DEPENDENCIES = {"web-1": "base", "web-2": "", "lint-1": "base", "lint-2": "extra", "large-1": "", "large-2": "base", "base-1": "", "extra-1": ""}
 LOCK_FILES = {"uv": "uv.lock", "poetry": "poetry.lock", "pdm": "pdm.lock", "pipenv": "Pipfile.lock", "pip": "requirements.txt"}
 LIST_INSTALLED_SCRIPT = """
@@ -17,8 +18,12 @@ print("\\nINSTALLED", json.dumps([sys.prefix, {f"{name}-{found[name]}": getattr(
 """
 
 
-def make_release(name, version, requirement):
-    """Returns a wheel whose ORIGIN is "published", and an sdist that builds a wheel whose ORIGIN is "ours"."""
+def make_fake_wheel_and_sdist(name, version, requirement):
+    """Returns the wheel and the sdist of a fake package, as a dict from file name to content.
+
+    The package's module defines a variable ORIGIN, so that tests can tell which of the two was installed:
+    it is "published" in the wheel, and "ours" in a wheel that is built from the sdist.
+    """
     extra_metadata = f"Requires-Dist: {requirement}\n" if requirement else ""
     filler_files = {f"{name}/v{version}/part{number}.py": "" for number in range(400 if name == "large" else 1)}
     published, built = (
@@ -31,14 +36,14 @@ def make_release(name, version, requirement):
     return published | make_sdist(name, version, files)
 
 
-def set_up_project(shared, project, index, tool, sync_settings=""):
-    """Publishes the sample releases, puts the package managers on PATH, and writes the project's files.
+def set_up_project_and_index(shared, project, index, tool, sync_settings=""):
+    """Publishes the fake packages on the mock index, puts the package managers on PATH, and writes the project's files.
 
-    The settings turn off hermetic builds, so that asaman downloads no Python.
+    asaman.toml sets `hermetic = false`, so that asaman builds with the machine's Python instead of downloading one.
     """
     index.html = True
     for name, requirement in DEPENDENCIES.items():
-        index.publish(make_release(*name.split("-"), requirement))
+        index.publish(make_fake_wheel_and_sdist(*name.split("-"), requirement))
     project.env = locktools.tool_environment(shared, project, index) | {"VIRTUALENV_NO_SEED": "1"}
     settings = f'[sync."{LOCK_FILES[tool]}"]\nhermetic = false\n{sync_settings}'
     return project.write({"asaman.toml": settings, "app.py": "", "backend.py": BACKEND, ".gitignore": ".venv\n.pdm-*\n__pycache__\n"})
@@ -58,21 +63,24 @@ def lock_dependencies(app, tool, main, dev=(), extra_toml=""):
     app.run({"pdm": "pdm lock --dev", "pip": "uv pip compile pyproject.toml --generate-hashes -o requirements.txt"}.get(tool, f"{tool} lock"))
 
 
-def inspect_environment(app, python=".venv/bin/python"):
-    """Returns the directory of a virtual environment, and the ORIGIN of each release that is installed in it."""
+def read_venv_path_and_packages(app, python=".venv/bin/python"):
+    """Returns the path of the virtual environment that `python` runs in, and a dict of the fake packages installed there.
+
+    The dict maps a package such as "web-1" to "published" (a wheel from the index) or "ours" (built from source).
+    """
     return json.loads(app.run(f"{python} -", input=LIST_INSTALLED_SCRIPT).partition("\nINSTALLED")[2].splitlines()[0])
 
 
-def installed_origins(app, python=".venv/bin/python"):
-    """Maps each installed release, such as "web-1", to "published" (a wheel from the index) or "ours" (built from source)."""
-    return inspect_environment(app, python)[1]
+def installed_package_origins(app, python=".venv/bin/python"):
+    """Maps each installed package, such as "web-1", to "published" (a wheel from the index) or "ours" (built from source)."""
+    return read_venv_path_and_packages(app, python)[1]
 
 
-def built_from_source(*releases):
-    """Returns the expected result of `installed_origins` when all of these releases were built from source."""
+def all_built_from_source(*releases):
+    """Maps each given package, such as "web-1", to "ours", which is how the tests label a package that was built from source."""
     return dict.fromkeys(releases, "ours")
 
 
-def suggested_commands(output):
+def extract_commands_from_hints(output):
     """Returns the commands that asaman's hints suggest in `output`, joined into one shell line."""
     return "; ".join(re.findall(r"^hint: (?:first|to) .*:\n  (.*)", output, re.M))

@@ -1,23 +1,23 @@
-"""Tests that a synced project can be rebuilt and verified from its bundle, with an empty cache and no network."""
+"""Tests rebuilding a project's wheels with no network or cache, from the archive of inputs that `asaman bundle` writes."""
 
 import pytest
 from harness.cross_projects import cross_built_project
 from harness.index import Index
 from harness.packages import file_hashes, make_sdist, make_wheel, tiny
 from harness.project import Project, wrapped_text
-from sync.sample_projects import built_from_source, installed_origins, lock_dependencies, set_up_project
+from sync.sample_projects import all_built_from_source, installed_package_origins, lock_dependencies, set_up_project_and_index
 
 FLIT_BUILD_SYSTEM = '[build-system]\nrequires = ["flit_core"]\nbuild-backend = "flit_core.buildapi"\n'
 
 
 def run_asaman_offline(project: Project, command: str, *expected: str, code: int = 0) -> str:
-    """Runs asaman with the bundle and no network. Loopback is down too, so the test's index is unreachable."""
+    """Runs asaman without any network, so that all downloads must come from ../bundle.tar. Even the local mock index is unreachable."""
     command_line = f"unshare --map-current-user --net asaman {command} --bundle ../bundle.tar --cache-dir ../empty"
     return project.run(command_line, *map(wrapped_text, expected), code=code)
 
 
-def assert_rebuilds_offline(project: Project, *expected: str) -> None:
-    """Creates a bundle, verifies the wheels offline, and checks that an offline sync restores them after they are deleted."""
+def assert_wheels_can_be_rebuilt_offline(project: Project, *expected: str) -> None:
+    """Archives all build inputs with `asaman bundle`, and asserts that the archive suffices to verify and rebuild the wheels offline."""
     original_hashes = file_hashes(project / "wheels")
     project.run("asaman bundle -q -o ../bundle.tar")
     run_asaman_offline(project, "verify wheels", *expected)
@@ -26,8 +26,8 @@ def assert_rebuilds_offline(project: Project, *expected: str) -> None:
     assert file_hashes(project / "wheels") == original_hashes
 
 
-def test_project_without_wheels_is_verified_and_installed_from_bundle(shared, project, index, asaman):
-    app = set_up_project(shared, project, index, "uv", 'only-binary = ["plain"]\n')
+def test_sync_restores_deleted_wheels_from_offline_bundle_without_network(shared, project, index, asaman):
+    app = set_up_project_and_index(shared, project, index, "uv", 'only-binary = ["plain"]\n')
     module = {"plain/__init__.py": "ORIGIN = 'published'\n"}
     pyproject = FLIT_BUILD_SYSTEM + '[project]\nname = "plain"\nversion = "1"\n'
     index.publish(make_wheel("plain", "1", module) | make_sdist("plain", "1", module | {"pyproject.toml": pyproject}))
@@ -39,12 +39,12 @@ def test_project_without_wheels_is_verified_and_installed_from_bundle(shared, pr
     run_asaman_offline(app, "verify wheels", "2 of 2 wheels match", "(only its files were compared): plain 1")
     app.run("rm -rf ../empty")
     run_asaman_offline(app, "sync --locked", "installed and verified in .venv")
-    assert installed_origins(app) == built_from_source("web-1", "base-1") | {"app-1": "ours", "plain-1": "published"}
+    assert installed_package_origins(app) == all_built_from_source("web-1", "base-1") | {"app-1": "ours", "plain-1": "published"}
 
 
 @pytest.mark.heavy
-def test_offline_sync_suggests_options_when_project_build_dependency_is_missing(shared, project, index, asaman):
-    app = set_up_project(shared, project, index, "uv")
+def test_offline_sync_prints_hints_when_build_dependency_of_project_is_unavailable(shared, project, index, asaman):
+    app = set_up_project_and_index(shared, project, index, "uv")
     lock_dependencies(app, "uv", ["base==1"])
     tool_wheel = make_wheel("tool", "1", {"tool.py": ""})
     index.publish(tool_wheel)
@@ -57,15 +57,15 @@ def test_offline_sync_suggests_options_when_project_build_dependency_is_missing(
 
 
 @pytest.mark.heavy
-def test_bundle_includes_packages_of_all_conflicting_extras(shared, project, index, asaman):
-    app = set_up_project(shared, project, index, "uv", 'extras = ["old", "new"]\n')
+def test_offline_bundle_includes_packages_of_all_mutually_exclusive_extras(shared, project, index, asaman):
+    app = set_up_project_and_index(shared, project, index, "uv", 'extras = ["old", "new"]\n')
     extras = 'optional-dependencies = { old = ["web==1"], new = ["web==2"] }\n[tool.uv]\nconflicts = [[{ extra = "old" }, { extra = "new" }]]'
     lock_dependencies(app, "uv", [], extra_toml=extras)
     asaman("sync --no-install")
-    assert_rebuilds_offline(app, "3 of 3 wheels match")
+    assert_wheels_can_be_rebuilt_offline(app, "3 of 3 wheels match")
 
 
-def test_bundle_includes_git_commits_url_archives_and_extra_sources(project, index, asaman, repository):
+def test_offline_bundle_includes_sources_that_come_from_git_or_direct_urls(project, index, asaman, repository):
     repository("data").write({"table": ""}).commit()
     library = repository("library").write(tiny("cloned"))
     library.run("tar xf cloned-1.0.tar.gz --strip-components=1; rm cloned-1.0.tar.gz PKG-INFO")
@@ -80,17 +80,17 @@ def test_bundle_includes_git_commits_url_archives_and_extra_sources(project, ind
         settings = f'[sync."requirements.txt"]\nhermetic = false\n[packages.linked]\nsources = [{source}]\n'
         project.write({"requirements.txt": requirements, "asaman.toml": settings})
         asaman("sync --no-install")
-        assert_rebuilds_offline(project, "2 of 2 wheels match", "its locked version, which selects its patches: cloned 1.0")
+        assert_wheels_can_be_rebuilt_offline(project, "2 of 2 wheels match", "its locked version, which selects its patches: cloned 1.0")
 
 
 @pytest.mark.x86_64
 @pytest.mark.conda
-def test_bundle_rebuilds_wheels_for_several_pythons_and_build_python_setting(project, asaman):
+def test_offline_bundle_can_rebuild_wheels_for_several_python_versions(project, asaman):
     files = tiny("old") | tiny("shared")
     settings = 'no-hash = true\n[packages.old]\nbuild-python = "3.11"\n'
     project.write(files | {"requirements.txt": "".join(f"./{name}\n" for name in files), "asaman.toml": settings})
     asaman("sync --no-install --python 3.13 --python 3.14")
-    assert_rebuilds_offline(project, "2 of 2 wheels match", "that conda-forge has the locked packages", "for Python 3.13, 3.14")
+    assert_wheels_can_be_rebuilt_offline(project, "2 of 2 wheels match", "that conda-forge has the locked packages", "for Python 3.13, 3.14")
     run_asaman_offline(project, "build --python 3.14 -o ../built")
     assert file_hashes(project / "../built") == file_hashes(project / "wheels")
 
@@ -103,6 +103,6 @@ def test_bundle_rebuilds_wheels_for_several_pythons_and_build_python_setting(pro
 @pytest.mark.slow
 @pytest.mark.x86_64
 @pytest.mark.conda
-def test_bundle_rebuilds_native_wheels_for_x86_64_and_aarch64(shared, project):
+def test_offline_bundle_can_rebuild_native_wheels_for_x86_64_and_aarch64(shared, project):
     project.run(f"cp -r {cross_built_project(shared)}/. .")
-    assert_rebuilds_offline(project, "4 of 4 wheels match", "on linux-x86_64 and linux-aarch64")
+    assert_wheels_can_be_rebuilt_offline(project, "4 of 4 wheels match", "on linux-x86_64 and linux-aarch64")

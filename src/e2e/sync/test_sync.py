@@ -5,29 +5,35 @@ import json
 import pytest
 from builds.applications import POETRY_SOURCE_TOML, SITE_PACKAGES_GLOB, make_source_files
 from harness.packages import format_metadata, make_wheel
-from sync.sample_projects import built_from_source, installed_origins, lock_dependencies, make_release, set_up_project
+from sync.sample_projects import (
+    all_built_from_source,
+    installed_package_origins,
+    lock_dependencies,
+    make_fake_wheel_and_sdist,
+    set_up_project_and_index,
+)
 
 UV_NO_SYNC_HINT = "set UV_NO_SYNC=1"
 
 
 @pytest.fixture
 def uv_project(shared, project, index):
-    return set_up_project(shared, project, index, "uv")
+    return set_up_project_and_index(shared, project, index, "uv")
 
 
-def test_same_lock_files_support_dev_production_and_dependency_only_installs(uv_project, asaman):
+def test_switching_between_dev_and_production_installs_leaves_lock_files_unchanged(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
     assert UV_NO_SYNC_HINT not in uv_project.run("UV_COMPILE_BYTECODE=1 asaman sync --group dev")
     uv_project.find_one(f"{SITE_PACKAGES_GLOB}/web/v2/__pycache__/part0.*.pyc")
     uv_project.commit()
     asaman("sync --locked --no-dev", " - base==1", " - lint==1", UV_NO_SYNC_HINT)
-    assert installed_origins(uv_project) == built_from_source("app-1", "web-2")
+    assert installed_package_origins(uv_project) == all_built_from_source("app-1", "web-2")
     uv_project.run("mv backend.py ..; rm -r .venv")
     uv_project.run("UV_NO_SYNC=1 asaman sync --no-dev --no-install-project; mv ../backend.py .; git diff --exit-code")
-    assert installed_origins(uv_project) == built_from_source("web-2")
+    assert installed_package_origins(uv_project) == all_built_from_source("web-2")
 
 
-def test_sync_respects_uv_environment_variables_and_venv_redirect_file(uv_project, asaman):
+def test_sync_chooses_venv_groups_and_python_version_the_same_way_as_uv(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
     uv_project.run("uv venv --python python3 ../elsewhere; echo ../elsewhere > .venv; UV_NO_DEV=1 asaman sync --group dev")
     uv_project.run("../elsewhere/bin/python -c 'import web'; ! ../elsewhere/bin/python -c 'import lint'")
@@ -35,7 +41,7 @@ def test_sync_respects_uv_environment_variables_and_venv_redirect_file(uv_projec
 
 
 @pytest.mark.heavy
-def test_locked_sync_detects_outdated_uv_lock_that_has_no_metadata(uv_project, asaman):
+def test_sync_with_locked_option_detects_outdated_uv_lock_that_lacks_metadata_tables(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
     assert "metadata" not in uv_project.run("rm uv.lock; uv --preview lock -q; cat uv.lock")
     assert "warning" not in asaman("sync --no-install")
@@ -46,7 +52,7 @@ def test_locked_sync_detects_outdated_uv_lock_that_has_no_metadata(uv_project, a
         uv_project.run("cp ../pyproject.toml .")
 
 
-def test_conflicting_workspace_members_share_one_wheel_directory(uv_project, asaman):
+def test_uv_workspace_members_with_conflicting_dependencies_share_one_wheel_directory(uv_project, asaman):
     members = '[tool.uv.workspace]\nmembers = ["old", "new"]\n[tool.uv]\nconflicts = [[{ package = "old" }, { package = "new" }]]\n'
     uv_project.write({"pyproject.toml": members})
     for name, version in {"old": 1, "new": 2}.items():
@@ -54,41 +60,42 @@ def test_conflicting_workspace_members_share_one_wheel_directory(uv_project, asa
     uv_project.run("uv lock")
     assert "built" not in asaman("sync", "pass `--package` with one of: new, old", code=2)
     asaman("sync --package old")
-    assert installed_origins(uv_project) == built_from_source("web-1", "base-1")
+    assert installed_package_origins(uv_project) == all_built_from_source("web-1", "base-1")
     uv_project.at("new").run("asaman sync --locked")
-    assert installed_origins(uv_project, "uv run --package new python") == built_from_source("web-2")
+    assert installed_package_origins(uv_project, "uv run --package new python") == all_built_from_source("web-2")
     asaman("verify wheels", "3 of 3")
 
 
-def test_sync_removes_only_packages_installed_by_asaman_from_symlinked_venv(uv_project, asaman):
+def test_sync_uninstalls_only_packages_it_installed_itself_when_venv_is_symlink(uv_project, asaman):
     lock_dependencies(uv_project, "uv", [], ["lint==2"], 'optional-dependencies = { more = ["web==1"] }')
     uv_project.run("uv venv ../shared; ln -s ../shared .venv; uv pip install --python .venv large==1 lint==1")
     asaman("sync --extra more", UV_NO_SYNC_HINT, "outdated in .venv: lint 1\n")
     assert UV_NO_SYNC_HINT not in uv_project.run("asaman sync --no-install --extra :none:; asaman sync --locked --cache-dir ../empty")
-    assert installed_origins(uv_project) == built_from_source("app-1", "base-1") | {"large-1": "published", "lint-1": "published"}
+    assert installed_package_origins(uv_project) == all_built_from_source("app-1", "base-1") | {"large-1": "published", "lint-1": "published"}
     uv_project.run("uv sync --inexact")
     assert "outdated" not in asaman("sync")
-    assert "base-1" in installed_origins(uv_project)  # uv installed base this time, so asaman must not remove it.
+    # The package `base` was last installed by `uv sync` and not by asaman, so asaman must not have uninstalled it.
+    assert "base-1" in installed_package_origins(uv_project)
 
 
 def test_sync_warns_when_requirements_file_omits_transitive_dependencies(shared, project, index, asaman):
-    set_up_project(shared, project, index, "pip").write({"requirements.txt": "web==1\n"})
+    set_up_project_and_index(shared, project, index, "pip").write({"requirements.txt": "web==1\n"})
     asaman("sync --no-hash --no-install", "dependencies are missing", "requirements.txt does not list base\n")
 
 
 def test_sync_does_not_uninstall_poetry_or_its_dependencies(shared, project, index, asaman):
-    app = set_up_project(shared, project, index, "pip")
-    index.publish(make_release("poetry", "1", "large==2\nRequires-Dist: web<2"))
+    app = set_up_project_and_index(shared, project, index, "pip")
+    index.publish(make_fake_wheel_and_sdist("poetry", "1", "large==2\nRequires-Dist: web<2"))
     lock_dependencies(app, "pip", ["web==2"])
     app.write({"requirements-dev.txt": "-r requirements.txt\nlint\n"})
     app.run("uv venv; uv pip install --python .venv poetry lint==2")
     assert " - lint" not in asaman("sync", "packages in .venv have unmet requirements", "poetry 1 needs web<2, but 2 is installed")
     app.run("rm requirements-dev.txt")
     asaman("sync", " - extra==1", " - lint==2")
-    assert set(installed_origins(app)) == {"web-2", "poetry-1", "large-2", "base-1"}
+    assert set(installed_package_origins(app)) == {"web-2", "poetry-1", "large-2", "base-1"}
 
 
-def test_sync_repairs_partial_uninstall_reports_stray_data_and_rejects_stray_code(uv_project, asaman):
+def test_sync_rejects_code_but_tolerates_data_files_that_belong_to_no_installed_package(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==1"])
     uv_project.run("uv venv")
     site = uv_project.at(uv_project.find_one(SITE_PACKAGES_GLOB))
@@ -101,15 +108,15 @@ def test_sync_repairs_partial_uninstall_reports_stray_data_and_rejects_stray_cod
     site.write({"web/plugins.cache": "", "web/table.pickle": "", ".tmpAb12Cd/part.py": ""})
     lock_dependencies(uv_project, "uv", ["web==2"])
     asaman("sync", "data files that belong to no package: web/plugins.cache, web/table.pickle")
-    assert installed_origins(uv_project) == built_from_source("app-1", "web-2")
+    assert installed_package_origins(uv_project) == all_built_from_source("app-1", "web-2")
     assert not (site / "base").exists() and not (site / "web/v1").exists()
     site.write({"web/marker.py": "", "marker.pth": "", "../../../bin/marker": ""})
     site.write(dict.fromkeys(["marker.egg-link", "easy-install.pth"], "import marker\n"))
     asaman("sync", "web/marker.py", "marker.pth", "bin/marker", "easy-install.pth", code=1)
 
 
-def test_sync_reports_fake_local_package_and_never_deletes_through_symlink(shared, project, index, asaman):
-    app = set_up_project(shared, project, index, "pip")
+def test_sync_does_not_delete_files_through_symlink_in_site_packages(shared, project, index, asaman):
+    app = set_up_project_and_index(shared, project, index, "pip")
     lock_dependencies(app, "pip", ["web==2"])
     app.run("rm pyproject.toml; asaman sync")
     site = app.at(app.find_one(SITE_PACKAGES_GLOB))
@@ -130,12 +137,12 @@ def test_sync_selects_same_dependency_groups_as_uv_for_workspace_member(uv_proje
     options = "--package one --group dev --group docs"
     uv_project.run(f"uv lock; asaman sync {options}; UV_PROJECT_ENVIRONMENT=../judge uv sync {options}")
     assert (
-        installed_origins(uv_project) == built_from_source(*installed_origins(uv_project, "../judge/bin/python"))
-        == built_from_source("web-2", "extra-1")
+        installed_package_origins(uv_project) == all_built_from_source(*installed_package_origins(uv_project, "../judge/bin/python"))
+        == all_built_from_source("web-2", "extra-1")
     )
 
 
-def test_sync_reinstalls_path_dependency_after_file_is_added(uv_project, asaman):
+def test_sync_reinstalls_local_path_dependency_after_it_gains_a_file(uv_project, asaman):
     common = uv_project.at("../common").write(make_source_files("common"))
     common.write({"backend.py": common.read("backend.py").replace('os.environ.get("MODE")', "sorted(set(os.listdir()) - {'__pycache__'})")})
     lock_dependencies(uv_project, "uv", ["common", "web==2"], extra_toml='[tool.uv.sources]\ncommon = { path = "../common" }')
@@ -145,15 +152,15 @@ def test_sync_reinstalls_path_dependency_after_file_is_added(uv_project, asaman)
     assert "added.py" in uv_project.read(f"{SITE_PACKAGES_GLOB}/common.py")
 
 
-def test_uv_run_uses_synced_wheels_with_centralized_project_environments(uv_project, asaman):
+def test_uv_run_uses_wheels_built_by_asaman_when_uv_stores_venvs_centrally(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], extra_toml='[tool.uv]\npreview-features = ["centralized-project-envs"]')
     uv_project.run("uv venv --no-project --no-config .venv; asaman sync")
-    assert installed_origins(uv_project, "uv run python") == built_from_source("app-1", "web-2")
+    assert installed_package_origins(uv_project, "uv run python") == all_built_from_source("app-1", "web-2")
 
 
 @pytest.mark.heavy
-def test_sync_uses_poetry_environment_and_requires_poetry_only_to_install_project(shared, project, index, asaman):
-    app = set_up_project(shared, project, index, "poetry")
+def test_sync_of_poetry_project_needs_poetry_only_to_install_the_project_itself(shared, project, index, asaman):
+    app = set_up_project_and_index(shared, project, index, "poetry")
     app.at("../common").write(make_source_files("common") | {"common.py": ""})
     tables = '[tool.poetry]\nname = "app"\nversion = "1"\n[tool.poetry.dependencies]\npython = "^3.10"\nweb = "2 || 3"\n'
     tables += 'common = { path = "../common", develop = true }\n' + POETRY_SOURCE_TOML.replace("INDEX", index.url)
@@ -162,15 +169,15 @@ def test_sync_uses_poetry_environment_and_requires_poetry_only_to_install_projec
     assert "built" not in without_poetry.run("asaman sync", "only Poetry can install your project", code=2)
     without_poetry.run("asaman sync --no-install-project; asaman verify .venv --wheels wheels", "installed and verified in .venv")
     asaman("sync", " + app==1", " + web==2")
-    assert installed_origins(app, "poetry run python") == built_from_source("app-1", "common-1", "web-2")
+    assert installed_package_origins(app, "poetry run python") == all_built_from_source("app-1", "common-1", "web-2")
 
 
 @pytest.mark.heavy
-def test_sync_succeeds_when_poetry_in_the_venv_imports_a_locked_package(shared, project, index):
-    app = set_up_project(shared, project, index, "poetry")
+def test_sync_works_when_poetry_is_installed_in_project_venv_and_shares_a_dependency(shared, project, index):
+    app = set_up_project_and_index(shared, project, index, "poetry")
     lock_dependencies(app, "poetry", ["web==2"])
     launcher = f'#!/bin/sh\n{app}/.venv/bin/python -c "import web" && exec "$TOOLS/poetry" "$@"\n'
     wheel_files = {"poetry-1.data/scripts/poetry": launcher, "poetry.py": ""}
     index.publish(make_wheel("poetry", "1", wheel_files, "Requires-Dist: web\n"))
     app.run("uv venv --no-project; uv pip install --python .venv poetry; chmod +x .venv/bin/poetry; . .venv/bin/activate; asaman sync")
-    assert installed_origins(app) == built_from_source("app-1", "poetry-1", "web-2")
+    assert installed_package_origins(app) == all_built_from_source("app-1", "poetry-1", "web-2")

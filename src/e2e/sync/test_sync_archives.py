@@ -12,7 +12,7 @@ from harness.project import wrapped_text
 
 SYNC_NO_INSTALL = "asaman sync --no-install"
 COMMIT = "0f1e2d3c4b5a69788796a5b4c3d2e1f00f1e2d3c"
-# Maps each package to the file name of its archive and its subdirectory in that archive. All packages have version 1.2.0.
+# Maps each test package to (file name of its source archive, subdirectory of the package in that archive).
 ARCHIVES = {
     "tag": ("v1.2.0.tar.gz", ""),
     "branch": ("main.zip", ""),
@@ -31,7 +31,10 @@ LOCK_FILES_AND_COMMANDS = {
 
 
 def serve_git_archive(project, index, name, file, subdirectory=""):
-    """Serves the `git archive` of a new project with a dynamic version, and returns the archive's URL."""
+    """Creates a package in a new git repository, serves its `git archive` from the mock index, and returns the archive's URL.
+
+    The package's version, 1.2.0, is dynamic, so it is known only after a build.
+    """
     ((wheel_name, content),) = make_wheel(name, "1.2.0", {f"{name}.py": ""}).items()
     backend = f"def build_wheel(folder, *_, **__):\n    open(folder + '/{wheel_name}', 'wb').write({content})\n    return '{wheel_name}'\n"
     repository = project.at(project.path.with_name(f"repository-{name}"))
@@ -56,14 +59,15 @@ def lock_url_dependencies(project, index, tool, urls):
 
 
 @pytest.mark.parametrize("tool", [pytest.param(tool, marks=[] if tool == "uv" else pytest.mark.heavy) for tool in LOCK_FILES_AND_COMMANDS])
-def test_sync_builds_git_archives_from_each_lock_format(shared, project, index, tool):
+def test_sync_builds_git_archive_url_dependencies_from_every_lock_file_format(shared, project, index, tool):
     if tool in ("poetry", "pdm", "pipenv"):
         project.env = locktools.tool_environment(shared, project, index) | {"VIRTUALENV_NO_SEED": "1"}
-    # Poetry cannot lock a subdirectory of a git archive, and Pipenv writes no hash for a URL.
+    # Leave out the package `nested` for Poetry, which cannot lock a package in a subdirectory of a git archive.
     names = [name for name in ARCHIVES if (tool, name) != ("poetry", "nested")]
     lock_url_dependencies(project, index, tool, {name: serve_git_archive(project, index, name, *ARCHIVES[name]) for name in names})
     if tool == "uv":
         project.run(f"{SYNC_NO_INSTALL} --dry-run", *(f" + {name}==1.2.0" for name in names))
+    # Pipenv locks a URL dependency without a hash, which asaman accepts only with --no-hash.
     project.run(SYNC_NO_INSTALL + (" --no-hash" if tool == "pipenv" else ""))
     assert set(built_wheel_hashes(project)) == {f"{name}-1.2.0-py3-none-any.whl" for name in names}
 
@@ -74,7 +78,7 @@ def test_sync_builds_git_archives_from_each_lock_format(shared, project, index, 
 
 
 @pytest.mark.heavy
-def test_uv_sync_check_accepts_installed_wheels_built_from_git_archives(project, index):
+def test_uv_considers_venv_up_to_date_after_asaman_installs_git_archive_dependencies(project, index):
     lock_url_dependencies(project, index, "uv", {name: serve_git_archive(project, index, name, *ARCHIVES[name]) for name in ("renamed", "nested")})
     project.run("asaman sync; uv sync --check; asaman verify .venv --wheels wheels")
 
@@ -82,26 +86,26 @@ def test_uv_sync_check_accepts_installed_wheels_built_from_git_archives(project,
 @pytest.mark.parametrize(
     ("edit", "cause"), [("s/1[.]2[.]0/1.3.0/", "is of version 1.2.0, not 1.3.0"), ('s/"branch"/"other"/', "is a wheel of branch, not other")]
 )
-def test_sync_rejects_built_wheel_whose_name_or_version_differs_from_lock(project, index, edit, cause):
+def test_sync_rejects_built_wheel_whose_name_or_version_differs_from_lock_file(project, index, edit, cause):
     lock_url_dependencies(project, index, "pylock", {"branch": serve_git_archive(project, index, "branch", "main.zip")})
     project.run(f"rm pyproject.toml; sed -i '{edit}' pylock.toml")
     project.run(SYNC_NO_INSTALL, wrapped_text(cause), code=1)
     assert not built_wheel_hashes(project)
 
 
-def test_verify_rejects_tampered_archive_version_in_build_lock(project, index):
+def test_verify_rejects_lock_file_with_wrong_version_for_source_archive(project, index):
     lock_url_dependencies(project, index, "pip", {"branch": serve_git_archive(project, index, "branch", "main.zip")})
     project.run(f"""{SYNC_NO_INSTALL}; sed -i 's/"1[.]2[.]0"/"1.2"/' requirements.build.toml""")
     project.run("asaman verify wheels", wrapped_text("main.zip has version 1.2.0 of branch, not 1.2 as locked"), code=1)
 
 
-def test_verify_rejects_tampered_version_when_build_lock_also_renames_archive(project, index):
+def test_verify_rejects_wrong_locked_version_even_if_archive_name_was_edited_to_match(project, index):
     lock_url_dependencies(project, index, "pip", {"nested": serve_git_archive(project, index, "nested", *ARCHIVES["nested"])})
     project.run(f"""{SYNC_NO_INSTALL}; sed -i 's/"1[.]2[.]0"/"1.2"/; s/name = "mono.tar.gz"/name = "nested-1.2.tar.gz"/' requirements.build.toml""")
     project.run("asaman verify wheels", wrapped_text("has version 1.2.0 of nested, not 1.2 as locked"), code=1)
 
 
-def test_evidence_includes_both_archives_that_share_a_file_name(project, index):
+def test_evidence_command_exports_both_source_archives_when_their_file_names_collide(project, index):
     urls = {}
     for name in ("first", "second"):
         serve_git_archive(project, index, name, "main.zip")

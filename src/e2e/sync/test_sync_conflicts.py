@@ -1,4 +1,4 @@
-"""Tests syncing the conflicting extras cpu and gpu, whose packages have local versions and separate indexes."""
+"""Tests `asaman sync` with mutually exclusive extras, cpu and gpu, that take a package from different indexes."""
 
 import contextlib
 import random
@@ -6,7 +6,7 @@ import random
 import pytest
 from harness import seed
 from harness.index import Index
-from sync.sample_projects import built_from_source, installed_origins, make_release, set_up_project
+from sync.sample_projects import all_built_from_source, installed_package_origins, make_fake_wheel_and_sdist, set_up_project_and_index
 
 LOCAL_VERSIONS, MIXED_VERSIONS = {"cpu": "2+cpu", "gpu": "2+gpu"}, {"cpu": "2+cpu", "gpu": "2"}
 PYPROJECT = """[project]
@@ -42,52 +42,53 @@ UV_VARIABLE_SETS = [{}, {"UV_NO_DEV": 1}, {"UV_NO_GROUP": "dev"}, {"UV_NO_DEFAUL
 
 
 @pytest.fixture
-def tensor_versions(request):
+def tensor_version_by_extra(request):
     return getattr(request, "param", LOCAL_VERSIONS)
 
 
 @pytest.fixture
-def cpu_gpu_project(shared, project, index, tensor_versions):
-    app = set_up_project(shared, project, index, "uv", 'groups = ["dev"]\n')
+def cpu_gpu_project(shared, project, index, tensor_version_by_extra):
+    app = set_up_project_and_index(shared, project, index, "uv", 'groups = ["dev"]\n')
     with contextlib.ExitStack() as servers:
-        indexes = {extra: servers.enter_context(Index(html=True)) for extra in tensor_versions}
-        for extra, version in tensor_versions.items():
-            indexes[extra].publish(make_release("tensor", version, "base" * (extra == "cpu")))
+        indexes = {extra: servers.enter_context(Index(html=True)) for extra in tensor_version_by_extra}
+        for extra, version in tensor_version_by_extra.items():
+            indexes[extra].publish(make_fake_wheel_and_sdist("tensor", version, "base" * (extra == "cpu")))
         pyproject = PYPROJECT.format(**{extra: server.url for extra, server in indexes.items()})
-        if "+" not in tensor_versions["gpu"]:  # A release without a local version comes from the default index.
-            index.publish(make_release("tensor", tensor_versions["gpu"], ""))
+        # If the gpu version has no local suffix such as "+gpu", serve it from the default index instead of the gpu index.
+        if "+" not in tensor_version_by_extra["gpu"]:
+            index.publish(make_fake_wheel_and_sdist("tensor", tensor_version_by_extra["gpu"], ""))
             pyproject = pyproject.replace(', { index = "gpu", extra = "gpu" }', "")
         app.write({"pyproject.toml": pyproject}).run("uv lock")
         yield app
 
 
 @pytest.mark.parametrize(
-    "tensor_versions", [LOCAL_VERSIONS, pytest.param(MIXED_VERSIONS, marks=pytest.mark.heavy)], ids=["local", "mixed"], indirect=True
+    "tensor_version_by_extra", [LOCAL_VERSIONS, pytest.param(MIXED_VERSIONS, marks=pytest.mark.heavy)], ids=["local", "mixed"], indirect=True
 )
-def test_each_conflicting_extra_installs_its_own_version_from_one_commit(cpu_gpu_project, asaman, tensor_versions):
+def test_mutually_exclusive_extras_install_different_versions_from_same_lock_files(cpu_gpu_project, asaman, tensor_version_by_extra):
     asaman("sync --extra cpu --extra gpu", "--extra cpu and --extra gpu conflict", "asaman sync --locked --extra cpu", code=2)
     assert not (cpu_gpu_project / ".venv").exists()
     cpu_gpu_project.commit()
-    for extra, version in tensor_versions.items():
+    for extra, version in tensor_version_by_extra.items():
         asaman(f"sync --locked --extra {extra}")
-        assert installed_origins(cpu_gpu_project) == built_from_source("base-1", "lint-1", f"tensor-{version}")
+        assert installed_package_origins(cpu_gpu_project) == all_built_from_source("base-1", "lint-1", f"tensor-{version}")
         cpu_gpu_project.run(f"asaman-generate --extra {extra} --no-dev -o ../part.txt; {PIP_INSTALL_COMMAND}")
-        assert installed_origins(cpu_gpu_project, "../image/bin/python") == built_from_source("base-1", f"tensor-{version}")
+        assert installed_package_origins(cpu_gpu_project, "../image/bin/python") == all_built_from_source("base-1", f"tensor-{version}")
     asaman("sync --locked --extra :none: --group :none:")
-    assert installed_origins(cpu_gpu_project) == built_from_source("base-1")
+    assert installed_package_origins(cpu_gpu_project) == all_built_from_source("base-1")
     asaman("sync --no-install", "4 kept")
     asaman("verify wheels", "4 of 4")
     assert cpu_gpu_project.run("git status --porcelain") == ""
 
 
-@pytest.mark.parametrize("tensor_versions", [MIXED_VERSIONS], indirect=True)
-def test_local_version_is_never_substituted_for_public_version(cpu_gpu_project, asaman):
+@pytest.mark.parametrize("tensor_version_by_extra", [MIXED_VERSIONS], indirect=True)
+def test_sync_never_installs_local_version_2_plus_cpu_in_place_of_version_2(cpu_gpu_project, asaman):
     asaman("sync --no-install --extra gpu")
     asaman("sync --locked --extra cpu", "run:\n  asaman sync --no-install --group=dev --extra=cpu --extra=gpu uv.lock\n", code=1)
     for option, origin in {"": "ours", "--only-binary tensor": "published"}.items():
         asaman(f"sync --no-install --extra cpu --extra gpu {option}")
         asaman("sync --locked --extra gpu --no-dev")
-        assert installed_origins(cpu_gpu_project) == {"base-1": "ours", "tensor-2": origin}
+        assert installed_package_origins(cpu_gpu_project) == {"base-1": "ours", "tensor-2": origin}
     cpu_gpu_project.run("rm wheels/tensor-2-*; asaman-generate --extra gpu -o ../part.txt; grep -F 'tensor===2 ' ../part.txt; ! grep cpu ../part.txt")
     cpu_gpu_project.run("asaman-generate --extra gpu -w wheels -o ../part.txt", "wheel of tensor==2 was not found", code=1)
     cpu_gpu_project.run("sed -i 's/index = \"cpu\"/index = \"gpu\"/' pyproject.toml; asaman sync --locked --no-install", "changed sources", code=1)
@@ -95,14 +96,14 @@ def test_local_version_is_never_substituted_for_public_version(cpu_gpu_project, 
     asaman("sync --locked --no-install", "changed conflicts", code=1)
 
 
-@pytest.mark.parametrize("tensor_versions", [{"cpu": "2+same", "gpu": "2+same"}], indirect=True)
-def test_sync_rejects_same_version_with_different_files_on_two_indexes(cpu_gpu_project, asaman):
+@pytest.mark.parametrize("tensor_version_by_extra", [{"cpu": "2+same", "gpu": "2+same"}], indirect=True)
+def test_sync_rejects_package_version_whose_files_differ_between_two_indexes(cpu_gpu_project, asaman):
     asaman("sync --extra cpu --extra gpu", "from two indexes", "the indexes have different files", code=2)
 
 
-def test_tampering_either_fails_verify_or_leaves_both_extras_installing_correctly(cpu_gpu_project, asaman, pytestconfig):
+def test_verify_detects_any_tampering_that_changes_what_cpu_or_gpu_extra_installs(cpu_gpu_project, asaman, pytestconfig):
     rng = random.Random(seed())
-    cpu_gpu_project.write({"../published.whl": make_release("tensor", "2+gpu", "")["tensor-2+gpu-py3-none-any.whl"]})
+    cpu_gpu_project.write({"../published.whl": make_fake_wheel_and_sdist("tensor", "2+gpu", "")["tensor-2+gpu-py3-none-any.whl"]})
     asaman("sync --no-install --all-extras" if rng.random() < 0.3 else "sync --no-install --extra cpu --extra gpu")
     cpu_gpu_project.commit()
     for command in TAMPERING_COMMANDS if pytestconfig.option.long else rng.sample(TAMPERING_COMMANDS, 4):
@@ -113,8 +114,8 @@ def test_tampering_either_fails_verify_or_leaves_both_extras_installing_correctl
                     f"asaman sync --locked --extra {extra} --no-dev; asaman-generate --extra {extra} --no-dev -o ../part.txt; {PIP_INSTALL_COMMAND}"
                 )
                 assert (
-                    installed_origins(cpu_gpu_project) == installed_origins(cpu_gpu_project, "../image/bin/python")
-                    == built_from_source("base-1", f"tensor-2+{extra}")
+                    installed_package_origins(cpu_gpu_project) == installed_package_origins(cpu_gpu_project, "../image/bin/python")
+                    == all_built_from_source("base-1", f"tensor-2+{extra}")
                 )
         cpu_gpu_project.run("git reset -q --hard; git clean -qfd")
     asaman("verify wheels")

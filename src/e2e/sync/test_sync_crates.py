@@ -10,7 +10,7 @@ from harness.scripted import scripted_sdist
 
 pytestmark = pytest.mark.cargo
 SYNC_NO_INSTALL = "asaman sync --no-install"
-# This build script writes the list of crates that Cargo would compile into the wheel, which is quicker than compiling them.
+# The test packages run this script as their build. To save time it compiles nothing, and only records Cargo's crate list in the wheel.
 LIST_CRATES_SCRIPT = """import subprocess
 MADE = sorted({" ".join(line.split()[:2]) for line in subprocess.check_output("cargo tree --prefix none".split(), text=True).splitlines()[1:]})"""
 
@@ -34,18 +34,18 @@ def make_rust_sdist(project, name, dependencies, files=None, prepare="cargo gene
     return scripted_sdist(name, LIST_CRATES_SCRIPT, {str(path.relative_to(source.path)): path.read_bytes() for path in paths}, ["maturin"])
 
 
-def write_project_with_packages(project, index, packages, settings=""):
+def publish_packages_and_write_project(project, index, packages, settings=""):
     index.publish(make_wheel("maturin", "1.0", {"maturin.py": ""}), uploaded="2023-01-01T00:00:00Z")
     settings = f'index-url = "{index.url}"\n{settings}\n[sync."requirements.txt"]\nhermetic = false\n'
     project.write({"requirements.txt": index.publish(packages), "asaman.toml": settings})
 
 
-def read_crates_from_wheel(project, name):
+def list_rust_crates_used_by_wheel(project, name):
     return ast.literal_eval(read_archive(project.find_one(f"wheels/{name}-*.whl"))[f"{name}.py"].decode())
 
 
-def test_crate_upgrade_changes_only_requested_crate_and_rebuilds_only_affected_wheels(project, index, crate_registry):
-    write_project_with_packages(
+def test_upgrading_rust_crate_rebuilds_only_wheels_that_use_that_crate(project, index, crate_registry):
+    publish_packages_and_write_project(
         project, index, make_rust_sdist(project, "demo", 'small-vec = "1"\nother = "1"') | make_rust_sdist(project, "bystander", 'other = "1"')
     )
     for name, version in [("leaf", "1.1.0"), ("other", "1.1.0"), ("small-vec", "1.1.0"), ("small-vec", "2.0.0")]:
@@ -61,15 +61,15 @@ def test_crate_upgrade_changes_only_requested_crate_and_rebuilds_only_affected_w
     assert not project.run("git status --porcelain").strip()
     output = project.run(f"{SYNC_NO_INSTALL} --upgrade small_vec", f"wrote {patch}", "although 2.0.0 exists", "1 built, 1 kept")
     assert "warning" not in output
-    assert read_crates_from_wheel(project, "demo") == ["leaf v1.0.0", "other v1.0.0", "small-vec v1.1.0"]
+    assert list_rust_crates_used_by_wheel(project, "demo") == ["leaf v1.0.0", "other v1.0.0", "small-vec v1.1.0"]
     assert built_wheel_hashes(project)["bystander-1.0-py3-none-any.whl"] == bystander_hash
     assert f'patches = ["{patch}"]' in project.read("asaman.toml")
     project.run("asaman verify wheels --since HEAD; asaman affected 'small-vec<1.1'", "same    demo 1.0")
 
 
 @pytest.mark.heavy
-def test_successive_crate_upgrades_respect_cooldown_and_stack_their_patches(project, index, crate_registry):
-    write_project_with_packages(project, index, make_rust_sdist(project, "demo", 'small-vec = "1"'))
+def test_repeated_rust_crate_upgrades_each_pick_newest_allowed_version(project, index, crate_registry):
+    publish_packages_and_write_project(project, index, make_rust_sdist(project, "demo", 'small-vec = "1"'))
     project.write({"uv.toml": 'exclude-newer = "2025-06-01T00:00:00Z"\n'})
     crate_registry.add("leaf", "1.1.0", "2025-02-01")
     crate_registry.add("leaf", "1.2.0", "2025-07-01")
@@ -77,13 +77,13 @@ def test_successive_crate_upgrades_respect_cooldown_and_stack_their_patches(proj
     crate_registry.add("small-vec", "1.1.1", "2025-03-01", {"leaf": "1.1"}, yanked=True)
     crate_registry.add("small-vec", "1.2.0", "2025-04-01", {"leaf": "1.2"})
     crate_registry.add("small-vec", "1.3.0", "2025-07-01", {"leaf": "1.2"})
-    # `--upgrade` works on the first sync too, when no build lock lists the crate yet.
+    # This is the project's first sync, so it also checks that --upgrade works before asaman has locked any version of the crate.
     project.run(f"{SYNC_NO_INSTALL} --upgrade small-vec", "the crate small-vec is at 1.1.0, although 1.3.0 exists", "too recent for your cooldown")
-    assert read_crates_from_wheel(project, "demo") == ["leaf v1.1.0", "small-vec v1.1.0"]
+    assert list_rust_crates_used_by_wheel(project, "demo") == ["leaf v1.1.0", "small-vec v1.1.0"]
 
     crate_registry.add("small-vec", "1.4.0", "2025-08-01", {"leaf": "1.2"}, rust_version="1.999")
     project.run(f"rm uv.toml; {SYNC_NO_INSTALL} --upgrade small-vec", "needs a newer Rust")
-    assert read_crates_from_wheel(project, "demo") == ["leaf v1.2.0", "small-vec v1.3.0"]
+    assert list_rust_crates_used_by_wheel(project, "demo") == ["leaf v1.2.0", "small-vec v1.3.0"]
     project.run(f"{SYNC_NO_INSTALL} --upgrade leaf; asaman verify wheels", "already has the newest release", "1 kept")
     assert len(list(project.path.glob("patches/*"))) == 2
     project.run("asaman lock requirements.txt --upgrade leaf", "does not upgrade the Rust crate leaf")
@@ -93,37 +93,37 @@ def test_successive_crate_upgrades_respect_cooldown_and_stack_their_patches(proj
 @pytest.mark.parametrize(
     ("bound", "locked", "allowed", "too_new"), [(">=0.22, <0.25", "0.22.1", "0.22.5", "0.24.0"), ("1.0.0-rc.1", "1.0.0-rc.1", "1.0.0", "1.0.1")]
 )
-def test_crate_upgrade_picks_release_before_cooldown_for_wide_range_or_prerelease(project, index, crate_registry, bound, locked, allowed, too_new):
+def test_rust_crate_upgrade_skips_versions_published_after_exclude_newer_date(project, index, crate_registry, bound, locked, allowed, too_new):
     crate_registry.add("wide", locked, "2025-01-01")
-    write_project_with_packages(project, index, make_rust_sdist(project, "demo", f'wide = "{bound}"'), 'exclude-newer = "2025-06-01"')
+    publish_packages_and_write_project(project, index, make_rust_sdist(project, "demo", f'wide = "{bound}"'), 'exclude-newer = "2025-06-01"')
     crate_registry.add("wide", allowed, "2025-02-01")
     crate_registry.add("wide", too_new, "2025-07-01")
     project.run(f"{SYNC_NO_INSTALL} --upgrade wide", f"wide {locked} -> {allowed} in demo", "too recent for your cooldown")
 
 
-def test_sdist_without_cargo_lock_respects_cooldown_and_can_be_upgraded(project, index, crate_registry):
+def test_rust_sdist_without_cargo_lock_uses_only_crates_older_than_exclude_newer_date(project, index, crate_registry):
     crate_registry.add("small-vec", "1.1.0", "2025-07-01", {"leaf": "1"})
     crate_registry.add("leaf", "1.1.0", "2025-07-01")
-    write_project_with_packages(project, index, make_rust_sdist(project, "demo", 'small-vec = "1"', prepare="true"))
+    publish_packages_and_write_project(project, index, make_rust_sdist(project, "demo", 'small-vec = "1"', prepare="true"))
     project.write({"uv.toml": 'exclude-newer = "2025-06-01T00:00:00Z"\n'}).run(SYNC_NO_INSTALL)
-    assert read_crates_from_wheel(project, "demo") == ["leaf v1.0.0", "small-vec v1.0.0"]
+    assert list_rust_crates_used_by_wheel(project, "demo") == ["leaf v1.0.0", "small-vec v1.0.0"]
 
     crate_registry.add("small-vec", "1.0.1", "2025-05-01", {"leaf": "1"})
     crate_registry.add("leaf", "1.0.1", "2025-05-01")
     project.run(f"{SYNC_NO_INSTALL} --upgrade small-vec; asaman verify wheels")
-    assert read_crates_from_wheel(project, "demo") == ["leaf v1.0.0", "small-vec v1.0.1"]
+    assert list_rust_crates_used_by_wheel(project, "demo") == ["leaf v1.0.0", "small-vec v1.0.1"]
     assert "cargo-locks" not in project.read("requirements.build.toml")
 
 
-def test_sbom_and_affected_commands_report_vendored_and_git_crates(project, index, crate_registry, repository):
+def test_sbom_lists_rust_crates_that_are_vendored_or_come_from_git(project, index, crate_registry, repository):
     fork = repository("fork").write({"Cargo.toml": '[package]\nname = "fork"\nversion = "2.0.0"\n', "src/lib.rs": ""})
     fork.commit()
-    # asaman accepts a crate's git URL only on a well-known host, so git is configured to redirect that URL to a local directory.
+    # asaman accepts git dependencies of crates only from well-known hosts. So use a codeberg.org URL, and have git redirect it to a local path.
     project.env |= {"GIT_ALLOW_PROTOCOL": "file", "CARGO_NET_GIT_FETCH_WITH_CLI": "true"}
     project.run(f"git config --global --add url.file://{fork.path.parent}/.insteadOf https://codeberg.org/owner/")
     vendor_command = "mkdir .cargo; cargo vendor --respect-source-config > config; mv config .cargo/config.toml"
     packages = make_rust_sdist(project, "copied", 'small-vec = "1"', prepare=vendor_command)
-    write_project_with_packages(
+    publish_packages_and_write_project(
         project, index, packages | make_rust_sdist(project, "forked", 'fork = { git = "https://codeberg.org/owner/fork" }\nleaf = "1"')
     )
     project.run(f"{SYNC_NO_INSTALL}; asaman sbom -o sbom.json")

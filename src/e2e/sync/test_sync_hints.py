@@ -1,47 +1,55 @@
-"""Tests the errors and warnings for commands that do not suit a synced project, and that their hints work."""
+"""Tests the errors and hints that asaman prints when a command is misused in a project managed by `asaman sync`."""
 
 import pytest
 from harness.packages import read_archive, sha256
 from harness.scripted import scripted_sdist
-from sync.sample_projects import built_from_source, installed_origins, lock_dependencies, set_up_project, suggested_commands
+from sync.sample_projects import (
+    all_built_from_source,
+    extract_commands_from_hints,
+    installed_package_origins,
+    lock_dependencies,
+    set_up_project_and_index,
+)
 
 PATCH = "--- a/module.py\n+++ b/module.py\n@@ -1 +1 @@\n-safe = False\n+safe = True\n"
 
 
 @pytest.fixture
 def synced_project(shared, project, index):
-    set_up_project(shared, project, index, "uv")
+    set_up_project_and_index(shared, project, index, "uv")
     lock_dependencies(project, "uv", ["web==2"], ["base==1"])
     project.run("uv sync; asaman sync")
     return project
 
 
-def test_suggested_command_adds_dependency_group_that_has_no_wheels(synced_project):
+def test_command_suggested_in_error_builds_wheels_for_newly_requested_dependency_group(synced_project):
     synced_project.run("asaman verify .venv --wheels wheels", "base 1", "the `groups` or `extras` setting", code=1)
     synced_project.run(
-        suggested_commands(synced_project.run("asaman sync --locked --group dev", "a requested group or extra is not in the saved settings", code=1))
+        extract_commands_from_hints(
+            synced_project.run("asaman sync --locked --group dev", "a requested group or extra is not in the saved settings", code=1)
+        )
     )
     synced_project.run("asaman sync --locked --group dev; asaman verify .venv --wheels wheels")
-    assert installed_origins(synced_project) == built_from_source("app-1", "base-1", "web-2")
+    assert installed_package_origins(synced_project) == all_built_from_source("app-1", "base-1", "web-2")
 
 
-def test_sync_no_build_distinguishes_tampered_wheel_from_missing_wheel(synced_project):
+def test_sync_with_no_build_option_distinguishes_tampered_wheel_from_missing_wheel(synced_project):
     synced_project.run(
         "cp wheels/web-*.whl changed.zip; echo marker > marker.py; python3 -m zipfile -c changed.zip marker.py; mv changed.zip wheels/web-*.whl"
     )
     output = synced_project.run("asaman sync --locked --no-build", "web-2-py3-none-any.whl exists, but verified-uv.txt lacks its hash", code=1)
-    synced_project.run(suggested_commands(output), "web 2", code=1)
+    synced_project.run(extract_commands_from_hints(output), "web 2", code=1)
     assert "exists" not in synced_project.run("rm wheels/web-*.whl; asaman sync --locked --no-build --cache-dir ../empty", "missing: web==2", code=1)
 
 
-def test_build_warns_before_adding_wheel_to_synced_wheel_directory(synced_project):
+def test_build_command_warns_when_writing_to_wheel_directory_managed_by_sync_command(synced_project):
     warning = "which is only for the wheels of `asaman sync`"
     assert warning not in synced_project.run("asaman build; asaman build . -o dist; asaman verify wheels")
     synced_project.run("asaman build .", warning)
     synced_project.run("asaman verify wheels", "app-1", code=1)
 
 
-def test_evidence_for_synced_wheels_includes_patches_and_git_sources(project, index, repository):
+def test_evidence_command_exports_patches_and_git_sources_used_to_build_wheels(project, index, repository):
     library = repository("library")
     ((name, content),) = scripted_sdist("library", "FILES = {}").items()
     library.write({name: content}).run(f"tar -xf {name} --strip-components 1; rm {name}")

@@ -1,4 +1,4 @@
-"""Tests that the import check of `asaman sync` finds locked packages that a wheel imports without declaring them."""
+"""Tests that when `asaman sync` test-imports a built wheel, the wheel can import locked packages it does not declare."""
 
 from harness.packages import IN_TREE_BACKEND, make_sdist, make_wheel
 
@@ -14,7 +14,7 @@ def make_wheel_and_sdist(name, files, more_metadata=""):
     return published | make_sdist(name, "1.0", files | {"pyproject.toml": IN_TREE_BACKEND, "backend.py": backend})
 
 
-def test_import_check_finds_undeclared_dependency_built_later_downloaded_or_reused(project, index):
+def test_import_check_of_built_wheel_can_use_undeclared_dependencies_from_lock_file(project, index):
     pins = {
         "first": index.publish(make_wheel_and_sdist("first", {"first.py": "import space.built, fetched"})),
         "middle": index.publish(make_wheel_and_sdist("middle", {"middle.py": "import fetched"})),
@@ -26,10 +26,11 @@ def test_import_check_finds_undeclared_dependency_built_later_downloaded_or_reus
     import_settings = "".join(f'packages.{name}.imports = ["{name}"]\n' for name in ("first", "second", "third"))
     project.write({"asaman.toml": f'index-url = "{index.url}"\n{import_settings}[sync."requirements.txt"]\nhermetic = false\n'})
 
-    def sync_packages(*names, options=""):
+    def sync_with_requirements(*names, options=""):
         return project.write({"requirements.txt": "".join(pins[name] for name in names)}).run(f"{SYNC_NO_INSTALL} {options}")
 
-    assert UNCONFIRMED_IMPORT_MESSAGE not in sync_packages("first", "fetched", "zone", options="--only-binary fetched")
-    assert UNCONFIRMED_IMPORT_MESSAGE not in sync_packages("first", "fetched", "middle", "second", "zone")
-    # The wheel of the removed package `zone` is still in the output directory, but the import check must not use it.
-    assert "does not find the module space" in sync_packages("fetched", "third")
+    assert UNCONFIRMED_IMPORT_MESSAGE not in sync_with_requirements("first", "fetched", "zone", options="--only-binary fetched")
+    assert UNCONFIRMED_IMPORT_MESSAGE not in sync_with_requirements("first", "fetched", "middle", "second", "zone")
+    # `third` imports the module `space` from the package `zone`, which this sync drops from requirements.txt.
+    # The import must fail, even though the wheel of `zone` is still in the output directory.
+    assert "does not find the module space" in sync_with_requirements("fetched", "third")

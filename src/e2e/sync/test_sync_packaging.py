@@ -1,4 +1,4 @@
-"""Tests, against real build backends, the warning that wheels/ would end up in the project's own package."""
+"""Tests asaman's warning that a build backend would include the wheels/ directory in the user's own sdist or wheel."""
 
 import re
 import tarfile
@@ -6,7 +6,7 @@ import zipfile
 
 import pytest
 from harness import CHECKOUT, locktools
-from sync.sample_projects import set_up_project
+from sync.sample_projects import set_up_project_and_index
 
 pytestmark = pytest.mark.heavy
 EXTRA_BUILD_TOOLS = ["setuptools-scm", "meson-python", "ninja", "scikit-build-core"]
@@ -20,7 +20,8 @@ BACKEND_MODULES = {"hatchling": "hatchling.build", "setuptools": "setuptools.bui
 SRC_LAYOUT = {"src/app/__init__.py": ""}
 FLAT_LAYOUT = {"app/__init__.py": ""}
 GITIGNORE = {".gitignore": "wheels/\n"}
-# Each case has a backend, its settings, the project's files, and whether wheels/ gets packaged or breaks the build.
+# Each value is (build backend, extra pyproject.toml text, project files, whether asaman should warn).
+# asaman should warn if its wheels/ directory would end up in the project's own package or break the project's build.
 CASES = {
     "hatch": ("hatchling", "", SRC_LAYOUT, True),
     "hatch-ignored": ("hatchling", "", SRC_LAYOUT | GITIGNORE, False),
@@ -51,14 +52,14 @@ CASES = {
 
 
 def set_up_library_project(shared, project, index, backend, settings, files):
-    set_up_project(shared, project, index, "pip").run("rm app.py backend.py; git init -qb main")
+    set_up_project_and_index(shared, project, index, "pip").run("rm app.py backend.py; git init -qb main")
     build_system = f'[build-system]\nrequires = ["{backend}"]\nbuild-backend = "{BACKEND_MODULES[backend]}"\n'
     project.write({"pyproject.toml": f'{build_system}[project]\nname = "app"\nversion = "1"\ndescription = ""\n{settings}\n'} | files)
     project.write({"requirements.in": "web==2\n"}).run("uv pip compile -q --generate-hashes requirements.in -o requirements.txt")
     return project
 
 
-def build_is_broken_by_wheel_directory(app, tools, backend):
+def wheels_directory_breaks_packaging(app, tools, backend):
     """Commits and builds the project. Returns True if the build fails, omits the project's code, or includes files from wheels/."""
     app.commit()
     app.run("rm -rf ../copy ../dist; cp -a . ../copy; mkdir ../dist")
@@ -73,7 +74,7 @@ def build_is_broken_by_wheel_directory(app, tools, backend):
     return any("wheels/" in name for name in names) or not any(name.endswith(("app.py", "app/__init__.py")) for name in names)
 
 
-def apply_suggested_settings(app, output):
+def apply_settings_suggested_in_hints(app, output):
     """Edits the project's configuration files as the hints in asaman's `output` suggest."""
     for table, file, lines in HINT_SNIPPET.findall(output):
         old_text, snippet = (app / file).read_text() if (app / file).exists() else "", re.sub("(?m)^  ", "", lines)
@@ -82,7 +83,7 @@ def apply_suggested_settings(app, output):
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_sync_warns_with_working_hint_exactly_when_wheel_directory_breaks_packaging(shared, project, index, case):
+def test_sync_warns_only_when_wheels_directory_breaks_packaging_of_the_project(shared, project, index, case):
     backend, settings, files, affected = CASES[case]
     pins = re.findall(r"(?m)^\S+==\S+", (CHECKOUT / "src/test/python/backends.txt").read_text())
     # setuptools loads setuptools-scm whenever it is installed, so the plain setuptools cases need an environment without it.
@@ -90,24 +91,24 @@ def test_sync_warns_with_working_hint_exactly_when_wheel_directory_breaks_packag
     tools = locktools.install_programs(shared, f"backends-{len(extra_tools)}", pins + extra_tools)
     app = set_up_library_project(shared, project, index, backend, settings, files)
     output = app.run("asaman sync --no-install")
-    assert bool(PACKAGING_WARNING.search(output)) == build_is_broken_by_wheel_directory(app, tools, backend) == affected
+    assert bool(PACKAGING_WARNING.search(output)) == wheels_directory_breaks_packaging(app, tools, backend) == affected
     if affected:
-        apply_suggested_settings(app, output)
-        assert not build_is_broken_by_wheel_directory(app, tools, backend)
+        apply_settings_suggested_in_hints(app, output)
+        assert not wheels_directory_breaks_packaging(app, tools, backend)
         assert not PACKAGING_WARNING.search(app.run("asaman sync --no-install"))
 
 
 @pytest.mark.heavy
-def test_suggested_settings_repair_editable_install_after_failed_import(project):
+def test_settings_suggested_in_hint_fix_editable_install_broken_by_wheels_directory(project):
     build_system = '[build-system]\nrequires = ["setuptools"]\nbuild-backend = "setuptools.build_meta"\n'
     project.write({"pyproject.toml": f'{build_system}[project]\nname = "app"\nversion = "1"\ndependencies = ["six"]\n', "app.py": ""})
     project.write({"asaman.toml": '[sync."uv.lock"]\nhermetic = false\n'})
-    apply_suggested_settings(project, project.run("uv lock; asaman sync", "wheels/ breaks the build and the installation"))
+    apply_settings_suggested_in_hints(project, project.run("uv lock; asaman sync", "wheels/ breaks the build and the installation"))
     project.run(".venv/bin/python -I -c 'import app'", code=1)
     assert "warning" not in project.run("asaman sync; .venv/bin/python -I -c 'import app'")
 
 
-def test_packaging_warning_repeats_only_after_project_changes(shared, project, index):
+def test_warning_about_packaged_wheels_directory_repeats_only_after_project_changes(shared, project, index):
     app = set_up_library_project(shared, project, index, "hatchling", "", SRC_LAYOUT | GITIGNORE)
     assert not PACKAGING_WARNING.search(app.run("asaman sync --no-install", "git ignores", 'exclude = ["/wheels"]'))
     app.write({".gitignore": ""}).run("asaman sync --no-install", PACKAGING_WARNING)

@@ -1,4 +1,4 @@
-"""Tests applying upstream commits as patches in a synced project, until a release contains the fix."""
+"""Tests that `asaman sync` can patch a dependency with commits exported from that dependency's git repository."""
 
 import pytest
 from harness.packages import read_archive
@@ -9,7 +9,10 @@ VULNERABLE_FILES = {"demo/core.py": "safe = False\n", "demo/test/client.py": "ti
 
 
 def make_demo_sdist(files, version="1.0"):
-    """Returns an sdist that lacks the repository's `src/` prefix and changelog. Its wheel installs every module under `demo/`."""
+    """Returns an sdist of the package `demo`, whose wheel contains every Python file under demo/.
+
+    The sdist has no src/ directory and no changelog, so its paths differ from those in a patch made from the package's git repository.
+    """
     code = 'import pathlib\nFILES = {str(path): path.read_text() for path in pathlib.Path("demo").rglob("*.py")}'
     return scripted_sdist("demo", code, files, version=version)
 
@@ -23,7 +26,7 @@ def upstream_repository(project, index):
     return repository
 
 
-def test_sync_applies_upstream_patch_until_release_contains_the_fix(project, index, upstream_repository):
+def test_sync_applies_upstream_patch_until_new_package_version_contains_the_fix(project, index, upstream_repository):
     upstream_repository.commit("base")
     upstream_repository.write({"src/demo/core.py": "safe = True\n", "CHANGES.rst": "1.1\n1.0\n"}).commit()
     upstream_repository.write({"src/demo/checks.py": "strict = True\n"}).commit()

@@ -1,4 +1,4 @@
-"""Tests that `--plat` selects compatible published wheels, and that its hints work in a hermetic build."""
+"""Tests `asaman sync --plat`, which sets the manylinux platform that downloaded and built wheels must support."""
 
 import re
 
@@ -9,7 +9,7 @@ from harness.project import wrapped_text
 pytestmark = [pytest.mark.x86_64]
 SYNC_NO_INSTALL = "asaman sync --no-install"
 BUILD_LOCK = "requirements.build.toml"
-# With the headers of glibc 2.25 or later, this module uses a function that manylinux2014 lacks.
+# When compiled against glibc 2.25 or later, this C module calls explicit_bzero, which makes its wheel too new for manylinux2014.
 C_MODULE_SOURCE = """#include <Python.h>
 static char secret[9];
 static PyModuleDef module = {PyModuleDef_HEAD_INIT, "fresh"};
@@ -30,7 +30,7 @@ def publish_platform_wheels(index, name, *platforms):
     return index.publish(files)
 
 
-def list_wheel_platforms(project):
+def list_platform_tags_of_wheels(project):
     return sorted(name.removesuffix(".whl").rpartition("-")[2] for name in built_wheel_hashes(project))
 
 
@@ -44,7 +44,7 @@ def manylinux_project(project, index):
 def test_plat_option_selects_published_wheel_with_compatible_tag(manylinux_project):
     manylinux_project.run(f"{SYNC_NO_INSTALL} --plat manylinux2014", "`--plat` requires `--repair`", code=2)
     manylinux_project.run(f"{SYNC_NO_INSTALL} --only-binary demo --repair --plat manylinux2014; asaman verify wheels")
-    assert list_wheel_platforms(manylinux_project) == ["manylinux2014_x86_64"]
+    assert list_platform_tags_of_wheels(manylinux_project) == ["manylinux2014_x86_64"]
 
     original_lock = manylinux_project.read(BUILD_LOCK)
     manylinux_project.run(f"asaman lock; {SYNC_NO_INSTALL} --plat manylinux_2_17")
@@ -53,11 +53,11 @@ def test_plat_option_selects_published_wheel_with_compatible_tag(manylinux_proje
     manylinux_project.run("sed -i '/^plat/d' asaman.toml")
     manylinux_project.run(f"{SYNC_NO_INSTALL} --locked", "`plat` has changed", code=1)
     manylinux_project.run(SYNC_NO_INSTALL)
-    assert list_wheel_platforms(manylinux_project) == ["manylinux_2_24_x86_64"]
+    assert list_platform_tags_of_wheels(manylinux_project) == ["manylinux_2_24_x86_64"]
 
 
-def test_build_lock_without_plat_is_unchanged_until_locked_wheel_is_incompatible(manylinux_project):
-    """Released versions of asaman wrote build locks without a `plat` key."""
+def test_adding_plat_option_changes_lock_file_only_if_locked_wheel_is_incompatible(manylinux_project):
+    """Earlier asaman versions wrote requirements.build.toml without a `plat` key. Such a file must not be rewritten needlessly."""
     manylinux_project.run(f"{SYNC_NO_INSTALL} --only-binary demo --repair")
     original_lock = manylinux_project.read(BUILD_LOCK)
     manylinux_project.run(f"{SYNC_NO_INSTALL} --plat manylinux_2_28")
@@ -67,15 +67,15 @@ def test_build_lock_without_plat_is_unchanged_until_locked_wheel_is_incompatible
     manylinux_project.write({BUILD_LOCK: original_lock.replace("only-binary = [\n", 'plat = "manylinux_2_17"\nonly-binary = [\n')})
     manylinux_project.run("asaman verify wheels", wrapped_text("manylinux_2_24_x86_64.whl, which does not fit manylinux_2_17"), code=1)
     manylinux_project.write({BUILD_LOCK: original_lock}).run(SYNC_NO_INSTALL)
-    assert list_wheel_platforms(manylinux_project) == ["manylinux2014_x86_64"]
+    assert list_platform_tags_of_wheels(manylinux_project) == ["manylinux2014_x86_64"]
 
 
-def test_sync_suggests_and_downloads_only_wheels_compatible_with_plat(manylinux_project, index):
+def test_sync_offers_only_published_wheels_compatible_with_plat_option(manylinux_project, index):
     manylinux_project.write(
         {"requirements.txt": manylinux_project.read("requirements.txt") + publish_platform_wheels(index, "newer", "manylinux_2_24_x86_64")}
     )
     output = manylinux_project.run(f"{SYNC_NO_INSTALL} --repair --plat manylinux2014", "newer 1.0 has no compatible published wheel", code=1)
-    # The hint is printed twice: at the start, and after the errors.
+    # `demo` appears twice, because asaman prints the --only-binary hint both at the start and after the errors.
     assert re.findall(r"--only-binary (\S+)", output) == ["demo", "demo"]
     for option in ("--dry-run", ""):
         manylinux_project.run(f"{SYNC_NO_INSTALL} --only-binary newer {option}", wrapped_text("that fits manylinux_2_17"), code=1)
@@ -85,7 +85,7 @@ def test_sync_suggests_and_downloads_only_wheels_compatible_with_plat(manylinux_
 @pytest.mark.conda
 @pytest.mark.slow
 @pytest.mark.heavy
-def test_hermetic_build_meets_plat_with_suggested_toolchain_and_no_repair_option(project):
+def test_toolchain_suggested_in_error_builds_wheel_for_requested_manylinux_tag(project):
     setup = "from setuptools import *\nsetup(name='fresh', version='1.0', ext_modules=[Extension('fresh', ['fresh.c'])])\n"
     project.write(make_sdist("fresh", "1.0", {"setup.py": setup, "fresh.c": C_MODULE_SOURCE}) | {"requirements.txt": "./fresh-1.0.tar.gz\n"})
     project.run(f"{SYNC_NO_INSTALL} --no-hash --python 3.14 --plat manylinux_2_3", "`asaman sync --plat manylinux_2_28`", code=1)

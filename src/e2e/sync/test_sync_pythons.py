@@ -1,4 +1,4 @@
-"""Tests syncing for conda-forge's Python versions, including free-threaded ones, and wheels shared between versions."""
+"""Tests `asaman sync` for several Python versions, including free-threaded ones, and sharing abi3 wheels between them."""
 
 import pytest
 from harness.packages import example_pins, file_hashes, make_sdist
@@ -26,13 +26,16 @@ def add_pythons_to_path(shared, project, *versions):
 
 
 def write_stable_abi_project(project, needs_newer):
-    """Writes a project that depends on an abi3 extension, which uses a Python 3.13 function if the C condition `needs_newer` is true."""
+    """Writes a project that depends on a C extension for Python's stable ABI (abi3).
+
+    `needs_newer` is a C preprocessor condition. If it is true, the extension uses a function that was added in Python 3.13.
+    """
     files = {"setup.py": STABLE_ABI_SETUP_PY, "stable.c": STABLE_ABI_C_SOURCE.replace("NEEDS_NEWER", needs_newer)}
     project.write(make_sdist("stable", "1.0", files) | {"requirements.txt": "./stable-1.0.tar.gz\n"})
 
 
 @pytest.mark.parametrize("version", ["3.14", *HEAVY_PYTHONS])
-def test_sync_installs_working_verifiable_c_extension_on_each_python(shared, project, asaman, version):
+def test_sync_installs_working_c_extension_on_each_python_version(shared, project, asaman, version):
     add_pythons_to_path(shared, project, version)
     project.write({"requirements.txt": example_pins("markupsafe"), ".python-version": version})
     assert "warning" not in asaman("sync", f"1 wheel for Python {version}: ", "installed and verified in .venv")
@@ -70,7 +73,7 @@ def test_one_project_syncs_for_both_standard_and_free_threaded_python(shared, pr
 
 @pytest.mark.heavy
 @pytest.mark.parametrize(("first_python", "needs_newer"), [("3.15", "0"), ("3.14", "PY_MINOR_VERSION > 12")], ids=["file-name", "symbol"])
-def test_oldest_python_rebuilds_abi3_wheel_that_it_cannot_load(shared, project, asaman, first_python, needs_newer):
+def test_adding_older_python_rebuilds_abi3_wheel_that_is_incompatible_with_it(shared, project, asaman, first_python, needs_newer):
     add_pythons_to_path(shared, project, "3.10")
     write_stable_abi_project(project, needs_newer)
     asaman(f"sync --no-install --no-hash --python {first_python}")
@@ -91,7 +94,7 @@ def test_adding_older_python_reuses_compatible_abi3_wheel(project, asaman):
 @pytest.mark.heavy
 @pytest.mark.root
 @pytest.mark.parametrize("version", ["3.9", "3.14t"])
-def test_sync_suggests_installing_cpython_when_no_python_can_run_conda_client(shared, project, version):
+def test_sync_suggests_installing_cpython_when_only_old_or_free_threaded_python_exists(shared, project, version):
     python_bin = shared.install_python(version).parent / "env/bin"
     project.write({"requirements.txt": "six==1.16.0\n", "sync.sh": f"""
         find /usr/bin /usr/local/bin -maxdepth 1 -name 'python3.[1-9][0-9]' -exec mount --bind /dev/null {{}} ';'

@@ -7,7 +7,13 @@ import subprocess
 import pytest
 from harness import seed
 from harness.project import wait_for
-from sync.sample_projects import inspect_environment, installed_origins, lock_dependencies, make_release, set_up_project
+from sync.sample_projects import (
+    installed_package_origins,
+    lock_dependencies,
+    make_fake_wheel_and_sdist,
+    read_venv_path_and_packages,
+    set_up_project_and_index,
+)
 
 # Maps each package manager to its two install commands: with the dev group, and without it.
 INSTALL_COMMANDS = {
@@ -23,10 +29,10 @@ LIST_PACKAGES_COMMAND = "uv pip list --python .venv --format json"
 UV_VARIABLES = {"UV_NO_DEV": 1, "UV_NO_GROUP": "dev", "UV_NO_DEFAULT_GROUPS": 1, "UV_NO_INSTALL_PROJECT": 1, "UV_NO_EDITABLE": 1}
 
 
-class RandomWorkflow:
-    """Changes a project at random, as its developers might, and compares each sync with the package manager's own install.
+class RandomProjectChanger:
+    """Changes a project's dependencies at random, and checks that `asaman sync` installs the same packages as the package manager.
 
-    The dev group always contains `lint`, because some package managers reject an empty group.
+    The fake package `lint` always stays in the dev dependency group, because some package managers reject an empty group.
     """
 
     extra_toml, sync_command = "", "asaman sync"
@@ -46,11 +52,11 @@ class RandomWorkflow:
             self.extra_toml,
         )
 
-    def add_dependency(self):
+    def add_random_dependency(self):
         self.dependencies[self.rng.choice(sorted({"web", "large", "extra"} - set(self.dependencies)) or ["extra"])] = 1
         self.write_lock_file()
 
-    def remove_dependency(self):
+    def remove_random_dependency(self):
         self.dependencies.pop(self.rng.choice(sorted(self.dependencies) or ["web"]), None)
         self.write_lock_file()
 
@@ -71,8 +77,11 @@ class RandomWorkflow:
     def install_with_package_manager(self):
         self.app.run(INSTALL_COMMANDS[self.tool][0])
 
-    def interrupt_sync(self):
-        """Kills a sync that updates `large`, usually during the installation. Afterwards, the lock file may change again."""
+    def kill_sync_at_random_moment(self):
+        """Changes the version of the slow-to-install package `large`, starts `asaman sync`, and kills it, usually while it installs.
+
+        Afterwards the lock file may be changed again at random, so that the next sync has a different goal than the killed one.
+        """
         self.dependencies["large"] = 3 - self.dependencies.get("large", 2)
         self.write_lock_file()
         manifest = self.app / self.environment / "asaman-installed.json"
@@ -83,26 +92,27 @@ class RandomWorkflow:
                 delay /= 8
             with contextlib.suppress(subprocess.TimeoutExpired):
                 process.wait(delay)
-        self.rng.choice([self.write_lock_file, self.remove_dependency, self.check_out_earlier_commit])()
+        self.rng.choice([self.write_lock_file, self.remove_random_dependency, self.check_out_earlier_commit])()
 
     def sync_and_compare_with_package_manager(self):
         no_dev = self.rng.random() < 0.3
         option = " --no-dev" * no_dev
         self.app.run("asaman sync" + option)
-        self.environment, origins = inspect_environment(self.app, f"{self.tool} run{option * (self.tool == 'uv')} python")
+        self.environment, origins = read_venv_path_and_packages(self.app, f"{self.tool} run{option * (self.tool == 'uv')} python")
         self.app.run(["uv", "pip", "check", "--python", self.environment])
         self.history.append((self.app.commit(), dict(self.dependencies), self.lint_version))
 
         reference = self.app.at("../judge")
         reference.run("git -C ../project archive HEAD | tar x; uv venv -q --clear --no-project; " + INSTALL_COMMANDS[self.tool][no_dev])
-        expected_releases = installed_origins(reference)
+        expected_releases = installed_package_origins(reference)
         assert {name: origins.get(name) for name in expected_releases} == dict.fromkeys(expected_releases, "ours")
-        # In an environment outside the project, asaman leaves the packages that the package manager installed, and their dependencies.
+        # Extra packages are allowed only in a virtual environment outside the project directory.
+        # There, asaman does not uninstall what the package manager installed (marked "published"), nor the dependencies of those packages.
         assert set(origins) == set(expected_releases) or ("published" in origins.values() and not self.environment.startswith(str(self.app)))
 
 
-class RandomWorkflowWithUvSettings(RandomWorkflow):
-    """Runs each sync with a random choice of conflicting extra and of uv environment variables."""
+class RandomProjectChangerWithUvSettings(RandomProjectChanger):
+    """Runs each `asaman sync` with two random UV_* environment variables, and at most one of two mutually exclusive extras."""
 
     extra_toml, sync_command = CONFLICTING_EXTRAS, "asaman sync --no-install; asaman sync --locked --extra old"
 
@@ -110,39 +120,39 @@ class RandomWorkflowWithUvSettings(RandomWorkflow):
         extra = self.rng.choice(["old", "new", None])
         app = self.app.at(**dict(self.rng.sample(sorted(UV_VARIABLES.items()), 2)))
         app.run(f"asaman sync --no-install; asaman sync --locked --extra {extra or ':none:'}")
-        self.environment, origins = inspect_environment(app)
+        self.environment, origins = read_venv_path_and_packages(app)
         self.history.append((app.commit(), dict(self.dependencies), self.lint_version))
 
         reference = app.at("../judge")
         reference.run("git -C ../project archive HEAD | tar x; uv venv -q --clear --no-project; uv sync" + f" --extra {extra}" * bool(extra))
-        assert origins == dict.fromkeys(installed_origins(reference), "ours")
+        assert origins == dict.fromkeys(installed_package_origins(reference), "ours")
         assert ("editable" in app.run(LIST_PACKAGES_COMMAND)) == ("editable" in reference.run(LIST_PACKAGES_COMMAND))
 
 
-def run_random_steps(workflow, rng, pytestconfig):
+def change_project_randomly_and_check_each_sync(workflow, rng, pytestconfig):
     workflow.sync_and_compare_with_package_manager()
     steps = [
-        workflow.add_dependency, workflow.remove_dependency, workflow.change_dependency_version,
-        workflow.check_out_earlier_commit, workflow.install_with_package_manager, workflow.interrupt_sync
+        workflow.add_random_dependency, workflow.remove_random_dependency, workflow.change_dependency_version,
+        workflow.check_out_earlier_commit, workflow.install_with_package_manager, workflow.kill_sync_at_random_moment
     ]
-    for step in rng.choices([*steps, workflow.interrupt_sync], k=25) if pytestconfig.option.long else rng.sample(steps, 2):
+    for step in rng.choices([*steps, workflow.kill_sync_at_random_moment], k=25) if pytestconfig.option.long else rng.sample(steps, 2):
         print("step:", step.__name__)
         step()
         workflow.sync_and_compare_with_package_manager()
 
 
 @pytest.mark.heavy
-def test_sync_matches_uv_with_random_uv_variables_and_conflicting_extras(shared, project, index, pytestconfig):
+def test_sync_installs_same_packages_as_uv_under_random_uv_environment_variables(shared, project, index, pytestconfig):
     rng = random.Random(seed())
-    index.publish(make_release("tensor", "1", "base") | make_release("tensor", "2", ""))
-    app = set_up_project(shared, project, index, "uv", 'groups = ["dev"]\nextras = ["old", "new"]\n')
-    run_random_steps(RandomWorkflowWithUvSettings(app, "uv", rng), rng, pytestconfig)
+    index.publish(make_fake_wheel_and_sdist("tensor", "1", "base") | make_fake_wheel_and_sdist("tensor", "2", ""))
+    app = set_up_project_and_index(shared, project, index, "uv", 'groups = ["dev"]\nextras = ["old", "new"]\n')
+    change_project_randomly_and_check_each_sync(RandomProjectChangerWithUvSettings(app, "uv", rng), rng, pytestconfig)
 
 
 @pytest.mark.parametrize("tool", ["uv", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("poetry", "pdm", "pipenv"))])
-def test_package_manager_uses_synced_wheels_after_each_random_project_change(shared, project, index, pytestconfig, tool):
+def test_sync_installs_same_packages_as_package_manager_after_random_project_changes(shared, project, index, pytestconfig, tool):
     rng = random.Random(f"{seed()} {tool}")
-    workflow = RandomWorkflow(set_up_project(shared, project, index, tool, 'groups = ["dev"]\n'), tool, rng)
-    run_random_steps(workflow, rng, pytestconfig)
+    workflow = RandomProjectChanger(set_up_project_and_index(shared, project, index, tool, 'groups = ["dev"]\n'), tool, rng)
+    change_project_randomly_and_check_each_sync(workflow, rng, pytestconfig)
     project.run(["asaman", "sync"])
     project.run(["asaman", "verify", workflow.environment, "--wheels", "wheels"])

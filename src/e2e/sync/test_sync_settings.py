@@ -4,9 +4,16 @@ import re
 
 import pytest
 from harness import CHECKOUT
-from sync.sample_projects import LOCK_FILES, built_from_source, installed_origins, lock_dependencies, make_release, set_up_project
+from sync.sample_projects import (
+    LOCK_FILES,
+    all_built_from_source,
+    installed_package_origins,
+    lock_dependencies,
+    make_fake_wheel_and_sdist,
+    set_up_project_and_index,
+)
 
-# These uv settings do not affect which packages `uv sync` installs, where it installs them, or which Python it uses.
+# asaman's docs need not mention these uv settings, because they do not affect what `uv sync` installs, where, or for which Python.
 IRRELEVANT_UV_SETTINGS = """
 add-bounds allow-insecure-host build-backend cache-dir cache-keys check-url color concurrent-builds concurrent-downloads concurrent-installs
 graalpy-install-mirror help http-proxy https-proxy insecure-host keyring-provider link-mode native-tls no-cache no-progress no-proxy
@@ -17,7 +24,7 @@ python-downloads-json-url python-install-mirror quiet refresh refresh-package re
 
 @pytest.fixture
 def uv_project(shared, project, index):
-    return set_up_project(shared, project, index, "uv")
+    return set_up_project_and_index(shared, project, index, "uv")
 
 
 def normalize_setting_name(name):
@@ -25,7 +32,7 @@ def normalize_setting_name(name):
     return name.removeprefix("--").removeprefix("UV_").lower().replace("_", "-")
 
 
-def test_every_uv_sync_setting_is_documented_or_listed_as_irrelevant(project):
+def test_asaman_docs_cover_every_relevant_setting_of_uv_sync(project):
     help_text = project.run("uv help sync")
     error_output = project.write({"pyproject.toml": "[tool.uv]\nunknown = 1\n"}).run("uv cache dir", "expected one of")
     options, variables = re.findall(r"(?m)^ {2,6}(?:-\w, )?(--[\w-]+)", help_text), re.findall(r"UV_\w+", help_text)
@@ -54,14 +61,14 @@ def test_sync_warns_about_each_unsupported_uv_setting(uv_project):
 def test_sync_installs_requested_group_when_default_groups_are_disabled(uv_project):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==2"])
     uv_project.run("UV_NO_DEFAULT_GROUPS=1 asaman sync --group dev")
-    assert "lint-2" in installed_origins(uv_project)
+    assert "lint-2" in installed_package_origins(uv_project)
 
 
-def test_locked_sync_installs_requested_group_in_addition_to_default_groups(uv_project, asaman):
+def test_sync_with_locked_option_installs_requested_group_in_addition_to_default_groups(uv_project, asaman):
     lock_dependencies(uv_project, "uv", [], ["base==1"])
     uv_project.run("uv add --no-sync --group docs web==2; uv add --no-sync --group more extra==1; asaman sync --no-install --all-groups")
     asaman("sync --locked --group docs")
-    assert installed_origins(uv_project) == built_from_source("app-1", "base-1", "web-2")
+    assert installed_package_origins(uv_project) == all_built_from_source("app-1", "base-1", "web-2")
 
 
 def test_sync_accepts_path_or_version_range_in_uv_python_variable(uv_project):
@@ -71,7 +78,7 @@ def test_sync_accepts_path_or_version_range_in_uv_python_variable(uv_project):
 
 
 @pytest.mark.heavy
-def test_locked_sync_detects_same_changed_settings_as_uv_lock_check(uv_project, asaman):
+def test_sync_with_locked_option_fails_after_change_to_uv_resolver_settings(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==1"], ["lint==1"], '[tool.uv]\nconstraint-dependencies = ["base<9"]\nworkspace.members = ["parts/*"]')
     asaman("sync --no-install")
     uv_project.commit()
@@ -91,8 +98,8 @@ def test_locked_sync_detects_same_changed_settings_as_uv_lock_check(uv_project, 
 
 
 @pytest.mark.parametrize("tool", ["pip", "pipenv"])
-def test_locked_sync_detects_added_and_removed_dependencies(shared, project, index, asaman, tool):
-    app = set_up_project(shared, project, index, tool)
+def test_sync_with_locked_option_fails_after_dependency_is_added_or_removed(shared, project, index, asaman, tool):
+    app = set_up_project_and_index(shared, project, index, tool)
     lock_dependencies(app, tool, ["web==1", "large==1"])
     asaman(f"sync {LOCK_FILES[tool]} --no-install")
     assert "cannot tell" not in asaman("sync --locked --no-install")
@@ -103,8 +110,8 @@ def test_locked_sync_detects_added_and_removed_dependencies(shared, project, ind
         asaman("sync --locked --no-install", manifest, code=1)
 
 
-def test_locked_sync_compares_requirements_txt_with_requirements_in(shared, project, index, asaman):
-    app = set_up_project(shared, project, index, "pip").write({"requirements.in": "web<2\nlarge\n"})
+def test_sync_with_locked_option_fails_when_requirements_txt_mismatches_requirements_in(shared, project, index, asaman):
+    app = set_up_project_and_index(shared, project, index, "pip").write({"requirements.in": "web<2\nlarge\n"})
     app.run("uv pip compile --generate-hashes requirements.in -o requirements.txt; asaman sync --no-install; asaman sync --locked --no-install")
     for text, error in {"web>1\nlarge\n": "requires of web", "web<2\n": "contains large, which requirements.in no longer requires"}.items():
         app.write({"requirements.in": text}).run("asaman sync --locked --no-install", error, code=1)
@@ -113,7 +120,7 @@ def test_locked_sync_compares_requirements_txt_with_requirements_in(shared, proj
 
 
 @pytest.mark.heavy
-def test_locked_sync_detects_outdated_script_lock_and_pylock(uv_project, asaman):
+def test_sync_with_locked_option_detects_outdated_script_lock_file_or_pylock_toml(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"])
     uv_project.write({"tool.py": '# /// script\n# dependencies = ["web==2"]\n# ///\n'})
     uv_project.run("uv lock --script tool.py; uv export --no-emit-project -o pylock.toml; rm uv.lock")
@@ -126,11 +133,11 @@ def test_locked_sync_detects_outdated_script_lock_and_pylock(uv_project, asaman)
     asaman("sync tool.py.lock --locked --no-install", "does not satisfy what tool.py requires of web", "uv lock --script tool.py", code=1)
 
 
-def test_sync_warns_when_building_yanked_release(uv_project, index, asaman):
-    index.publish(make_release("broken", "1", ""))
+def test_sync_warns_when_building_yanked_package_version(uv_project, index, asaman):
+    index.publish(make_fake_wheel_and_sdist("broken", "1", ""))
     lock_dependencies(uv_project, "uv", ["broken==1"])
     index.html = False
     for file in index.projects["broken"].values():
         file["yanked"] = "it loses data"
     asaman("sync", "broken 1: the index has yanked this release\n  reason: it loses data")
-    assert installed_origins(uv_project) == built_from_source("app-1", "broken-1")
+    assert installed_package_origins(uv_project) == all_built_from_source("app-1", "broken-1")

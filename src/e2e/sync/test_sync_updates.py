@@ -1,7 +1,7 @@
 """Tests `asaman sync` as a project evolves: dependency changes, merge conflicts, and a change of package manager.
 
-Each test starts with `asaman lock`, which writes a non-hermetic build lock, so no Python is downloaded.
-`./check hermetic` and `./check pages` cover hermetic build locks.
+Each test runs `asaman lock` before its first sync. That makes asaman build with the machine's Python instead of downloading one.
+Builds with a downloaded Python and compilers are tested by `./check hermetic` and `./check pages`.
 """
 
 import pytest
@@ -26,7 +26,7 @@ def application(shared, project, index):
 
 
 @pytest.mark.heavy
-def test_sync_updates_wheels_and_environment_when_lock_changes(application, asaman):
+def test_sync_updates_wheels_and_venv_when_uv_lock_file_changes(application, asaman):
     extra_toml = '[project.optional-dependencies]\nmore = ["helper==1"]\n[dependency-groups]\ndev = ["tool"]\n'
     write_pyproject(application, ["web"], extra_toml)
     application.run("uv sync; asaman lock --extra more")
@@ -48,7 +48,7 @@ def test_sync_updates_wheels_and_environment_when_lock_changes(application, asam
     assert not list(application.path.glob("wheels/web-*"))
     assert application.read("uv.lock") == original_lock
     assert (site / "tool.py").exists() and not (site / "web.py").exists()
-    application.find_one("wheels/tool-1*").unlink()  # asaman sync does not delete a wheel that it did not create.
+    application.find_one("wheels/tool-1*").unlink()  # The test put this wheel there, so `asaman sync` must have left it alone.
     asaman("lock", "did not change")
 
     site.run("rm helper-1.dist-info/{METADATA,RECORD}")  # Simulate an interrupted installation.
@@ -114,8 +114,8 @@ def test_sync_resolves_merge_conflicts_in_generated_files(application, asaman):
 
 
 @pytest.mark.heavy
-def test_sync_works_after_switching_between_poetry_pdm_pipenv_and_pip(application, index):
-    """The sync must also install the project itself, and a later `poetry install` must not replace the wheels that asaman built."""
+def test_sync_works_after_project_switches_package_manager(application, index):
+    """`asaman sync` must also install the project's own package, and a later `poetry install` must not replace asaman's wheels."""
     application.write({"app.py": "", "backend.py": BACKEND})
     write_pyproject(application, ["web"], POETRY_SOURCE_TOML + IN_TREE_BACKEND)
     application.run("poetry lock; asaman lock; asaman sync", " + app==1")

@@ -1,4 +1,4 @@
-"""Tests `asaman sync --wheels-from` against a server that serves files by name and has no directory listing."""
+"""Tests `asaman sync --wheels-from URL`, which downloads already built wheels from a plain file server."""
 
 import base64
 import contextlib
@@ -6,7 +6,7 @@ import contextlib
 import pytest
 from harness.index import Index
 from harness.project import free_port
-from sync.sample_projects import installed_origins, lock_dependencies, set_up_project
+from sync.sample_projects import installed_package_origins, lock_dependencies, set_up_project_and_index
 
 WEB_WHEEL = "web-1-py3-none-any.whl"
 SYNC_WITH_EMPTY_CACHE = "asaman sync --locked --cache-dir ../empty"
@@ -14,8 +14,8 @@ SYNC_WITH_EMPTY_CACHE = "asaman sync --locked --cache-dir ../empty"
 
 @pytest.fixture
 def project_without_wheels(shared, project, index):
-    """Returns a synced project whose wheels were moved to `../place`."""
-    set_up_project(shared, project, index, "uv")
+    """Returns a project whose wheels were built by `asaman sync` and then moved out to ../place, for a test server to serve."""
+    set_up_project_and_index(shared, project, index, "uv")
     lock_dependencies(project, "uv", ["web==1"])
     project.run("asaman sync --no-install; mkdir ../place; mv wheels/*.whl ../place; rm -r wheels")
     project.env["PIP_RETRIES"] = "1"
@@ -31,7 +31,7 @@ def send_endless_response(request):
     return True
 
 
-def test_wheels_from_never_installs_tampered_truncated_or_endless_download(project_without_wheels):
+def test_wheels_from_option_rejects_tampered_truncated_or_endless_download(project_without_wheels):
     wheel_bytes = (project_without_wheels / "../place" / WEB_WHEEL).read_bytes()
 
     def send_partial_response(request):
@@ -46,10 +46,10 @@ def test_wheels_from_never_installs_tampered_truncated_or_endless_download(proje
         "bucket": lambda request: request.send(status=403),
     }
 
-    def answer_with_fault(request):
+    def answer_with_fault_named_in_url(request):
         return (request.name == WEB_WHEEL or "endless" in request.path) and faults[request.path.split("/")[1]](request)
 
-    with Index(answer_with_fault, project_without_wheels / "..") as server:
+    with Index(answer_with_fault_named_in_url, project_without_wheels / "..") as server:
         options = " ".join(f"--wheels-from {server.root}/{name}" for name in faults)
         project_without_wheels.run(
             f"{SYNC_WITH_EMPTY_CACHE} --no-build {options}",
@@ -63,7 +63,7 @@ def test_wheels_from_never_installs_tampered_truncated_or_endless_download(proje
     assert (project_without_wheels / "wheels" / WEB_WHEEL).read_bytes() == wheel_bytes
 
 
-def test_wheels_from_uses_netrc_credentials_and_builds_nothing(project_without_wheels, index):
+def test_wheels_from_option_downloads_wheels_with_netrc_credentials(project_without_wheels, index):
     authorization = "Basic " + base64.b64encode(b"team:secret").decode()
     with Index(
         lambda request: request.headers["Authorization"] != authorization and request.send(status=401), project_without_wheels / ".."
@@ -75,7 +75,7 @@ def test_wheels_from_uses_netrc_credentials_and_builds_nothing(project_without_w
         project_without_wheels.write({"../netrc": "machine 127.0.0.1 login team password secret\n"})
         index.request_counts.clear()
         project_without_wheels.at(NETRC=project_without_wheels / "../netrc").run(sync_command, "2 fetched\ninstalled and verified in .venv")
-    assert installed_origins(project_without_wheels) == dict.fromkeys(["app-1", "web-1", "base-1"], "ours")
+    assert installed_package_origins(project_without_wheels) == dict.fromkeys(["app-1", "web-1", "base-1"], "ours")
     assert not [path for path in index.request_counts if path.endswith(".tar.gz")]
     project_without_wheels.run("rm wheels/web*; asaman sync", "1 cached, 1 kept")
     verified_requirements = project_without_wheels.read("verified-uv.txt")
