@@ -3,7 +3,8 @@
 from harness import locktools
 from harness.packages import IN_TREE_BACKEND, make_sdist, make_wheel
 
-# This build backend records its build dependencies and settings in the wheel, so tests can check how the wheel was built.
+# BACKEND is the source code of a build backend. It writes the installed build dependencies and the build settings
+# into the module of each wheel that it builds, so tests can check how the wheel was built.
 BACKEND = '''
 import base64, hashlib, importlib.metadata, os, subprocess, tarfile, tomllib, zipfile
 
@@ -49,19 +50,22 @@ SITE_PACKAGES_GLOB = ".venv/lib/python3*/site-packages"
 
 
 def make_source_files(name, requires=(), version='version = "1"', more=""):
-    """Returns the files of a project that builds with BACKEND. `requires` lists its build dependencies."""
+    """Returns {file name: text} for a project that includes its own build backend. `requires` lists the project's build dependencies."""
     build_system = IN_TREE_BACKEND.replace("[]", str(list(requires)))
     return {"backend.py": BACKEND, "pyproject.toml": f'{build_system}[project]\nname = "{name}"\n{version}\n{more}'}
 
 
 def make_published_wheel(name, version):
-    """Creates the wheel that the index serves for a release. Its module sets ORIGIN to 'published', while a source build sets 'ours'."""
+    """Creates the prebuilt wheel that the test index serves for a package version.
+
+    Tests tell this wheel from one built from source by the module's variable `ORIGIN`, which is 'published' here and 'ours' there.
+    """
     files = {f"{name}.py": "ORIGIN = 'published'\n"} | ({"web_old.py": ""} if name == "web" else {})
     return make_wheel(name, version, files, "Requires-Dist: member\n" if name == "wrapper" else "")
 
 
 def set_up_application(shared, project, index):
-    """Publishes the test packages on the index, puts the lock tools (such as Poetry and PDM) on the project's PATH, and returns the project."""
+    """Publishes tiny test packages on the index, puts package managers such as Poetry and PDM on the project's PATH, and returns the project."""
     index.html = True
     for release in "web-1 lint-1 closed-1 tool-1 tool-2 helper-1 helper-2 member-9 cloned-9 wrapper-1".split():
         index.publish(make_published_wheel(*release.split("-")))

@@ -1,4 +1,4 @@
-"""Tests build locks, bundles, offline builds and building the build dependencies from source."""
+"""Tests locking build dependencies, building them from source, and building offline from an archive of downloads."""
 
 import os
 import re
@@ -9,34 +9,35 @@ from harness.packages import example_pins, file_hashes, make_sdist, read_archive
 
 pytestmark = [pytest.mark.slow, pytest.mark.heavy]
 EXPECTED_WHEEL_HASHES = {name: digest for digest, name in map(str.split, (CHECKOUT / "examples/wheels.sha256").read_text().splitlines())}
-WITHOUT_NETWORK = "unshare -n" if os.geteuid() == 0 else "unshare -rn"  # This command prefix disables all networking, even loopback.
+# A command with this prefix has no network access, not even to localhost.
+WITHOUT_NETWORK = "unshare -n" if os.geteuid() == 0 else "unshare -rn"
 
 
 @pytest.fixture(scope="module")
-def built_example_project(workspace):
-    """Returns a project in which examples/requirements.txt was built without a build lock."""
+def project_with_example_wheels(workspace):
+    """Returns a project in which asaman built the packages of examples/requirements.txt without first locking their build dependencies."""
     folder = workspace.at("built")
     folder.run('cp "$CHECKOUT/examples/requirements.txt" .; asaman -r requirements.txt')
     return folder
 
 
-def test_pure_python_example_wheels_match_recorded_hashes(built_example_project):
-    assert file_hashes(built_example_project / "wheels", "*-any.whl") == EXPECTED_WHEEL_HASHES
+def test_pure_python_example_wheels_match_hashes_committed_in_repository(project_with_example_wheels):
+    assert file_hashes(project_with_example_wheels / "wheels", "*-any.whl") == EXPECTED_WHEEL_HASHES
 
 
-def test_offline_build_from_bundle_matches_online_build(project, asaman, built_example_project):
-    project.write({"requirements.txt": built_example_project.read("requirements.txt")})
+def test_offline_build_from_archived_downloads_matches_online_build(project, asaman, project_with_example_wheels):
+    project.write({"requirements.txt": project_with_example_wheels.read("requirements.txt")})
     asaman("lock requirements.txt")
     lock = project.read("requirements.build.toml")
     asaman("lock requirements.txt")
     assert project.read("requirements.build.toml") == lock
     asaman("bundle -r requirements.txt -o bundle.tar")
     project.run(f"{WITHOUT_NETWORK} asaman -r requirements.txt --locked --bundle bundle.tar --store bundled")
-    assert file_hashes(project / "wheels") == file_hashes(built_example_project / "wheels")
+    assert file_hashes(project / "wheels") == file_hashes(project_with_example_wheels / "wheels")
 
 
-def test_uv_installs_from_generated_pylock_and_checks_hashes(project, built_example_project):
-    project.run(["cp", "-R", built_example_project / "requirements.txt", built_example_project / "wheels", "."])
+def test_uv_installs_from_generated_pylock_file_only_if_hashes_match(project, project_with_example_wheels):
+    project.run(["cp", "-R", project_with_example_wheels / "requirements.txt", project_with_example_wheels / "wheels", "."])
     project.run("asaman-generate --format pylock -w wheels requirements.txt")
     install_command = "python3 -m venv --clear --without-pip new; uv pip sync --python new/bin/python --no-index --offline --no-cache"
     project.run(f"{install_command} pylock.verified.toml; new/bin/python -c 'import attr, jinja2, msgpack, propcache, six'")
@@ -44,8 +45,11 @@ def test_uv_installs_from_generated_pylock_and_checks_hashes(project, built_exam
     project.run(f"{install_command} pylock.wrong.toml", "Hash mismatch", code=1)
 
 
-def test_seed_wheel_breaks_build_dependency_cycle(project, asaman):
-    """The build dependencies of six lead to two tools from 2022 that each need the other to build."""
+def test_seed_option_breaks_build_dependency_cycle_with_prebuilt_wheel(project, asaman):
+    """Building the package `six` entirely from source needs two build tools from 2022, and each of those needs the other to build.
+
+    `--seed wheel` breaks this cycle by taking the package named `wheel` prebuilt from the index.
+    """
     project.write({"cycle.txt": example_pins("six")})
     asaman("lock --build-deps=source cycle.txt", "to be built\nhint: to break the cycle with a published wheel", 'seed = ["wheel"]', code=1)
     asaman("lock --build-deps=source --seed wheel cycle.txt")
@@ -55,8 +59,11 @@ def test_seed_wheel_breaks_build_dependency_cycle(project, asaman):
 
 
 @pytest.mark.cold_jvm
-def test_building_build_dependencies_from_source_yields_identical_wheels(project, asaman):
-    """These six packages cover different build backends. The full example would take minutes, because it needs Cython built from source."""
+def test_wheels_are_identical_whether_build_dependencies_are_prebuilt_or_built_from_source(project, asaman):
+    """The test builds only a few packages, chosen to cover different build backends.
+
+    Building all of examples/requirements.txt would take minutes, because Cython would have to be built from source.
+    """
     project.write({"chain.txt": example_pins("six", "pluggy", "packaging", "attrs", "poetry-core", "fastapi")})
     asaman("-r chain.txt --exclude-newer 2025-06-01 -o dated")
     asaman("lock --build-deps=source --exclude-newer 2025-06-01 chain.txt")
@@ -69,7 +76,7 @@ def test_building_build_dependencies_from_source_yields_identical_wheels(project
     assert source_built_tools >= {"flit-core", "setuptools", "hatchling", "pdm-backend", "setuptools-scm"}
 
 
-def test_packages_can_require_conflicting_setuptools_versions(project, asaman):
+def test_two_packages_can_build_with_conflicting_setuptools_versions(project, asaman):
     for name, requires in {"old": ["setuptools==59.8.0", "wheel==0.37.1"], "new": ["setuptools>=75"]}.items():
         pyproject = f'[build-system]\nrequires = {requires}\nbuild-backend = "setuptools.build_meta"\n'
         setup_py = f'from setuptools import setup\nsetup(name="{name}", version="1.0", py_modules=[])\n'

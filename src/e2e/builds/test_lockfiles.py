@@ -4,7 +4,7 @@ import pytest
 from harness import locktools
 from harness.packages import make_wheel
 
-DEPENDENCIES_BY_RELEASE = {
+DEPENDENCIES_BY_PACKAGE_VERSION = {
     "web-1": ["core", "win; sys_platform == 'win32'", "posix; os_name == 'posix'", "tls; extra == 'secure'", "docs; extra == 'more'"],
     "win-1": ["winlib"],
     "lint-1": ["web[more]"],
@@ -48,57 +48,60 @@ conflicts = [[{extra = "old"}, {extra = "new"}, {group = "dev"}], [{group = "leg
 """
 
 
-def format_pyproject(name, dependencies):
+def format_pyproject_toml(name, dependencies):
     return f'[project]\nname = "{name}"\nversion = "1"\nrequires-python = ">=3.9"\ndependencies = [{dependencies}]\n'
 
 
-def make_uv_case(root_pyproject, selections, **members):
+def make_uv_lock_test_case(root_pyproject, selections, **members):
     files = {"pyproject.toml": root_pyproject, **{f"libs/{name}/pyproject.toml": text for name, text in members.items()}}
     sync = "uv sync --frozen --all-packages --no-default-groups --no-install-workspace "
     return files, "uv lock", "uv.lock", {selection: sync + selection for selection in ["", *selections]}
 
 
-def make_poetry_case(text):
+def make_poetry_lock_test_case(text):
     return {"pyproject.toml": text}, "poetry lock", "poetry.lock", {"": "poetry install --only main", GROUP_AND_EXTRA: "poetry install -E fast"}
 
 
-def make_pdm_case(options):
-    text = format_pyproject("app", '"web[secure]"') + EXTRAS_AND_GROUPS + "[tool.pdm]\ndistribution = false\n"
+def make_pdm_lock_test_case(options):
+    text = format_pyproject_toml("app", '"web[secure]"') + EXTRAS_AND_GROUPS + "[tool.pdm]\ndistribution = false\n"
     return {"pyproject.toml": text}, "pdm lock -G :all " + options, "pdm.lock", {"": "pdm sync --prod", GROUP_AND_EXTRA: "pdm sync -G fast"}
 
 
 PIP = '"$TOOLS/pip" --python .venv'
 GROUP_AND_EXTRA = "--group dev --extra fast"
-APP_PYPROJECT = format_pyproject("app", PER_PLATFORM_DEPENDENCIES) + EXTRAS_AND_GROUPS
-# Each case is a tuple of the project files, the lock command, the lock file's name, and a dictionary
-# that maps asaman's selection options (such as `--group dev`) to the tool's equivalent install command.
+APP_PYPROJECT = format_pyproject_toml("app", PER_PLATFORM_DEPENDENCIES) + EXTRAS_AND_GROUPS
+# Each test case is a tuple: (project files, command that writes the lock file, lock file name, install commands).
+# The install commands map asaman's options, such as `--group dev`, to the package manager's equivalent, such as `pipenv sync --dev`.
 LOCK_CASES = {
     "pipenv": ({"Pipfile": PIPFILE}, "pipenv lock", "Pipfile.lock", {"": "pipenv sync", "--group dev": "pipenv sync --dev"}),
-    "poetry-1": make_poetry_case(POETRY_SETTINGS + POETRY_1_DEPENDENCIES),
-    "poetry-2": make_poetry_case(APP_PYPROJECT + POETRY_SETTINGS),
-    "pdm": make_pdm_case(""),
-    "pdm-without-markers": make_pdm_case("-S no_inherit_metadata"),
+    "poetry-1": make_poetry_lock_test_case(POETRY_SETTINGS + POETRY_1_DEPENDENCIES),
+    "poetry-2": make_poetry_lock_test_case(APP_PYPROJECT + POETRY_SETTINGS),
+    "pdm": make_pdm_lock_test_case(""),
+    "pdm-without-markers": make_pdm_lock_test_case("-S no_inherit_metadata"),
     "pip": ({}, f"{PIP} lock 'web[secure]'", "pylock.toml", {"": f"{PIP} install -r pylock.toml"}),
-    "uv": make_uv_case(APP_PYPROJECT, ["--group dev", "--extra fast"]),
-    "uv-conflicts": make_uv_case(
-        format_pyproject("app", '"web"') + CONFLICTING_GROUPS, ["--extra old", "--extra new", "--group dev", "--group legacy", "--group empty"]
+    "uv": make_uv_lock_test_case(APP_PYPROJECT, ["--group dev", "--extra fast"]),
+    "uv-conflicts": make_uv_lock_test_case(
+        format_pyproject_toml("app", '"web"') + CONFLICTING_GROUPS, ["--extra old", "--extra new", "--group dev", "--group legacy", "--group empty"]
     ),
-    "uv-workspace": make_uv_case(format_pyproject("root", '"simd"') + UV_WORKSPACE, [GROUP_AND_EXTRA], app=APP_PYPROJECT),
-    "uv-rootless": make_uv_case(
-        UV_WORKSPACE + '[dependency-groups]\ndev = ["core", "web[more]"]\n', [GROUP_AND_EXTRA], app=APP_PYPROJECT, b=format_pyproject("b", '"simd"')
+    "uv-workspace": make_uv_lock_test_case(format_pyproject_toml("root", '"simd"') + UV_WORKSPACE, [GROUP_AND_EXTRA], app=APP_PYPROJECT),
+    "uv-rootless": make_uv_lock_test_case(
+        UV_WORKSPACE + '[dependency-groups]\ndev = ["core", "web[more]"]\n',
+        [GROUP_AND_EXTRA],
+        app=APP_PYPROJECT,
+        b=format_pyproject_toml("b", '"simd"'),
     ),
-    "uv-one-member": make_uv_case(UV_WORKSPACE, [GROUP_AND_EXTRA], app=APP_PYPROJECT),
-    "uv-only-groups": make_uv_case(UV_WORKSPACE + f"[dependency-groups]\ndev = [{PER_PLATFORM_DEPENDENCIES}]\n", ["--group dev"]),
-    "uv-empty": make_uv_case(UV_WORKSPACE, []),
+    "uv-one-member": make_uv_lock_test_case(UV_WORKSPACE, [GROUP_AND_EXTRA], app=APP_PYPROJECT),
+    "uv-only-groups": make_uv_lock_test_case(UV_WORKSPACE + f"[dependency-groups]\ndev = [{PER_PLATFORM_DEPENDENCIES}]\n", ["--group dev"]),
+    "uv-empty": make_uv_lock_test_case(UV_WORKSPACE, []),
     "uv-export": ({"pyproject.toml": APP_PYPROJECT}, "uv export -o pylock.toml", "pylock.toml", {"": "uv pip sync --python .venv pylock.toml"}),
 }
 
 
 @pytest.mark.parametrize("name", LOCK_CASES)
-def test_asaman_selects_same_packages_as_lock_tool_installs(shared, project, index, name):
+def test_asaman_selects_same_packages_from_lock_file_as_package_manager_installs(shared, project, index, name):
     files, lock_command, lock_file, install_commands = LOCK_CASES[name]
     index.html = True
-    for release, dependencies in DEPENDENCIES_BY_RELEASE.items():
+    for release, dependencies in DEPENDENCIES_BY_PACKAGE_VERSION.items():
         metadata = "Provides-Extra: secure\nProvides-Extra: more\n" + "".join(f"Requires-Dist: {dependency}\n" for dependency in dependencies)
         index.publish(make_wheel(*release.split("-"), {}, metadata))
     project.env = locktools.tool_environment(shared, project, index)

@@ -1,4 +1,4 @@
-"""Tests building and repairing C and Rust wheels in a root file system, then using them without system libraries."""
+"""Tests building C and Rust wheels in a Debian image, and making them portable with `--repair`, as auditwheel does."""
 
 import re
 
@@ -8,7 +8,7 @@ from harness.project import as_user
 from harness.small_root import create_small_rootfs
 
 pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.cargo, pytest.mark.faketime, pytest.mark.slow, pytest.mark.heavy]
-# This project links against libffi like cffi does, but compiles much faster.
+# These files form a tiny C extension that links against libffi. It stands in for cffi, which takes much longer to compile.
 LIBFFI_PROJECT_FILES = {
     "pyproject.toml": '[build-system]\nrequires = ["setuptools==75.6.0"]\nbuild-backend = "setuptools.build_meta"\n',
     "setup.py": 'from setuptools import *\nsetup(name="linked", version="1.0", ext_modules=[Extension("linked", ["linked.c"], libraries=["ffi"])])\n',
@@ -27,59 +27,64 @@ assert markupsafe._speedups._escape_inner("<") == "&lt;"
 """
 
 
-def read_native_pins(*names):
+def read_pinned_requirements_of_native_examples(*names):
     return example_pins(*names, file="native/requirements.txt")
 
 
 @pytest.fixture(scope="module")
-def small_build_arguments(workspace, shared):
-    """Returns the arguments to build and repair two small packages. Repairing the package `linked` bundles libffi into its wheel."""
-    workspace.write(make_sdist("linked", "1.0", LIBFFI_PROJECT_FILES) | {"small.txt": read_native_pins("markupsafe")})
+def small_packages_build_args(workspace, shared):
+    """Returns asaman arguments that build markupsafe and a tiny C extension named `linked`. `--repair` copies libffi into the latter's wheel."""
+    workspace.write(make_sdist("linked", "1.0", LIBFFI_PROJECT_FILES) | {"small.txt": read_pinned_requirements_of_native_examples("markupsafe")})
     return f"-r {workspace}/small.txt -s {workspace}/linked-1.0.tar.gz --root {shared.debian_root('rust')} --repair"
 
 
 @pytest.fixture(scope="module")
-def repaired_wheels(workspace, small_build_arguments):
-    """Returns a directory with the wheels of bcrypt, cffi, pycparser, markupsafe and `linked`, built with `--repair`."""
-    workspace.write({"large.txt": read_native_pins("bcrypt", "cffi", "pycparser")}).run(f"asaman -r large.txt {small_build_arguments} -o wheels")
+def manylinux_wheels(workspace, small_packages_build_args):
+    """Returns a directory of wheels built with `--repair`, which copies the shared libraries that a wheel needs into that wheel.
+
+    The packages are bcrypt, cffi, pycparser, markupsafe and a tiny C extension named `linked`.
+    """
+    workspace.write({"large.txt": read_pinned_requirements_of_native_examples("bcrypt", "cffi", "pycparser")}).run(
+        f"asaman -r large.txt {small_packages_build_args} -o wheels"
+    )
     return workspace.at("wheels")
 
 
-def test_repair_gives_every_platform_wheel_manylinux_tag(repaired_wheels):
-    assert len(file_hashes(repaired_wheels, "*manylinux*.whl")) == 4
-    assert not list(repaired_wheels.path.glob("*-linux_*.whl"))
+def test_repair_option_tags_every_compiled_wheel_as_manylinux(manylinux_wheels):
+    assert len(file_hashes(manylinux_wheels, "*manylinux*.whl")) == 4
+    assert not list(manylinux_wheels.path.glob("*-linux_*.whl"))
 
 
-def test_build_record_lists_system_package_of_bundled_library(repaired_wheels):
-    assert re.search(r'"grafted" : [^}]*"path" : ".*libffi', repaired_wheels.read("cffi-*.json"))
-    assert '"name" : "libffi8"' in repaired_wheels.read("cffi-*.json")
+def test_build_json_lists_debian_package_of_library_copied_into_wheel(manylinux_wheels):
+    assert re.search(r'"grafted" : [^}]*"path" : ".*libffi', manylinux_wheels.read("cffi-*.json"))
+    assert '"name" : "libffi8"' in manylinux_wheels.read("cffi-*.json")
 
 
-def test_build_record_lists_rust_crates_with_checksums(repaired_wheels):
-    assert len(re.findall(r"[\w-]+ [\d.]+ sha256:[0-9a-f]{64}", repaired_wheels.read("bcrypt-*.json"))) >= 10
+def test_build_json_lists_rust_crates_with_checksums(manylinux_wheels):
+    assert len(re.findall(r"[\w-]+ [\d.]+ sha256:[0-9a-f]{64}", manylinux_wheels.read("bcrypt-*.json"))) >= 10
 
 
-def test_repaired_wheels_are_identical_across_user_umask_locale_and_time_zone(project, small_build_arguments, repaired_wheels):
+def test_manylinux_wheels_are_identical_across_user_umask_locale_and_time_zone(project, small_packages_build_args, manylinux_wheels):
     project.path.chmod(0o777)
     other_user_project = project.at(HOME=project, XDG_CACHE_HOME=None, CARGO_HOME=None, LANG="de_DE.UTF-8", TZ="Asia/Tokyo")
-    other_user_project.run(f"{as_user()} asaman {small_build_arguments} --store store -o wheels", umask=0o077)
-    assert file_hashes(project / "wheels") == file_hashes(repaired_wheels, "linked-*.whl") | file_hashes(repaired_wheels, "markupsafe-*.whl")
+    other_user_project.run(f"{as_user()} asaman {small_packages_build_args} --store store -o wheels", umask=0o077)
+    assert file_hashes(project / "wheels") == file_hashes(manylinux_wheels, "linked-*.whl") | file_hashes(manylinux_wheels, "markupsafe-*.whl")
     assert any("libffi" in name for name in read_archive(project.find_one("wheels/linked-*.whl")))
 
 
-def test_repaired_wheels_pass_stress_command(asaman, small_build_arguments):
-    asaman(f"stress {small_build_arguments}")
+def test_stress_command_finds_manylinux_wheels_reproducible(asaman, small_packages_build_args):
+    asaman(f"stress {small_packages_build_args}")
 
 
-def test_repair_reports_glibc_symbol_too_new_for_requested_tag(project, asaman, shared):
-    project.write({"cffi.txt": read_native_pins("cffi")})
+def test_repair_option_reports_glibc_symbol_too_new_for_requested_manylinux_tag(project, asaman, shared):
+    project.write({"cffi.txt": read_pinned_requirements_of_native_examples("cffi")})
     expected_error = re.compile("cannot make the wheel portable to manylinux_2_17\n  cause: .* of GLIBC_2.34 from libc.so.6")
     asaman(f"-r cffi.txt --root {shared.debian_root('rust')} --repair --plat manylinux_2_17 -o wheels", expected_error, code=1)
     assert not list(project.path.glob("wheels/*.whl"))
 
 
-def test_repaired_wheels_work_on_system_without_libffi(project, shared, repaired_wheels):
+def test_manylinux_wheels_work_on_system_without_libffi(project, shared, manylinux_wheels):
     python = "chroot . env -i PATH=/usr/bin:/bin HOME=/ python3"
-    project.run(f"tar -xf {create_small_rootfs(shared)}; cp -r {repaired_wheels} wheels")
+    project.run(f"tar -xf {create_small_rootfs(shared)}; cp -r {manylinux_wheels} wheels")
     project.run(f"{python} -m pip install --break-system-packages --no-index --find-links /wheels bcrypt cffi markupsafe")
     project.run(f"rm usr/lib/*/libffi.*; {python} -", input=SMOKE_TEST_SCRIPT)

@@ -46,16 +46,20 @@ def test_builds_c_extension_with_newest_conda_forge_python(project, conda_python
 
 
 @pytest.mark.micromamba
-def test_multiprocessing_pool_works_in_landlock_with_newest_python(project, asaman, conda_python_prefix):
+def test_multiprocessing_pool_works_in_landlock_sandbox_with_newest_python(project, asaman, conda_python_prefix):
     project.write({"pooled/setup.py": MULTIPROCESSING_SETUP_PY})
     asaman(f"build pooled/ --python {conda_python_prefix}/bin/python3 --sandbox landlock")
 
 
 @pytest.mark.micromamba
 @pytest.mark.parametrize("python", ["uv/bin/python3", ".venv/bin/python"])
-def test_builds_c_extension_with_python_in_uv_symlink_layout(project, conda_python_prefix, python):
-    """uv symlinks the minor version's directory to the patch release, and its executables and virtual environments resolve through that link."""
-    moved_prefix = conda_python_prefix.rename(project.at("uv/python") / "patch")  # uv's Pythons also run outside their build prefix.
+def test_builds_c_extension_with_python_behind_symlinks_like_those_uv_creates(project, conda_python_prefix, python):
+    """uv installs a Python in a directory for the patch version (such as 3.14.1), and adds a symlink for the minor version (3.14).
+
+    The Python executables and virtual environments that uv creates point through that symlink, so the test recreates this layout.
+    """
+    # Move the Python installation, because a Python that uv installs also runs from a different path than it was built for.
+    moved_prefix = conda_python_prefix.rename(project.at("uv/python") / "patch")
     try:
         (project / "uv/python/minor").symlink_to(moved_prefix)
         (project.at("uv/bin") / "python3").symlink_to(project / "uv/python/minor/bin/python3")

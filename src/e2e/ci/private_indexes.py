@@ -1,6 +1,6 @@
-"""Runs real package indexes that require credentials for downloads and uploads.
+"""Runs pypiserver or devpi as a private package index that requires credentials for downloads and uploads.
 
-Each index starts empty and falls back only to the mock index of the test.
+The private index starts empty. For a package that it lacks, it falls back to the test's mock index, and never to PyPI.
 """
 
 import base64
@@ -58,14 +58,14 @@ def run_private_devpi(shared, project, fallback_index):
     server.write({"nginx.conf": f"daemon off; master_process off; user root; pid nginx.pid; events {{}} http {{ access_log off; {site_config} }}"})
     server.at("var/tmp/nginx")
 
-    def create_user_or_index(path, **settings):
+    def create_devpi_user_or_index(path, **settings):
         headers = {"Authorization": "Basic " + base64.b64encode(b"root:").decode()}
         request = urllib.request.Request(f"http://127.0.0.1:{devpi_port}/{path}", json.dumps(settings).encode(), headers, method="PUT")
         urllib.request.urlopen(request).close()
 
     with server.start(f"{bin_dir}/devpi-server {options}", devpi_port), server.start(f"{nginx} -p {server} -e stderr -c nginx.conf", nginx_port):
         for user, password in (READER, UPLOADER):
-            create_user_or_index(user, password=password)
-        create_user_or_index("team/public", type="mirror", mirror_url=fallback_index.url)
-        create_user_or_index("team/wheels", bases=["team/public"], volatile=False)
+            create_devpi_user_or_index(user, password=password)
+        create_devpi_user_or_index("team/public", type="mirror", mirror_url=fallback_index.url)
+        create_devpi_user_or_index("team/wheels", bases=["team/public"], volatile=False)
         yield PrivateIndex(f"http://127.0.0.1:{nginx_port}/team/wheels/+simple/", f"http://127.0.0.1:{nginx_port}/team/wheels/")

@@ -16,7 +16,7 @@ INHERITED_VARIABLES = re.compile(r"(PIP|UV|SSL|GIT)_.*|.*_proxy|JAVA_HOME|XDG_CA
 
 
 def install_ci_tool(shared, name):
-    """Returns the path of a program such as yamllint or pre-commit, and installs these tools on first use."""
+    """Returns the path of the program `name` in a virtual environment with yamllint, pre-commit and PyYAML. Creates that environment once."""
     install_command = f"uv venv -q --python python3 env; uv pip install -q --python env {TOOL_PINS}"
     return shared.create_once("ci", install_command, f"{CHECKOUT} {sys.prefix} {sys.version} {TOOL_PINS}") / "env/bin" / name
 
@@ -27,18 +27,21 @@ def parse_yaml(shared, text):
     return json.loads(shared.directory.run([install_ci_tool(shared, "python"), "-c", code], input=text))
 
 
-def url_with_hash(wheel):
+def file_url_with_sha256(wheel):
     return f"{wheel.as_uri()}#sha256={sha256(wheel)}"
 
 
-def read_ci_example(shared, name, wheel=None):
-    """Parses a YAML file from examples/ci, replacing its placeholder URL with the URL of `wheel` if there is one."""
+def read_example_ci_config(shared, name, wheel=None):
+    """Parses a YAML file from examples/ci. If `wheel` is given, its URL replaces the file's placeholder for the URL of the asaman wheel."""
     text = (CHECKOUT / "examples/ci" / name).read_text()
-    return parse_yaml(shared, text.replace("WHEEL_URL#sha256=HASH", url_with_hash(wheel)) if wheel else text)
+    return parse_yaml(shared, text.replace("WHEEL_URL#sha256=HASH", file_url_with_sha256(wheel)) if wheel else text)
 
 
-def with_runner_environment(shared, project):
-    """Returns the project with a CI runner's environment: a separate HOME, no asaman on PATH, and no variables from the real CI."""
+def with_ci_runner_environment(shared, project):
+    """Returns the project with the environment variables of a fresh CI runner, which has a separate HOME and no asaman on PATH.
+
+    Most other variables are removed, so that a CI system that runs this test suite cannot influence the simulated runner.
+    """
     path = project.env["PATH"].replace(f"{shared.directory}/bin:", "")
     clean_project = project.at(**{name: None for name in project.env if not INHERITED_VARIABLES.fullmatch(name)})
     return clean_project.at(PATH=path, HOME=project.path.parent, LC_ALL="C.UTF-8", GIT_CONFIG_NOSYSTEM=1, PIP_FIND_LINKS=None)
@@ -47,7 +50,8 @@ def with_runner_environment(shared, project):
 class Action:
     """Simulates a GitHub runner that executes the steps of action.yml.
 
-    A test can set `restore_cache` to replace actions/cache/restore. That function receives the cache path and returns the `cache-hit` output.
+    To simulate the step actions/cache/restore, a test can assign a function to the attribute `restore_cache`.
+    The function receives the directory to restore, and returns the step's `cache-hit` output.
     """
 
     def __init__(self, shared, project, installed=None):
@@ -55,32 +59,32 @@ class Action:
         self.steps = self.definition["runs"]["steps"]
         self.temp_dir = project.at(project.path.with_name("runner"))
         self.bin = self.temp_dir.at("asaman") / "bin"
-        self.project = with_runner_environment(shared, project).at(GITHUB_ACTION_PATH=CHECKOUT, GITHUB_SERVER_URL="https://code.example.org")
+        self.project = with_ci_runner_environment(shared, project).at(GITHUB_ACTION_PATH=CHECKOUT, GITHUB_SERVER_URL="https://code.example.org")
         self.env = self.project.env
         self.env.update(RUNNER_TEMP=self.temp_dir, GITHUB_OUTPUT=self.temp_dir / "output", GITHUB_STEP_SUMMARY=self.temp_dir / "summary")
         self.context, self.restore_cache, self.saved_keys = {IS_FORK_EXPRESSION: "false"}, lambda path: "", []
         if installed:
             self.bin.symlink_to(installed)
 
-    def evaluate(self, expression):
+    def evaluate_expression(self, expression):
         """Evaluates a GitHub Actions expression by translating it to Python. An undefined name evaluates to the empty string."""
         if expression in self.context:
             return self.context[expression]
         tokens = [PYTHON_OPERATORS.get(token) or (token if token[0] == "'" else repr(self.context.get(token, ""))) for token in expression.split()]
         return eval(" ".join(tokens))
 
-    def expand_expressions(self, text):
+    def expand_github_expressions(self, text):
         """Replaces each `${{ ... }}` expression in the text with its value."""
 
-        def format_value(match):
-            value = self.evaluate(match[1])
+        def format_expression_value(match):
+            value = self.evaluate_expression(match[1])
             return json.dumps(value) if isinstance(value, bool) else value
 
-        return re.sub(r"\$\{\{ (.*?) \}\}", format_value, text)
+        return re.sub(r"\$\{\{ (.*?) \}\}", format_expression_value, text)
 
-    def run_step(self, step, code=0):
-        """Runs one workflow step and returns its exit code, its printed text and its step outputs."""
-        settings = {name: self.expand_expressions(value) for name, value in step.get("env", step.get("with", {})).items()}
+    def run_action_step(self, step, code=0):
+        """Runs one GitHub Actions step. Returns the exit code, the printed text, and a dictionary of the outputs that the step set."""
+        settings = {name: self.expand_github_expressions(value) for name, value in step.get("env", step.get("with", {})).items()}
         if "cache/restore@" in step.get("uses", ""):
             return 0, "", {"cache-hit": self.restore_cache(Path(settings["path"]))}
         if "uses" in step:
@@ -90,16 +94,19 @@ class Action:
         output = self.project.at(**settings).run(["bash", "--noprofile", "--norc", "-eo", "pipefail", self.temp_dir / "step.sh"], code=code)
         return output.code, output, dict(line.split("=", 1) for line in self.temp_dir.read("output").splitlines())
 
-    def run_steps(self, steps, expected="", code=0, **inputs):
-        """Runs a slice of the action's steps and asserts their exit code and printed text. Stores the results in `log`, `outputs` and `summary`."""
+    def run_action_steps(self, steps, expected="", code=0, **inputs):
+        """Runs the steps of action.yml that the slice `steps` selects, and asserts that they exit with `code` and print `expected`.
+
+        Afterwards, `self.log` has the printed text, `self.outputs` the outputs that the steps set, and `self.summary` the job summary.
+        """
         self.temp_dir.write({"summary": ""})
         self.context = {name: value for name, value in self.context.items() if name.startswith("github.")}
         for name, declaration in self.definition["inputs"].items():
-            self.context[f"inputs.{name}"] = inputs.get(name, self.expand_expressions(declaration["default"]))
+            self.context[f"inputs.{name}"] = inputs.get(name, self.expand_github_expressions(declaration["default"]))
         status, self.log, self.outputs = 0, "", {}
         for step in self.steps[steps]:
-            if status == 0 and ("if" not in step or self.evaluate(step["if"])):
-                status, output, outputs = self.run_step(step, (0, code))
+            if status == 0 and ("if" not in step or self.evaluate_expression(step["if"])):
+                status, output, outputs = self.run_action_step(step, (0, code))
                 self.log += output
                 self.outputs |= outputs
                 self.context |= {f"steps.{step.get('id')}.outputs.{name}": value for name, value in outputs.items()}
@@ -107,10 +114,10 @@ class Action:
         assert status == code and expected in self.log, f"the action ended with {status}; expected {code} and {expected!r}"
         return self
 
-    run_first_step = functools.partialmethod(run_steps, slice(1))
-    install = functools.partialmethod(run_steps, slice(-2))
-    build = functools.partialmethod(run_steps, slice(-2, None))
-    verify = functools.partialmethod(run_steps, slice(-2, None), mode="verify")
+    run_first_step = functools.partialmethod(run_action_steps, slice(1))
+    install = functools.partialmethod(run_action_steps, slice(-2))
+    build = functools.partialmethod(run_action_steps, slice(-2, None))
+    verify = functools.partialmethod(run_action_steps, slice(-2, None), mode="verify")
 
     def replace_asaman_with_script(self, script):
         self.bin.unlink()

@@ -5,7 +5,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ci.runners import Action, install_ci_tool, read_ci_example, with_runner_environment
+from ci.runners import Action, install_ci_tool, read_example_ci_config, with_ci_runner_environment
 from harness import CHECKOUT
 from harness.packages import example_pins
 
@@ -13,8 +13,11 @@ REQUIREMENT_WITHOUT_SOURCE = "private @ git+https://code.example/team/private\n"
 
 
 @pytest.fixture
-def commit_ids(project, repository):
-    """Makes the project a shallow clone of a pull request that adds idna and weakens a setting. Returns the base and head commit IDs."""
+def pr_commit_ids(project, repository):
+    """Makes the project a shallow clone of a pull request, and returns the pull request's base and head commit IDs.
+
+    The pull request adds the package idna, and makes verification less strict by removing the setting `verify.require`.
+    """
     origin = repository("origin")
     base = origin.write({"requirements.txt": example_pins("six"), "asaman.toml": "verify.require = 'match'"}).commit()
     head = origin.write({"requirements.txt": example_pins("six", "idna"), "asaman.toml": ""}).commit()
@@ -23,28 +26,29 @@ def commit_ids(project, repository):
 
 
 @pytest.fixture
-def action(shared, project, commit_ids):
+def github_action(shared, project, pr_commit_ids):
     pull_request_action = Action(shared, project, installed=CHECKOUT)
-    pull_request_action.context |= {f"github.event.pull_request.{side}.sha": commit for side, commit in commit_ids.items()}
+    pull_request_action.context |= {f"github.event.pull_request.{side}.sha": commit for side, commit in pr_commit_ids.items()}
     return pull_request_action
 
 
-def read_verified_package_names(json_report):
+def read_package_names_from_json_report(json_report):
     return sorted(wheel["name"] for wheel in json.loads(Path(json_report).read_text())["wheels"])
 
 
-def test_action_verifies_added_packages_and_reports_weakened_setting(action):
-    assert read_verified_package_names(action.verify().outputs["json"]) == ["idna"]
-    assert "weaker `require` setting" in action.summary
+def test_action_verifies_only_packages_added_by_pull_request(github_action):
+    assert read_package_names_from_json_report(github_action.verify().outputs["json"]) == ["idna"]
+    # The pull request also makes verification less strict in asaman.toml, and the job summary must point that out.
+    assert "weaker `require` setting" in github_action.summary
 
 
-def test_action_lists_unverifiable_package_in_job_summary(action, project):
+def test_action_lists_unverifiable_package_in_job_summary(github_action, project):
     project.write({"other file.txt": REQUIREMENT_WITHOUT_SOURCE})
-    assert "private" in action.verify(code=1, since="", targets="other file.txt").summary
+    assert "private" in github_action.verify(code=1, since="", targets="other file.txt").summary
 
 
-def test_action_fails_when_base_revision_cannot_be_fetched(action):
-    action.verify("fetch-depth", code=2, since="no-such-branch")
+def test_action_fails_when_base_revision_cannot_be_fetched(github_action):
+    github_action.verify("fetch-depth", code=2, since="no-such-branch")
 
 
 @pytest.mark.parametrize(
@@ -57,17 +61,17 @@ def test_action_fails_when_base_revision_cannot_be_fetched(action):
         ("origin/trunk", True, "origin/trunk", 2),
     ],
 )
-def test_action_never_resolves_base_branch_to_tag_with_same_name(action, project, commit_ids, tag, fetched, since, code):
-    project.run(f"cd $(git remote get-url origin | cut -c8-); git branch trunk {commit_ids['base']}; git tag {tag}")
+def test_action_never_resolves_base_branch_to_tag_with_same_name(github_action, project, pr_commit_ids, tag, fetched, since, code):
+    project.run(f"cd $(git remote get-url origin | cut -c8-); git branch trunk {pr_commit_ids['base']}; git tag {tag}")
     if fetched:
         project.run("git fetch -q --tags")
-    action.verify("is ambiguous" if code else f"comparing with commit {commit_ids['base']}", code=code, since=since)
+    github_action.verify("is ambiguous" if code else f"comparing with commit {pr_commit_ids['base']}", code=code, since=since)
 
 
 @pytest.mark.parametrize("token, expected_tokens", [("", "none"), ("secret", "code.example.org=secret")])
-def test_action_restricts_git_token_to_github_server_host(action, token, expected_tokens):
-    action.replace_asaman_with_script('echo "tokens: ${ASAMAN_GIT_TOKENS-none} ${TOKEN-none} $*"')
-    assert action.verify(f"tokens: {expected_tokens} none", token=token).log.count("secret") <= 1
+def test_action_restricts_git_token_to_github_server_host(github_action, token, expected_tokens):
+    github_action.replace_asaman_with_script('echo "tokens: ${ASAMAN_GIT_TOKENS-none} ${TOKEN-none} $*"')
+    assert github_action.verify(f"tokens: {expected_tokens} none", token=token).log.count("secret") <= 1
 
 
 @pytest.mark.parametrize(
@@ -82,43 +86,44 @@ def test_action_restricts_git_token_to_github_server_host(action, token, expecte
     ],
     ids=str,
 )
-def test_action_rejects_checkout_without_pull_request_changes(action, project, commit_ids, event, commit, inputs, code):
-    project.run(f"git fetch -q --depth=1 origin {commit_ids['base']}")
-    commit_ids["merge"] = project.run(f"git commit-tree -m x -p {commit_ids['base']} -p HEAD 'HEAD^{{tree}}'").strip()
-    project.run(f"git checkout -q {commit_ids[commit]}")
-    action.replace_asaman_with_script("true")
-    action.env["GITHUB_EVENT_NAME"] = event
-    action.verify(code=code, **inputs)
+def test_action_fails_if_checked_out_commit_lacks_the_pull_request_changes(github_action, project, pr_commit_ids, event, commit, inputs, code):
+    project.run(f"git fetch -q --depth=1 origin {pr_commit_ids['base']}")
+    pr_commit_ids["merge"] = project.run(f"git commit-tree -m x -p {pr_commit_ids['base']} -p HEAD 'HEAD^{{tree}}'").strip()
+    project.run(f"git checkout -q {pr_commit_ids[commit]}")
+    github_action.replace_asaman_with_script("true")
+    github_action.env["GITHUB_EVENT_NAME"] = event
+    github_action.verify(code=code, **inputs)
 
 
 @pytest.mark.parametrize("name", ["HEAD", "origin/trunk", "trunk"])
-def test_verify_since_rejects_name_that_is_both_file_and_revision(project, commit_ids, name):
+def test_verify_rejects_since_argument_that_is_both_a_file_name_and_a_git_revision(project, pr_commit_ids, name):
     project.write({name: project.read("requirements.txt")}).run("git add -A")
     project.run(f"asaman verify --quick --since {name}", "is ambiguous", code=2)
     project.run(f"asaman verify --quick --since ./{name}", "no new wheel")
 
 
-def test_gitlab_build_and_verify_jobs_have_same_install_script(shared):
+def test_both_example_gitlab_jobs_install_asaman_with_same_script(shared):
     assert (
-        read_ci_example(shared, "gitlab-verify.yml")["verify"]["before_script"]
-        == read_ci_example(shared, "gitlab-ci.yml")["wheels"]["before_script"]
+        read_example_ci_config(shared, "gitlab-verify.yml")["verify"]["before_script"]
+        == read_example_ci_config(shared, "gitlab-ci.yml")["wheels"]["before_script"]
     )
 
 
 @pytest.mark.parametrize("since, names", [("base", ["idna"]), (None, ["idna", "six"])])
-def test_gitlab_job_verifies_only_added_packages_in_merge_requests(shared, project, commit_ids, since, names):
-    job = read_ci_example(shared, "gitlab-verify.yml")["verify"]
-    project.at(CI_MERGE_REQUEST_DIFF_BASE_SHA=commit_ids.get(since)).run(["sh", "-ec", "\n".join(job["script"])])
-    assert read_verified_package_names(project / job["artifacts"]["paths"][0]) == names
+def test_gitlab_job_verifies_only_added_packages_in_merge_requests(shared, project, pr_commit_ids, since, names):
+    job = read_example_ci_config(shared, "gitlab-verify.yml")["verify"]
+    project.at(CI_MERGE_REQUEST_DIFF_BASE_SHA=pr_commit_ids.get(since)).run(["sh", "-ec", "\n".join(job["script"])])
+    assert read_package_names_from_json_report(project / job["artifacts"]["paths"][0]) == names
 
 
-def test_pre_commit_verify_hook_rejects_added_package_without_source(shared, project, repository, commit_ids):
+def test_pre_commit_hook_rejects_added_package_whose_source_is_unavailable(shared, project, repository, pr_commit_ids):
     hooks = repository("hooks")
     shutil.copy(CHECKOUT / ".pre-commit-hooks.yaml", hooks)
-    (hooks / "asaman").symlink_to(CHECKOUT / "asaman")  # The symlink avoids building asaman again.
+    # Link to the already compiled asaman, so that pre-commit's clone of the hook repository does not have to compile it again.
+    (hooks / "asaman").symlink_to(CHECKOUT / "asaman")
     hooks.commit("v1.0")
     config = {"repos": [{"repo": str(hooks), "rev": "v1.0", "hooks": [{"id": "asaman-verify", "args": ["--since=HEAD"]}]}]}
-    clone = with_runner_environment(shared, project).write(
+    clone = with_ci_runner_environment(shared, project).write(
         {".pre-commit-config.yaml": json.dumps(config), "requirements.txt": example_pins("six")}
     )
     clone.run(f"'{install_ci_tool(shared, 'pre-commit')}' install; git add -A; git commit -qm x", "Passed")

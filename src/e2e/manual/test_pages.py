@@ -4,7 +4,8 @@ The commands run as an unprivileged user, in an empty directory and with an empt
 
 In a `console` block, a line that starts with `$` is a command, and the lines below it are the expected output. The comparison
 ignores line order, because packages are built in parallel. It also ignores durations and the Python version.
-An ellipsis matches any lines, except those that report a result. An `sh` block is one command whose expected output is an ellipsis.
+An ellipsis matches any lines, except those that report an outcome, such as "differs" or "error:", which the page must show.
+An `sh` block is one command whose expected output is an ellipsis.
 A command must exit with 0, unless a following `$ echo $?` shows another exit code.
 """
 
@@ -22,7 +23,7 @@ pytestmark = [pytest.mark.faketime, pytest.mark.micromamba, pytest.mark.slow]
 SYNC_GUIDES = [f"docs/guides/{name}.md" for name in ("first-sync", "ci", "deploy")]
 PUBLISHED_WHEEL_GUIDES = [f"docs/guides/{name}.md" for name in ("check-published-wheels", "check-in-ci", "release")]
 ELLIPSIS = "…"
-RESULT_PATTERN = re.compile(
+OUTCOME_PATTERN = re.compile(
     r"\b(match|matches|matched|repacked|equivalent|compiled|differs?|unknown|traced|unexplained|verified|equal|reproducible|different|unbuildable|failed)"
     r"(?![\w-])|^(error|warning): | built(,|$)"
 )
@@ -31,9 +32,10 @@ OUTPUT_MASKS = {
     r"^for Python [\w.+]+": "for Python VERSION",
     r"\b(\d+m)?\d+(\.\d+)?s\b": "TIME",
     r"-> [\d.]+ in ": "-> NEWEST in ",
-    # Tables truncate file names by a varying amount, which depends on the width of the other columns.
+    # Mask file names in asaman's tables, because they are truncated by an amount that depends on the width of the other columns.
     r"\S+(whl|gz)(?= +[0-9a-f]{12} )": "FILE",
-    # The README and the guides share a cache and some packages, so a package may be reported as either built or cached.
+    # The next three patterns hide the difference between "built" and "cached". The tests of the README and of the guides
+    # share a cache, so whether a package is built or already cached depends on which test ran first.
     r"^(\d+ packages?: )(.*)": lambda plan: plan[1] + ", ".join(count for count in plan[2].split(", ") if not re.search("cached|to build", count)),
     r"\b(\d+) built, (\d+) cached\b": lambda counts: f"{int(counts[1]) + int(counts[2])} built",
     r"\bcached(?=$|[,;])": "built",
@@ -69,13 +71,16 @@ def normalize_output_line(line: str) -> str:
     return " ".join(line.split())
 
 
-def repeats_documented_result(line: str, expected_lines: list[str]) -> bool:
-    """Returns true if the line starts with a result, a package and a version that all appear in one of the expected lines."""
-    return bool(RESULT_PATTERN.match(line)) and any(set(line.split()[:3]) <= set(expected_line.split()) for expected_line in expected_lines)
+def repeats_outcome_shown_in_documentation(line: str, expected_lines: list[str]) -> bool:
+    """Returns true if an output line such as "differs demo 1.0" only repeats an outcome that the documentation page already shows.
+
+    That is the case if the line's first three words (outcome, package and version) all appear in one of the expected lines.
+    """
+    return bool(OUTCOME_PATTERN.match(line)) and any(set(line.split()[:3]) <= set(expected_line.split()) for expected_line in expected_lines)
 
 
 def find_output_mismatches(step: DocumentedCommand, output: str, code: int) -> list[str]:
-    """Returns a message for each difference between a command's actual result and what its page shows."""
+    """Compares a command's actual output and exit code with those on the documentation page. Returns one message per difference."""
     expected_lines = [normalize_output_line(line) for line in step.expected_lines if line and line != ELLIPSIS]
     unmatched_lines = [normalize_output_line(line) for line in output.splitlines() if line and not line.startswith("running ")]
     mismatches = [] if code == step.code else [f"the exit code is {code}, not {step.code}"]
@@ -85,9 +90,12 @@ def find_output_mismatches(step: DocumentedCommand, output: str, code: int) -> l
         else:
             mismatches.append(f"not printed: {line}")
     if ELLIPSIS in step.expected_lines:
-        # Text after "| " is quoted source code, so result words in it are ignored.
+        # An ellipsis on the page may stand for any line except one that reports an outcome, such as "differs" or "failed".
+        # asaman quotes source code after "| ", so such words do not count in that part of a line.
         unmatched_lines = [
-            line for line in unmatched_lines if RESULT_PATTERN.search(line.partition("| ")[0]) and not repeats_documented_result(line, expected_lines)
+            line
+            for line in unmatched_lines
+            if OUTCOME_PATTERN.search(line.partition("| ")[0]) and not repeats_outcome_shown_in_documentation(line, expected_lines)
         ]
     return mismatches + [f"not on the page: {line}" for line in unmatched_lines]
 
@@ -100,19 +108,19 @@ def find_output_mismatches(step: DocumentedCommand, output: str, code: int) -> l
     ("note: reading\n…\n$ echo $?\n1", False),
     ("differs demo 1.0 a.py is new\n$ echo $?\n1", False),
 ], ids=["true", "hidden-code", "wrong-code", "wrong-result", "hidden-result", "hidden-line"])
-def test_page_check_detects_omitted_or_wrong_result_and_exit_code(page, should_match):
+def test_output_comparison_detects_documentation_that_differs_from_actual_output(page, should_match):
     (step,) = parse_documented_commands(f"```console\n$ run\n{page}\n```")
     assert (find_output_mismatches(step, "note: reading\ndiffers demo 1.0\ndiffers  demo 1.0  a.py is new\n", 1) == []) == should_match
 
 
-def run_and_check_page_commands(pages, project, home, subtests):
-    """Runs the commands on the pages and checks their output. Each command starts in the directory where the previous one ended.
+def run_and_check_documented_commands(pages, project, home, subtests):
+    """Runs the commands on documentation pages and checks their output. Each command starts in the directory where the previous one ended.
 
     A wrong exit code stops the test, because later commands depend on earlier ones.
     """
     directory = project.at("start", HOME=home, XDG_CACHE_HOME=None, PIP_FIND_LINKS=None, PIP_DISABLE_PIP_VERSION_CHECK=1)
     for role in ("AUTHOR", "COMMITTER"):
-        # The commit date is fixed, because the hashes that the release guide shows depend on it.
+        # Use a constant Git commit date, because the hashes shown in docs/guides/release.md depend on that date.
         directory.env |= {f"GIT_{role}_NAME": "Test", f"GIT_{role}_EMAIL": "test@example.org", f"GIT_{role}_DATE": "2026-12-01T12:00:00Z"}
     if os.geteuid() == 0:
         project.run(["chown", "65534:65534", home, project, directory])
@@ -128,15 +136,17 @@ def run_and_check_page_commands(pages, project, home, subtests):
 
 @pytest.mark.parametrize("pages", [["README.md"], SYNC_GUIDES[:2], PUBLISHED_WHEEL_GUIDES], ids=["readme", "own", "published"])
 def test_documented_commands_print_documented_output(shared, workspace, project, subtests, pages):
-    run_and_check_page_commands(pages, project.at(PATH=f"{shared.install_python('3.14')}:{project.env['PATH']}"), workspace.at("home"), subtests)
+    run_and_check_documented_commands(
+        pages, project.at(PATH=f"{shared.install_python('3.14')}:{project.env['PATH']}"), workspace.at("home"), subtests
+    )
 
 
 @pytest.mark.heavy
 @pytest.mark.parametrize("pages", [["README.md"], SYNC_GUIDES + PUBLISHED_WHEEL_GUIDES], ids=["readme", "guide"])
-def test_documented_commands_print_documented_output_with_installed_wheel(shared, workspace, project, subtests, pages):
+def test_documented_commands_print_documented_output_with_pip_installed_asaman(shared, workspace, project, subtests, pages):
     tool_venv = project.at("../tool")
     tool_venv.run(f"/usr/bin/python3 -m venv .; bin/pip install -q {shared.wheel_with_java()}; mkdir path; ln -s ../bin/{{asaman,uv,uvx}} path")
-    run_and_check_page_commands(
+    run_and_check_documented_commands(
         pages, project.at(PATH=f"{tool_venv}/path:{shared.install_python('3.14')}:{project.env['PATH']}"), workspace.at("other-home"), subtests
     )
 
@@ -144,5 +154,8 @@ def test_documented_commands_print_documented_output_with_installed_wheel(shared
 @pytest.mark.skipif(sys.version_info[:2] != (3, 11), reason="the page shows what Python 3.11 locks")
 @pytest.mark.heavy
 def test_offline_guide_commands_print_documented_output(project, subtests):
-    """The guide's packages are older than Python 3.11, so asaman locks their build dependencies as of that Python's release date."""
-    run_and_check_page_commands(["docs/guides/offline.md"], project, project.at("home"), subtests)
+    """Runs only on Python 3.11, because the build dependency versions shown in the offline guide depend on the Python version.
+
+    The guide's packages predate Python 3.11, so asaman picks the build dependencies that were current when that Python was released.
+    """
+    run_and_check_documented_commands(["docs/guides/offline.md"], project, project.at("home"), subtests)

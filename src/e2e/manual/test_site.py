@@ -8,13 +8,14 @@ from harness.browser import WINDOW_SIZES, Tab
 
 pytestmark = [pytest.mark.chromium, pytest.mark.heavy]
 EXTERNAL_RESOURCE = re.compile(r"""<(?:script|img|iframe|source)[^>]+src=["'](?:https?:)?//|<link[^>]+href=["'](?:https?:)?//""")
-# Only tables and code blocks may scroll horizontally. The check includes `.content`, because the theme lets it scroll in narrow windows.
+# This JavaScript expression is true if the page needs no horizontal scrolling; only tables and code blocks may scroll.
+# It also measures the `.content` element, because in a narrow window the Sphinx theme scrolls that element instead of the page.
 PAGE_FITS_WINDOW_JS = "[document.documentElement, $('.content')].every(part => part.scrollWidth <= part.clientWidth)"
 
 
 @pytest.fixture(scope="module")
 def built_site_pages(workspace):
-    """Builds the site and returns its HTML pages, except for the reports. Any Sphinx warning fails the build."""
+    """Builds the documentation site and returns its HTML files, except those in the `reports` directory. Any Sphinx warning fails the build."""
     workspace.run([CHECKOUT / "tools/site", workspace / "site"])
     return sorted(page for page in workspace.path.glob("site/**/*.html") if page.parent.name != "reports")
 
@@ -37,7 +38,7 @@ def test_site_pages_fit_window_without_horizontal_scrolling(built_site_pages, br
 
 
 @pytest.mark.parametrize("name", sorted(data.stem for data in CHECKOUT.glob("docs/reports/*.json")))
-def test_site_links_to_each_report_and_report_lists_packages(workspace, built_site_pages, browser, name):
+def test_site_links_to_each_generated_package_report(workspace, built_site_pages, browser, name):
     assert any(f'href="../reports/{name}.html"' in page.read_text() for page in built_site_pages)
     with Tab(browser) as tab:
         tab.open_file(workspace / f"site/reports/{name}.html")

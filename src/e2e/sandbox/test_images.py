@@ -36,7 +36,10 @@ rm /usr/bin/python3
 
 @pytest.fixture(scope="module")
 def published_wheels(workspace, shared):
-    """Builds markupsafe in a chroot as a publisher would. Returns a directory with one subdirectory of wheels per build directory."""
+    """Builds markupsafe four times in a chroot, the way a package's maintainer would before uploading it to PyPI.
+
+    Returns a directory with one subdirectory of wheels per build, named after the path that the build ran in, such as `project` or `io`.
+    """
     workspace.at("system").run(["tar", "-xf", create_small_rootfs(shared)])
     workspace.run("uv venv -q --seed --python python3 venv")
     download_command = "venv/bin/pip --python venv download -q -d system/downloads"
@@ -49,12 +52,16 @@ def published_wheels(workspace, shared):
 
 @pytest.fixture(scope="module")
 def crane_program(shared):
+    """Returns the path of `crane`, a command-line tool that creates container images and can run a local registry."""
     return shared.install_program("crane", "0.21.6", "github.com/google/go-containerregistry/cmd/crane")
 
 
 @pytest.fixture(scope="module")
-def image_tag(workspace, crane_program, published_wheels):
-    """Pushes the publisher's file system to a local registry and yields the image's tag. One layer uses gzip and the other uses zstd."""
+def container_image_tag(workspace, crane_program, published_wheels):
+    """Pushes the chroot in which the test wheels were built to a local container registry as an image, and yields the image's tag.
+
+    The image has one gzip layer and one zstd layer, so the tests cover both compression formats.
+    """
     workspace.run("tar --exclude=usr/share --exclude=usr/local -c -C system etc usr bin lib lib64 sbin | gzip -1 > system.tar.gz")
     workspace.run("tar --zstd -cf tools.tar.zst -C system opt usr/local")
     port = free_port()
@@ -68,44 +75,50 @@ def image_tag(workspace, crane_program, published_wheels):
 
 
 @pytest.fixture(scope="module")
-def pinned_image_url(workspace, crane_program, image_tag):
-    digest = workspace.run(f"{crane_program} digest --insecure {image_tag}").split()[-1]
-    return f"oci://{image_tag.removesuffix(':1')}@{digest}"
+def image_url_with_digest(workspace, crane_program, container_image_tag):
+    digest = workspace.run(f"{crane_program} digest --insecure {container_image_tag}").split()[-1]
+    return f"oci://{container_image_tag.removesuffix(':1')}@{digest}"
 
 
-def test_verify_rebuilds_identical_wheel_in_registry_image(project, asaman, published_wheels, pinned_image_url):
-    asaman(f"verify {published_wheels}/project/*.whl --root {pinned_image_url} --require match --json result.json")
+def test_verify_rebuilds_identical_wheel_in_container_image_from_registry(project, asaman, published_wheels, image_url_with_digest):
+    asaman(f"verify {published_wheels}/project/*.whl --root {image_url_with_digest} --require match --json result.json")
     assert '"times-copied" : false' in project.read("result.json")
 
 
-def test_verify_rejects_image_tag_and_suggests_digest_reference(asaman, published_wheels, image_tag, pinned_image_url):
-    asaman(f"verify {published_wheels}/project/*.whl --root oci://{image_tag}", f"use this reference instead:\n  {pinned_image_url}", code=2)
+def test_verify_rejects_container_image_referenced_by_tag_instead_of_digest(asaman, published_wheels, container_image_tag, image_url_with_digest):
+    asaman(
+        f"verify {published_wheels}/project/*.whl --root oci://{container_image_tag}",
+        f"use this reference instead:\n  {image_url_with_digest}",
+        code=2,
+    )
 
 
 @pytest.mark.parametrize("image_format, name", [("tarball", "image.tar"), ("oci", "layout")])
-def test_verify_accepts_image_as_docker_tarball_or_oci_layout(project, asaman, published_wheels, crane_program, image_tag, image_format, name):
-    project.run(f"{crane_program} pull --insecure --format {image_format} {image_tag} {name}")
+def test_verify_accepts_image_as_docker_tarball_or_oci_layout(
+    project, asaman, published_wheels, crane_program, container_image_tag, image_format, name
+):
+    project.run(f"{crane_program} pull --insecure --format {image_format} {container_image_tag} {name}")
     asaman(f"verify {published_wheels}/project/*.whl --root {name} --require match")
 
 
-def test_verify_matches_wheel_that_publisher_built_in_io_directory(asaman, published_wheels, pinned_image_url):
-    asaman(f"verify {published_wheels}/io/*.whl --root {pinned_image_url} --require match")
+def test_verify_reproduces_wheel_whose_publisher_built_it_in_a_directory_named_io(asaman, published_wheels, image_url_with_digest):
+    asaman(f"verify {published_wheels}/io/*.whl --root {image_url_with_digest} --require match")
 
 
-def test_verify_compares_machine_code_using_compiler_from_image(project, asaman, published_wheels, pinned_image_url):
-    asaman(f"verify {published_wheels}/elsewhere/*.whl --root {pinned_image_url} --machine-code --require equivalent --json result.json")
+def test_verify_compares_machine_code_using_compiler_from_container_image(project, asaman, published_wheels, image_url_with_digest):
+    asaman(f"verify {published_wheels}/elsewhere/*.whl --root {image_url_with_digest} --machine-code --require equivalent --json result.json")
     assert '"toolchain" : "image"' in project.read("result.json")
 
 
-def test_verify_reports_tampered_extension_and_suggests_source_build(project, asaman, published_wheels, pinned_image_url):
-    """The wheel in `marked` was compiled from an altered copy of the C source, so its machine code does not match the sdist."""
+def test_verify_suggests_building_from_source_when_c_extension_is_tampered(project, asaman, published_wheels, image_url_with_digest):
+    """The wheel in the directory `marked` is tampered: it was compiled from an altered copy of the C source in the sdist."""
     asaman(
-        f"verify {published_wheels}/marked/*.whl --root {pinned_image_url} --machine-code --json result.json",
+        f"verify {published_wheels}/marked/*.whl --root {image_url_with_digest} --machine-code --json result.json",
         "from source instead, run:\n  asaman sync",
     )
     assert '"not-proven"' in project.read("result.json")
 
 
-def test_verify_without_publisher_image_cannot_confirm_compiled_code(project, asaman, published_wheels):
+def test_verify_cannot_confirm_compiled_code_without_container_image_used_by_publisher(project, asaman, published_wheels):
     asaman(f"verify {published_wheels}/project/*.whl --json result.json")
     assert '"result" : "compiled"' in project.read("result.json")

@@ -1,6 +1,6 @@
-"""Tests the Landlock sandbox in containers that forbid user namespaces, as a normal user and as root.
+"""Tests the Landlock sandbox, which asaman uses for builds in containers that forbid user namespaces.
 
-Root has only the capabilities that Docker grants.
+The tests simulate such a container. They run asaman as a normal user, or as root with only Docker's default capabilities.
 """
 
 import contextlib
@@ -54,27 +54,28 @@ FILL_DISK_CODE = "import os; os.system('cat /dev/zero > big; sleep 5; rm big')"
 
 
 @pytest.fixture
-def container_tmp(project):
-    """Returns the directory that the simulated containers mount as /tmp. Builds run in its subdirectory pip-wheel-build."""
+def container_tmp_dir(project):
+    """Returns the host directory that the simulated containers mount as /tmp. asaman builds packages in its subdirectory pip-wheel-build."""
     folder = project.at(project.path.with_name("tmp")).path
     folder.chmod(0o1777)
     return folder
 
 
 @pytest.fixture
-def container_command(project, workspace, container_tmp):
+def container_command(project, workspace, container_tmp_dir):
     """Returns a function that creates the command line for running asaman as a given user in a simulated container.
 
-    The function's `mount` argument is a shell command that changes the container's mounts before asaman starts.
+    The container is a mount namespace with its own /tmp, in which user namespaces are forbidden.
+    The function's optional `mount` argument is a shell command that changes the container's mounts before asaman starts.
     """
     project.path.chmod(0o777)
     folders_under_tmp = [folder for folder in (CHECKOUT, workspace.path.parent) if folder.is_relative_to("/tmp")]
     for folder in folders_under_tmp:
-        (container_tmp / folder.relative_to("/tmp")).mkdir(parents=True, exist_ok=True)
-    mounts = [shlex.join(["mount", "--bind", str(folder), str(container_tmp / folder.relative_to("/tmp"))]) for folder in folders_under_tmp]
-    mounts.append(f"mount --rbind {container_tmp} /tmp")
+        (container_tmp_dir / folder.relative_to("/tmp")).mkdir(parents=True, exist_ok=True)
+    mounts = [shlex.join(["mount", "--bind", str(folder), str(container_tmp_dir / folder.relative_to("/tmp"))]) for folder in folders_under_tmp]
+    mounts.append(f"mount --rbind {container_tmp_dir} /tmp")
 
-    def make_command(user, arguments, mount="", capabilities=DOCKER_CAPABILITIES):
+    def make_container_command(user, arguments, mount="", capabilities=DOCKER_CAPABILITIES):
         home = workspace.at(f"home-{user}")
         os.chown(home, user, user)
         drop_privileges = f"setpriv --bounding-set={capabilities} env" if user == ROOT else f"{as_user(user)} env HOME={home} PATH=/usr/bin:/bin"
@@ -82,12 +83,12 @@ def container_command(project, workspace, container_tmp):
         script = [*mounts, mount, "umask 077", f'exec {deny_namespaces} {drop_privileges} XDG_CACHE_HOME={home}/cache "$CHECKOUT/asaman" {arguments}']
         return ["unshare", "--mount", "sh", "-ec", "\n".join(script)]
 
-    return make_command
+    return make_container_command
 
 
 @pytest.mark.heavy
 def test_concurrent_landlock_builds_by_two_users_match_bubblewrap_build(project, asaman, container_command):
-    """Both builds want the fixed build directory /tmp/pip-wheel-build, but only one user can own it at a time."""
+    """Every Landlock build uses the directory /tmp/pip-wheel-build, which only one user can own at a time. That must not change the wheels."""
     project.write(REQUIREMENTS)
     build_arguments = "build requirements.txt --python /usr/bin/python3"
     asaman(build_arguments, umask=0o077)
@@ -110,8 +111,8 @@ def test_landlock_cargo_build_matches_bubblewrap_build(project, asaman, containe
     assert file_hashes(project / "contained") == file_hashes(project / "wheels")
 
 
-def test_symlink_at_build_directory_fails_only_path_dependent_builds(project, container_command, container_tmp):
-    (container_tmp / "pip-wheel-build").symlink_to(project.at("planted"))
+def test_symlink_blocking_usual_build_directory_fails_only_builds_that_depend_on_their_path(project, container_command, container_tmp_dir):
+    (container_tmp_dir / "pip-wheel-build").symlink_to(project.at("planted"))
     project.write(scripted_sdist("plain") | scripted_sdist("telling", "import os; MADE = hash(os.getcwd())"))
     project.run(container_command(USER, "build plain-1.0.tar.gz"))
     assert file_hashes(project / "wheels")
@@ -120,9 +121,9 @@ def test_symlink_at_build_directory_fails_only_path_dependent_builds(project, co
 
 @pytest.mark.heavy
 @pytest.mark.npm
-def test_landlock_build_sees_same_files_and_tools_as_bubblewrap_build(project, asaman, container_command, container_tmp):
-    """The container gets the /etc/gitconfig of GitHub's runners, which must not affect the build."""
-    (container_tmp / ".gitignore").symlink_to("/tmp/pip-wheel-build/needy-1.0/src/a")
+def test_landlock_build_sees_same_environment_as_bubblewrap_build(project, asaman, container_command, container_tmp_dir):
+    """The test adds files to the container that must not affect the build, such as an /etc/gitconfig like the one on GitHub's runners."""
+    (container_tmp_dir / ".gitignore").symlink_to("/tmp/pip-wheel-build/needy-1.0/src/a")
     project.write({"etc/gitconfig": "[safe]\ndirectory = *\n", "etc/mime.types": "text/planted planted\n"})
     project.write(scripted_sdist("needy", PROBE_SANDBOX_CODE, dict.fromkeys("bfcgead", "")))
     build_arguments = "build *.tar.gz --python /usr/bin/python3"
@@ -132,7 +133,7 @@ def test_landlock_build_sees_same_files_and_tools_as_bubblewrap_build(project, a
         assert file_hashes(project / f"of-{user}") == file_hashes(project / "wheels")
 
 
-# Each expected error message maps to the build code and the mount command that provoke it.
+# Each key is an expected error message. Its value provokes that error: (Python code that the build runs, mount command for the container).
 FAILURE_CASES = {
     "/tmp is mounted `noexec`": ("", "mount -o remount,bind,noexec /tmp"),
     "mount /tmp with the options `rw,exec`": ("", "mount -o remount,bind,ro /tmp"),
@@ -165,15 +166,16 @@ def test_bubblewrap_rejects_cache_on_noexec_mount(project):
 
 
 @pytest.fixture
-def build_killer(project, container_command, container_tmp):
-    """Yields a function that starts a hanging build, kills the named processes, and waits until the build's child process has exited.
+def hanging_build_killer(project, container_command, container_tmp_dir):
+    """Yields a function that starts a build that hangs, kills some of asaman's processes, and waits until the build's subprocess has exited.
 
-    The names are `asaman` and its sandbox processes `supervisor` and `keeper`. Root runs without CAP_KILL.
+    The function's `names` argument selects what to kill: `asaman` itself, `supervisor` (the sandbox process that is the build's parent)
+    or `keeper` (the supervisor's parent, which cleans up after a kill). If the user is root, asaman runs without the capability CAP_KILL.
     """
     project.write(scripted_sdist("stay", UNREADABLE_DIRECTORIES_CODE + HANGING_BUILD_CODE))
-    started = container_tmp / "pip-wheel-build/stay-1.0/started"
+    started = container_tmp_dir / "pip-wheel-build/stay-1.0/started"
 
-    def start_build_and_kill(user, names, options=""):
+    def start_hanging_build_and_kill_processes(user, names, options=""):
         build_process = exit_stack.enter_context(
             project.start(container_command(user, f"build stay-1.0.tar.gz {options}", capabilities=DOCKER_CAPABILITIES.replace(",+kill", "")))
         )
@@ -185,27 +187,28 @@ def build_killer(project, container_command, container_tmp):
         wait_for(lambda: not os.path.exists(f"/proc/{child}"))
         assert build_process.wait() == (-signal.SIGKILL if "asaman" in names else 1)
 
-    with contextlib.ExitStack() as exit_stack:  # Leftover processes are killed only after the test has made its assertions.
-        yield start_build_and_kill
+    # The exit stack kills leftover processes only when the test ends, so that the test can first check whether asaman cleaned up by itself.
+    with contextlib.ExitStack() as exit_stack:
+        yield start_hanging_build_and_kill_processes
 
 
 @pytest.mark.parametrize("user, name", [(USER, "supervisor"), (USER, "asaman"), (ROOT, "asaman")])
-def test_killed_landlock_build_leaves_no_processes_or_files(build_killer, container_tmp, user, name):
-    build_killer(user, [name])
-    wait_for(lambda: not (container_tmp / "pip-wheel-build").exists())
+def test_killed_landlock_build_leaves_no_processes_or_files(hanging_build_killer, container_tmp_dir, user, name):
+    hanging_build_killer(user, [name])
+    wait_for(lambda: not (container_tmp_dir / "pip-wheel-build").exists())
 
 
-def test_timeout_stops_build_when_root_lacks_cap_kill(build_killer, container_tmp):
-    build_killer(ROOT, [], "--timeout 10")
-    assert not (container_tmp / "pip-wheel-build").exists()
+def test_timeout_stops_build_even_when_root_lacks_kill_capability(hanging_build_killer, container_tmp_dir):
+    hanging_build_killer(ROOT, [], "--timeout 10")
+    assert not (container_tmp_dir / "pip-wheel-build").exists()
 
 
-def test_next_build_removes_files_left_by_killed_sandbox(project, container_command, build_killer, container_tmp):
-    build_killer(USER, ["keeper", "asaman"])
-    assert (container_tmp / "pip-wheel-build").exists()
+def test_next_build_removes_files_left_by_killed_sandbox(project, container_command, hanging_build_killer, container_tmp_dir):
+    hanging_build_killer(USER, ["keeper", "asaman"])
+    assert (container_tmp_dir / "pip-wheel-build").exists()
     project.write(scripted_sdist("closed", UNREADABLE_DIRECTORIES_CODE)).run(container_command(USER, "build closed-1.0.tar.gz"))
     assert file_hashes(project / "wheels")
-    assert not (container_tmp / "pip-wheel-build").exists()
+    assert not (container_tmp_dir / "pip-wheel-build").exists()
 
 
 @pytest.mark.heavy
@@ -215,7 +218,7 @@ def test_verify_rebuilds_wheel_in_landlock_sandbox(project, container_command):
 
 @pytest.mark.heavy
 @pytest.mark.faketime
-def test_stress_detects_clock_dependent_wheel_in_landlock_sandbox(project, container_command):
+def test_stress_command_detects_clock_dependent_wheel_in_landlock_sandbox(project, container_command):
     project.write(scripted_sdist("yearly", "import time; MADE = time.gmtime().tm_year"))
     project.run(container_command(USER, "stress *.tar.gz --without-asaman"), "time", code=1)
 
@@ -232,14 +235,14 @@ def test_landlock_sandbox_rejects_root_file_system_option(project, container_com
 
 
 @pytest.mark.heavy
-def test_serve_verifies_wheel_in_landlock_sandbox(project, container_command):
+def test_serve_command_verifies_wheel_in_landlock_sandbox(project, container_command):
     port = free_port()
 
-    def server_reports_match():
+    def server_reports_wheel_matches_source():
         time.sleep(0.5)
         with contextlib.suppress(OSError):
             urlopen(f"http://127.0.0.1:{port}/simple/iniconfig/").close()
             return b">match<" in urlopen(f"http://127.0.0.1:{port}/project/iniconfig").read()
 
     with project.start(container_command(USER, f"serve --port {port}"), port):
-        wait_for(server_reports_match)
+        wait_for(server_reports_wheel_matches_source)

@@ -18,10 +18,10 @@ TWO_PACKAGES = "-r $INPUTS/two.txt --python /usr/bin/python3"
 
 
 @pytest.fixture(scope="module", autouse=True)
-def build_inputs(workspace):
-    """Writes a slow sdist and two requirements files, each with both pure Python and C packages.
+def packages_to_build(workspace):
+    """Writes an sdist whose build sleeps for three seconds, and two requirements files that each mix pure Python and C packages.
 
-    The slow build puts the workspace path in its process name, so `is_slow_build_running` can find it.
+    The sleeping process has the test's directory in its name, so that a test can find it in /proc and know that the build is running.
     """
     two_pins = example_pins("typing-extensions", "markupsafe")
     workspace.write({"two.txt": two_pins, "four.txt": two_pins + example_pins("six", "poetry-core")})
@@ -30,70 +30,73 @@ def build_inputs(workspace):
 
 
 def build_wheels(machine, options):
-    """Builds wheels in the directory `machine` and returns that directory. Each directory has its own cache, to simulate a separate machine."""
+    """Runs asaman with `options` in the directory `machine`, and returns that directory.
+
+    The cache is inside the directory, so each directory simulates a separate machine.
+    """
     machine.run(f"asaman {options} -o wheels --json result.json --store store")
     return machine
 
 
-def read_build_results(machine):
+def read_status_of_each_package_build(machine):
     return re.findall(r'"result" : "(\w+)"', machine.read("result.json"))
 
 
 @pytest.fixture(scope="module")
-def server_url(shared, workspace):
+def build_server_url(shared, workspace):
     with run_build_server(shared, workspace.at("server"), *HOST_MOUNT_OPTIONS) as address:
         yield address
 
 
 @pytest.fixture(scope="module")
-def local_build(workspace):
+def local_build_dir(workspace):
     return build_wheels(workspace.at("here"), FIVE_PACKAGES)
 
 
 @pytest.fixture(scope="module")
-def remote_build(workspace, server_url):
-    return build_wheels(workspace.at("there"), f"{FIVE_PACKAGES} --remote {server_url}")
+def remote_build_dir(workspace, build_server_url):
+    return build_wheels(workspace.at("there"), f"{FIVE_PACKAGES} --remote {build_server_url}")
 
 
-def test_remote_build_produces_same_wheels_as_local_build(local_build, remote_build):
-    assert file_hashes(remote_build / "wheels") == file_hashes(local_build / "wheels")
-    for wheel in file_hashes(local_build / "wheels", "*-none-any.whl"):
-        local_record, remote_record = (machine.read(f"wheels/{wheel}.build.json") for machine in (local_build, remote_build))
+def test_remote_build_produces_same_wheels_as_local_build(local_build_dir, remote_build_dir):
+    assert file_hashes(remote_build_dir / "wheels") == file_hashes(local_build_dir / "wheels")
+    for wheel in file_hashes(local_build_dir / "wheels", "*-none-any.whl"):
+        local_record, remote_record = (machine.read(f"wheels/{wheel}.build.json") for machine in (local_build_dir, remote_build_dir))
         assert re.search(r'"action" : ".+"', local_record)[0] in remote_record
         assert json.loads(remote_record)["run"]["sandbox"] == "remote"
 
 
-def test_second_client_gets_all_wheels_from_build_server_cache(project, server_url, local_build, remote_build):
-    assert read_build_results(build_wheels(project, f"{FIVE_PACKAGES} --remote {server_url}")) == ["cached"] * 5
-    assert file_hashes(project / "wheels") == file_hashes(local_build / "wheels")
+def test_second_client_gets_all_wheels_from_build_server_cache(project, build_server_url, local_build_dir, remote_build_dir):
+    assert read_status_of_each_package_build(build_wheels(project, f"{FIVE_PACKAGES} --remote {build_server_url}")) == ["cached"] * 5
+    assert file_hashes(project / "wheels") == file_hashes(local_build_dir / "wheels")
 
 
-def test_remote_cache_provides_wheels_that_need_no_compiler(project, server_url, local_build, remote_build):
-    assert read_build_results(build_wheels(project, f"{FIVE_PACKAGES} --remote-cache {server_url}")).count("cached") >= 4
-    assert file_hashes(project / "wheels") == file_hashes(local_build / "wheels")
+def test_remote_cache_provides_pure_python_wheels_from_earlier_remote_build(project, build_server_url, local_build_dir, remote_build_dir):
+    assert read_status_of_each_package_build(build_wheels(project, f"{FIVE_PACKAGES} --remote-cache {build_server_url}")).count("cached") >= 4
+    assert file_hashes(project / "wheels") == file_hashes(local_build_dir / "wheels")
 
 
-def test_local_build_is_shared_through_remote_cache(project, server_url):
+def test_second_machine_gets_locally_built_wheels_from_remote_cache(project, build_server_url):
     uploader, downloader = (
-        build_wheels(project.at(name), f"{TWO_PACKAGES} --remote-cache {server_url} --sde 1500000000") for name in ("giver", "taker")
+        build_wheels(project.at(name), f"{TWO_PACKAGES} --remote-cache {build_server_url} --sde 1500000000") for name in ("giver", "taker")
     )
-    assert read_build_results(downloader) == ["cached"] * 2
+    assert read_status_of_each_package_build(downloader) == ["cached"] * 2
     assert file_hashes(downloader / "wheels") == file_hashes(uploader / "wheels")
 
 
-def test_repeated_local_build_uses_local_cache(project, asaman, local_build):
-    asaman(f"{FIVE_PACKAGES} -o wheels --json result.json --store {local_build}/store")
-    assert read_build_results(project) == ["cached"] * 5
+def test_repeated_local_build_uses_local_cache(project, asaman, local_build_dir):
+    asaman(f"{FIVE_PACKAGES} -o wheels --json result.json --store {local_build_dir}/store")
+    assert read_status_of_each_package_build(project) == ["cached"] * 5
 
 
-def test_local_build_does_not_reuse_remotely_built_wheels(project, asaman, remote_build):
-    asaman(f"{TWO_PACKAGES} -o wheels --json result.json --store {remote_build}/store")
-    assert read_build_results(project) == ["built"] * 2
+def test_local_build_does_not_reuse_remotely_built_wheels(project, asaman, remote_build_dir):
+    asaman(f"{TWO_PACKAGES} -o wheels --json result.json --store {remote_build_dir}/store")
+    assert read_status_of_each_package_build(project) == ["built"] * 2
 
 
-def test_stress_rebuilds_each_package_on_remote_server(project, asaman, server_url, local_build, remote_build):
-    asaman(f"stress {TWO_PACKAGES} --store {local_build}/store --remote {server_url} --json verdict.json")
-    assert project.read("verdict.json").count(f'"variation" : "on {server_url}"') == 2
+def test_stress_command_rebuilds_each_package_on_remote_server(project, asaman, build_server_url, local_build_dir, remote_build_dir):
+    asaman(f"stress {TWO_PACKAGES} --store {local_build_dir}/store --remote {build_server_url} --json verdict.json")
+    assert project.read("verdict.json").count(f'"variation" : "on {build_server_url}"') == 2
     assert '"sha256" : ""' not in project.read("verdict.json")
 
 
@@ -105,28 +108,28 @@ def is_slow_build_running(workspace):
     return False
 
 
-def test_remote_build_survives_server_kills_and_data_loss(project, workspace, shared, local_build):
+def test_remote_build_succeeds_after_server_is_killed_or_loses_its_data(project, workspace, shared, local_build_dir):
     port = free_port()
     with contextlib.ExitStack() as stack:
-        with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port) as server_url:
-            build_process = stack.enter_context(project.start(f"asaman {FIVE_PACKAGES} -o wheels --store store --remote {server_url}"))
+        with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port) as build_server_url:
+            build_process = stack.enter_context(project.start(f"asaman {FIVE_PACKAGES} -o wheels --store store --remote {build_server_url}"))
             wait_for(lambda: build_process.poll() is not None or is_slow_build_running(workspace))
         for _ in range(2):
             with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port):
-                time.sleep(3)  # The server is killed again before the slow build can finish.
+                time.sleep(3)  # Leaving this block kills the server, so wait too briefly for the client's build to finish.
                 assert build_process.poll() is None
         with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port):
             assert build_process.wait() == 0
-    assert file_hashes(project / "wheels") == file_hashes(local_build / "wheels")
+    assert file_hashes(project / "wheels") == file_hashes(local_build_dir / "wheels")
     with run_build_server(shared, project.at("empty"), *HOST_MOUNT_OPTIONS, port=port):
-        later_build = build_wheels(project.at("later"), f"-s $INPUTS/slow-1.0.tar.gz --python /usr/bin/python3 --remote {server_url}")
-    assert file_hashes(later_build / "wheels") == file_hashes(local_build / "wheels", "slow-*.whl")
+        later_build = build_wheels(project.at("later"), f"-s $INPUTS/slow-1.0.tar.gz --python /usr/bin/python3 --remote {build_server_url}")
+    assert file_hashes(later_build / "wheels") == file_hashes(local_build_dir / "wheels", "slow-*.whl")
 
 
 def test_reports_clear_error_when_build_server_is_full_or_unreachable(project, asaman, shared):
-    with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, "--quota-high=3M", "--reserved=0") as server_url:
-        output = asaman(f"{FIVE_PACKAGES} -o full --store first --remote {server_url}", re.compile(f"(?m)^error: {server_url}: "), code=1)
+    with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, "--quota-high=3M", "--reserved=0") as build_server_url:
+        output = asaman(f"{FIVE_PACKAGES} -o full --store first --remote {build_server_url}", re.compile(f"(?m)^error: {build_server_url}: "), code=1)
     assert "Exception" not in output and "\tat " not in output
-    output = asaman(f"{FIVE_PACKAGES} -o away --store second --remote {server_url}", code=1)
-    assert len(re.findall(f"(?m)^error: {server_url}: the server does not answer", output)) == 1
+    output = asaman(f"{FIVE_PACKAGES} -o away --store second --remote {build_server_url}", code=1)
+    assert len(re.findall(f"(?m)^error: {build_server_url}: the server does not answer", output)) == 1
     assert not (project / "away").exists()

@@ -17,7 +17,8 @@ from harness.index import JSON_PAGE
 from harness.packages import make_wheel, tiny
 from harness.project import free_port, wait_for
 
-MISMATCHED_PIN = "requests-toolbelt==1.0.0"  # This wheel contains a module that is missing from its sdist.
+# The published wheel of this package fails verification, because it contains a module that is missing from the sdist.
+MISMATCHED_PIN = "requests-toolbelt==1.0.0"
 POETRY_PYPROJECT = """[project]
 name = "application"
 version = "1"
@@ -41,14 +42,14 @@ def http_get(url, **headers):
         return response.read().decode()
 
 
-def query_database(database, statement):
+def query_sqlite_database(database, statement):
     with contextlib.closing(sqlite3.connect(database)) as connection:
         return connection.execute(statement).fetchall()
 
 
 @contextlib.contextmanager
-def run_server(folder, options="", port=None, ready_text=""):
-    """Runs `asaman serve` and yields its URL once it has printed `ready_text`. Stops the server with SIGTERM, as a service manager would."""
+def run_asaman_server(folder, options="", port=None, ready_text=""):
+    """Runs `asaman serve`, and yields the server's URL once its output contains `ready_text`. Stops the server with SIGTERM, as systemd would."""
     port = port or free_port()
     with folder.start(f"exec asaman serve --port {port} --data data --log log.json {options} > server.log 2>&1", port) as server:
         try:
@@ -68,17 +69,17 @@ def venv_with_pip(workspace):
 
 @pytest.fixture(scope="module")
 def server_url(workspace, venv_with_pip):
-    """Yields the URL of a server that was killed while verifying wheels, and finished verifying them after a restart.
+    """Yields the URL of an `asaman serve` instance that was killed while verifying wheels, and finished verifying them after a restart.
 
-    The workspace directory `copy` holds a snapshot of the server's data, taken after the verification finished.
+    Also saves a snapshot of the server's data in the directory `copy`, so that tests can start other servers with the same results.
     """
     pins = f"six==1.16.0\nidna==3.10\ndocopt==0.6.2\n{MISMATCHED_PIN}\n"
     workspace.run(f"uv pip compile -q --python {venv_with_pip} --no-deps --generate-hashes - -o requirements.txt", input=pins)
     port = free_port()
     with workspace.start(f"exec asaman serve --port {port} --data data --log log.json -r requirements.txt", port):
         wait_for(lambda: "running" in http_get(f"http://127.0.0.1:{port}/api/queue"))
-    assert query_database(workspace / "data/asaman.db", "select 1 from wheel where state = 'running' and worker <> ''")
-    with run_server(workspace, "-r requirements.txt", port, ready_text="pip install -i") as base_url:
+    assert query_sqlite_database(workspace / "data/asaman.db", "select 1 from wheel where state = 'running' and worker <> ''")
+    with run_asaman_server(workspace, "-r requirements.txt", port, ready_text="pip install -i") as base_url:
         shutil.copytree(workspace / "data", workspace / "copy", ignore=shutil.ignore_patterns("asaman.db*"))
         sqlite3.connect(workspace / "data/asaman.db").backup(sqlite3.connect(workspace / "copy/asaman.db"))
         yield base_url
@@ -86,7 +87,7 @@ def server_url(workspace, venv_with_pip):
 
 @pytest.fixture
 def copied_server_data(project, workspace, server_url):
-    """Copies the shared server's data into the project, so that a server started there already has the verification results."""
+    """Copies the data of a server that has finished verifying wheels into the project, so that a server started there need not verify them."""
     shutil.copytree(workspace / "copy", project / "data")
 
 
@@ -104,20 +105,20 @@ def format_uv_install_command(base_url, arguments):
     return f"uv venv -q --python python3; uv pip install --python .venv --no-cache --no-deps --default-index {base_url}/simple/ {arguments}"
 
 
-def test_serve_resumes_after_kill_and_prints_install_command(workspace, server_url):
+def test_serve_finishes_verifying_wheels_after_being_killed_and_restarted(workspace, server_url):
     assert re.search(r"(?m)^[2-9] of", workspace.read("server.log"))
     assert f"pip install -i {server_url}/simple/ -r requirements.txt" in workspace.read("server.log").splitlines()
 
 
-def test_serve_publishes_signed_evidence_for_verified_release(server_url):
+def test_serve_publishes_verification_results_for_verified_package_version(server_url):
     assert http_get(f"{server_url}/evidence/six/1.16.0/")
 
 
-def test_serve_offers_built_wheel_for_release_with_only_sdist(server_url):
+def test_serve_offers_wheel_built_from_source_for_package_that_has_only_an_sdist(server_url):
     assert re.search(r'docopt-0.6.2-py[^"]*whl', http_get(f"{server_url}/simple/docopt/", Accept=JSON_PAGE))
 
 
-def test_serve_supports_pip_install_with_hashes_and_logs_json_events(workspace, pip_runner, server_url):
+def test_serve_supports_pip_install_with_hashes(workspace, pip_runner, server_url):
     pip_runner(server_url, f"install --target installed --require-hashes -r {workspace}/requirements.txt")
     assert {json.loads(line)["event"] for line in workspace.read("log.json").splitlines()} >= {"request", "result", "unproven"}
 
@@ -135,10 +136,10 @@ def test_serve_supports_poetry_lock_and_install(project, server_url):
 
 @pytest.mark.heavy
 def test_serve_api_conforms_to_openapi_schema(project, workspace, asaman, copied_server_data, index):
-    """The server uses the test index as its upstream, so the package names that Schemathesis generates never reach a real index."""
+    """The API fuzzer Schemathesis requests random package names. The server proxies a mock index, so those requests never reach PyPI."""
     index.publish(tiny("six") | make_wheel("six", "1.16.0", {"six.py": ""}))
     workspace.run(f"uv venv -q --python python3 {project}/tools; uv pip install -q --python {project}/tools schemathesis==4.32.5")
-    with run_server(project, f"--index-url {index.url}") as server_url:
+    with run_asaman_server(project, f"--index-url {index.url}") as server_url:
         token = asaman("serve --data data --new-token", stderr=None).strip()
         with pytest.raises(HTTPError) as http_error:
             urlopen(f"{server_url}/api/wheels/again", b"")
@@ -158,10 +159,11 @@ def test_serve_stays_responsive_with_thousands_of_slow_connections(server_url):
             for connection in connections:
                 with contextlib.suppress(OSError):  # The server may already have closed this slow connection.
                     connection.send(bytes([byte]))
-            urlopen(f"{server_url}/health", timeout=30).close()  # This timeout expires before the server drops slow connections.
+            # The server must answer while the slow connections are still open, so wait less time than it takes to drop them.
+            urlopen(f"{server_url}/health", timeout=30).close()
 
 
-def test_serve_answers_first_connection_and_reports_port_in_use(project):
+def test_serve_answers_request_sent_as_soon_as_its_port_opens(project):
     port = free_port()
     with project.start(f"exec asaman serve --port {port} --data data") as server, socket.socket() as client:
         while client.connect_ex(("127.0.0.1", port)):
@@ -172,45 +174,47 @@ def test_serve_answers_first_connection_and_reports_port_in_use(project):
 
 
 def test_serve_database_can_be_backed_up_while_server_runs(workspace, server_url):
-    assert query_database(workspace / "copy/asaman.db", "select * from wheel")
+    assert query_sqlite_database(workspace / "copy/asaman.db", "select * from wheel")
 
 
-def test_serve_counts_duplicate_pin_once_and_warns_of_unsatisfiable_one(project, copied_server_data):
+def test_serve_counts_package_listed_twice_in_requirements_as_one_wheel(project, copied_server_data):
     port = free_port()
     project.write(
         {"pyproject.toml": POETRY_PYPROJECT.format(url=f"http://127.0.0.1:{port}"), "repeated.txt": "six==1.16.0\nsix[extra]==1.16.0\nsix>999\n"}
     )
-    with run_server(project, "-r repeated.txt", port, ready_text="pip install -i") as server_url:
+    with run_asaman_server(project, "-r repeated.txt", port, ready_text="pip install -i") as server_url:
         output = project.read("server.log")
     assert " of 1 wheel " in output
+    # No version satisfies the file's third line, `six>999`, so the server must warn about that line.
     assert re.search("repeated.txt:3: .* is not verified", output)
     assert f"with packages in {server_url}" not in output
 
 
-def test_strict_policy_shows_rejection_reason_in_pip_and_uv(project, pip_runner, copied_server_data):
-    with run_server(project, "--policy strict") as server_url:
+def test_serve_with_strict_policy_tells_installers_why_a_wheel_was_rejected(project, pip_runner, copied_server_data):
+    with run_asaman_server(project, "--policy strict") as server_url:
         pip_runner(server_url, f"download {MISMATCHED_PIN}", "asaman: differs: ", code=1)
         project.run(format_uv_install_command(server_url, MISMATCHED_PIN), "asaman: differs: ", code=2)
 
 
-def test_strict_policy_serves_wheel_with_accepted_findings(project, pip_runner, copied_server_data):
+def test_serve_with_strict_policy_allows_wheel_whose_differences_the_user_accepted(project, pip_runner, copied_server_data):
     accepting_project = project.at("decided").write({"pins.txt": MISMATCHED_PIN, "asaman.toml": ""})
     accepting_project.run("asaman verify --quick --accept --reason read pins.txt; mv asaman-accepted.toml ..")
     project.write({"pyproject.toml": '[project]\nname = "application"\nversion = "1"\n'})
-    with run_server(project, "--policy strict") as server_url:
+    with run_asaman_server(project, "--policy strict") as server_url:
         pip_runner(server_url, f"download {MISMATCHED_PIN}")
 
 
-def test_avoid_policy_serves_unverified_wheel_only_when_pinned(project, pip_runner, copied_server_data):
-    with run_server(project, "--policy avoid") as server_url:
+def test_serve_with_avoid_policy_offers_unverified_wheel_only_when_version_is_pinned(project, pip_runner, copied_server_data):
+    with run_asaman_server(project, "--policy avoid") as server_url:
         pip_runner(server_url, "download 'requests-toolbelt>=1'", "No matching", code=1)
         pip_runner(server_url, f"download {MISMATCHED_PIN}", "differs: ")
-        pip_runner(server_url, "download certifi", "No matching", code=1)  # The older releases of certifi are unverified too.
+        # No version of certifi has passed verification on this server, so pip cannot fall back to an older one and must fail.
+        pip_runner(server_url, "download certifi", "No matching", code=1)
 
 
 @pytest.mark.openssl
 @pytest.mark.heavy
 def test_serve_supports_pip_download_over_https(project, pip_runner, copied_server_data):
     project.run(CREATE_CERTIFICATES_SCRIPT)
-    with run_server(project, "--tls-cert tls.crt --tls-key tls.key") as server_url:
+    with run_asaman_server(project, "--tls-cert tls.crt --tls-key tls.key") as server_url:
         pip_runner(server_url.replace("http", "https"), "download --cert ca.crt six==1.16.0")
