@@ -1,4 +1,4 @@
-"""Tests the HTML report in a headless browser."""
+"""Tests the report page that asaman's `--html` option writes, by opening the page in a headless browser."""
 
 import json
 import runpy
@@ -20,13 +20,13 @@ class ReportTab(Tab):
         super().__init__(browser)
         self.file = file
 
-    def show_report(self, data):
-        """Renders report data with the documentation site's renderer, and opens the page. Another test checks that asaman renders the same HTML."""
+    def render_and_open_report(self, data):
+        """Converts a JSON report to HTML with docs/report_pages.py, which writes the same page as `--html`, and opens the page."""
         self.file.write_text(render_report_html(json.dumps(data)))
         self.open_file(self.file)
 
-    def assert_text_contains(self, selector, expected):
-        """Asserts that the element's text contains the parts of `expected` in order. The parts are separated by " … "."""
+    def assert_element_contains(self, selector, expected):
+        """Asserts that the text of the HTML element at `selector` contains `expected`, in which " … " matches any text."""
         remaining_text = self.evaluate(f"$({selector!r}).textContent")
         for part in expected.split(" … "):
             assert part in remaining_text
@@ -34,9 +34,9 @@ class ReportTab(Tab):
 
     def assert_package_page_contains(self, anchor, expected):
         self.evaluate(f"history.replaceState(null, '', '#{anchor}'), route()")
-        self.assert_text_contains(".package", expected)
+        self.assert_element_contains(".package", expected)
 
-    def assert_fits_all_window_sizes(self):
+    def assert_page_fits_all_window_widths(self):
         for width, height in WINDOW_SIZES.values():
             self.resize_window(width, height)
             assert self.evaluate("document.documentElement.scrollWidth") <= width
@@ -49,8 +49,9 @@ def report_tab(browser, project):
 
 
 @pytest.fixture(scope="module", params=["stress", "verify"])
-def generated_html_report(workspace, request):
-    """Returns the HTML report of a real `asaman stress` or `asaman verify` run. For `verify`, two releases match and one has no pure wheel."""
+def html_report_from_asaman_run(workspace, request):
+    """Runs `asaman stress` or `asaman verify` on real PyPI packages, and returns the path of the HTML report."""
+    # markupsafe publishes no pure-Python wheel, so the `verify` report has two different results to filter by.
     arguments = {"stress": "-r requirements.txt --naked", "verify": "idna==3.10 six==1.16.0 markupsafe==2.0.0 --wheels pure"}
     directory = workspace.at(request.param).write({"requirements.txt": REQUIREMENTS})
     directory.run(f"asaman {request.param} {arguments[request.param]} --html page.html --quiet")
@@ -69,7 +70,7 @@ def verify_report_data():
 
 @pytest.fixture(scope="module")
 def diff_report_data(workspace):
-    """Returns the report data of `asaman diff` for two wheels whose build records list different compilers."""
+    """Returns the parsed JSON report of `asaman diff` for two wheels whose .build.json files list different gcc versions."""
     directory = workspace.at("comparison").write(packages.tiny("demo"))
     directory.run("asaman build --no-hash demo-1.0.tar.gz -o wheels")
     record = json.loads(directory.read("wheels/*.build.json"))
@@ -78,22 +79,22 @@ def diff_report_data(workspace):
         wheel = packages.make_wheel("demo", "1.0", {"demo.py": f"VERSION = 'gcc {gcc}'\n"})
         directory.at(f"gcc{gcc}").write(wheel | {"demo-1.0-py3-none-any.whl.build.json": json.dumps(record)})
     directory.run("asaman diff gcc*/*.whl --html page.html", code=1)
-    return json.loads(read_embedded_json(directory / "page.html"))
+    return json.loads(read_json_embedded_in_html(directory / "page.html"))
 
 
-def read_embedded_json(page):
+def read_json_embedded_in_html(page):
     return page.read_text().split('id="data">\n')[1].split("</script>")[0]
 
 
-def make_passing_report(data, wheels):
-    """Returns a copy of the report data that lists only these wheels and has no failures."""
+def make_report_data_without_failures(data, wheels):
+    """Returns a copy of the JSON report `data` that lists only `wheels` and has no failures."""
     return {**data, "wheels": wheels, "verdict": "pass", "failures": [], "counts": {"wheels": len(wheels), "failing": 0, "results": {}}}
 
 
-def test_report_table_sorts_by_mouse_and_keyboard(report_tab, generated_html_report):
+def test_html_report_table_can_be_sorted_with_mouse_or_keyboard(report_tab, html_report_from_asaman_run):
     column, header = "$$('#packages tbody .time').map(cell => cell.dataset.value * 1)", "$('#packages thead .time')"
-    report_tab.open_file(generated_html_report)
-    report_tab.assert_fits_all_window_sizes()
+    report_tab.open_file(html_report_from_asaman_run)
+    report_tab.assert_page_fits_all_window_widths()
     report_tab.evaluate(f"{header}.querySelector('button').click()")
     times = report_tab.evaluate(column)
     assert times == sorted(times) and report_tab.evaluate(f"{header}.ariaSort") == "ascending"
@@ -102,37 +103,37 @@ def test_report_table_sorts_by_mouse_and_keyboard(report_tab, generated_html_rep
     assert report_tab.evaluate(column) == times[::-1] and report_tab.evaluate(f"{header}.ariaSort") == "descending"
 
 
-def test_filter_button_and_search_box_filter_report_rows(report_tab, generated_html_report):
+def test_html_report_hides_rows_that_do_not_match_filter_or_search(report_tab, html_report_from_asaman_run):
     visible_row_count, filter_button = "$$('#packages tbody tr').filter(row => row.checkVisibility()).length", "$$('.controls button')[1]"
-    report_tab.open_file(generated_html_report)
+    report_tab.open_file(html_report_from_asaman_run)
     report_tab.evaluate(f"{filter_button}.click()")
     assert report_tab.evaluate(visible_row_count) == int(report_tab.evaluate(f"{filter_button}.querySelector('.count').textContent"))
     report_tab.evaluate("$('.controls button').click(); $('input').value = 'no such package'; $('input').dispatchEvent(new Event('input'))")
     assert report_tab.evaluate(visible_row_count) == 0 and report_tab.evaluate("$('.status').textContent").startswith("0 of ")
 
 
-def test_package_link_or_url_anchor_shows_only_that_package(report_tab, generated_html_report):
+def test_link_to_package_in_html_report_shows_only_that_package(report_tab, html_report_from_asaman_run):
     shows_single_package = "$$('.package').length === 1 && $('.package').id === location.hash.slice(1) && !$('#overview').checkVisibility()"
-    report_tab.open_file(generated_html_report)
+    report_tab.open_file(html_report_from_asaman_run)
     report_tab.evaluate("$$('#packages tbody a').at(-1).click()")
     report_tab.wait_until_truthy(shows_single_package)
     report_tab.evaluate("history.back()")
     report_tab.wait_until_truthy("$('#overview').checkVisibility()")
     for anchor in report_tab.evaluate("$$('#packages tbody a').map(link => link.hash.slice(1))"):
-        report_tab.open_file(generated_html_report, anchor)
+        report_tab.open_file(html_report_from_asaman_run, anchor)
         report_tab.wait_until_truthy(shows_single_package)
-        report_tab.assert_fits_all_window_sizes()
+        report_tab.assert_page_fits_all_window_widths()
 
 
-def test_report_shows_notice_and_raw_data_without_javascript(report_tab, generated_html_report):
+def test_html_report_shows_raw_json_if_javascript_is_disabled(report_tab, html_report_from_asaman_run):
     report_tab.send_command("Emulation.setScriptExecutionDisabled", value=True)
-    report_tab.open_file(generated_html_report)
+    report_tab.open_file(html_report_from_asaman_run)
     text = report_tab.evaluate("document.body.innerText")
     assert "needs JavaScript" in text and '"schema"' in text
 
 
-def test_docs_site_renders_same_report_html_as_asaman(generated_html_report):
-    assert render_report_html(read_embedded_json(generated_html_report)) == generated_html_report.read_text()
+def test_docs_site_renders_same_report_html_as_asaman(html_report_from_asaman_run):
+    assert render_report_html(read_json_embedded_in_html(html_report_from_asaman_run)) == html_report_from_asaman_run.read_text()
 
 
 def test_docs_site_escapes_embedded_report_json():
@@ -144,25 +145,25 @@ def test_docs_site_escapes_embedded_report_json():
     ("connect-src", "fetch('data:,x').catch(() => 0)"),
     ("require-trusted-types-for", "try { document.body.innerHTML = '<b>bold</b>' } catch { }"),
 ], ids=["image", "request", "markup"])
-def test_content_security_policy_blocks_images_requests_and_markup(browser, diff_report_data, project, directive, attempt):
+def test_content_security_policy_of_html_report_blocks_injected_content(browser, diff_report_data, project, directive, attempt):
     with pytest.raises(BrowserConsoleError), ReportTab(browser, project / "shown.html") as tab:
-        tab.show_report(diff_report_data)
+        tab.render_and_open_report(diff_report_data)
         tab.evaluate(f"addEventListener('securitypolicyviolation', event => window.refused = event.effectiveDirective); {attempt}")
         assert tab.wait_until_truthy("window.refused") == directive
 
 
-def test_stress_report_counts_and_explains_failing_wheels(report_tab, stress_report_data):
+def test_html_report_of_stress_command_explains_why_wheels_are_not_reproducible(report_tab, stress_report_data):
     reproducible = next(wheel for wheel in stress_report_data["wheels"] if wheel["name"] == "markupsafe")
     rebuilds = [*reproducible["rebuilds"], {"variation": "jobs=5", "sha256": "0" * 64}, {"variation": "jobs=1", "sha256": ""}]
     different = {**reproducible, "name": "varying", "verdict": "different", "causes": reproducible["naked"], "rebuilds": rebuilds,
                  "notes": ["A note."]}
     failed = {**reproducible, "name": "failing", "verdict": "unbuildable", "rebuilds": [], "naked": [], "naked-tried": False,
               "problem": ["error: can't find Rust compiler"]}
-    report_tab.show_report({**stress_report_data, "wheels": [*stress_report_data["wheels"], different, failed]})
-    report_tab.assert_text_contains(".headline", "2 of 97 wheels need a look")
-    report_tab.assert_text_contains(".failing", "varying … path and umask … failing … Rust compiler")
-    report_tab.assert_text_contains(".totals", "Reproducible95 97.9 % … Different1 1.0 % … Unbuildable1 1.0 %")
-    report_tab.assert_text_contains(
+    report_tab.render_and_open_report({**stress_report_data, "wheels": [*stress_report_data["wheels"], different, failed]})
+    report_tab.assert_element_contains(".headline", "2 of 97 wheels need a look")
+    report_tab.assert_element_contains(".failing", "varying … path and umask … failing … Rust compiler")
+    report_tab.assert_element_contains(".totals", "Reproducible95 97.9 % … Different1 1.0 % … Unbuildable1 1.0 %")
+    report_tab.assert_element_contains(
         "#overview",
         "Packages … What makes wheels differ … path1 … umask1 … Without asaman's protection … 49 of 96 wheels … umask49 … "
         "In 194 rebuilds. … clock … jobs",
@@ -177,21 +178,21 @@ def test_stress_report_counts_and_explains_failing_wheels(report_tab, stress_rep
 
 
 @pytest.mark.parametrize(("count", "headline"), [(1, "1 of 1 wheel is reproducible"), (0, "0 of 0 wheels are reproducible")])
-def test_stress_report_headline_handles_one_or_zero_wheels(report_tab, stress_report_data, count, headline):
-    report_tab.show_report({**stress_report_data, "wheels": stress_report_data["wheels"][:count]})
-    report_tab.assert_text_contains(".headline", headline)
+def test_html_report_headline_has_correct_grammar_for_one_or_zero_wheels(report_tab, stress_report_data, count, headline):
+    report_tab.render_and_open_report({**stress_report_data, "wheels": stress_report_data["wheels"][:count]})
+    report_tab.assert_element_contains(".headline", headline)
 
 
-def test_report_never_rounds_percentage_to_0_or_100_and_uses_distinct_symbols(report_tab, verify_report_data):
-    report_tab.show_report(verify_report_data)
+def test_html_report_never_rounds_percentage_to_0_or_100(report_tab, verify_report_data):
+    report_tab.render_and_open_report(verify_report_data)
     assert report_tab.evaluate("[percent(9999, 10000), percent(1, 10000), percent(7, 7)]") == ["99.9 %", "0.1 %", "100 %"]
     assert len(set(report_tab.evaluate("VERIFIED.results.map(result => RESULTS[result][0])"))) == 5
 
 
-def test_verify_report_lists_file_missing_from_sdist_first_and_highlights_it(report_tab, verify_report_data):
-    report_tab.show_report(verify_report_data)
-    report_tab.assert_text_contains("title", f"4 of 200 wheels need a look · {verify_report_data['title']}")
-    report_tab.assert_text_contains(
+def test_html_report_highlights_wheel_file_missing_from_sdist(report_tab, verify_report_data):
+    report_tab.render_and_open_report(verify_report_data)
+    report_tab.assert_element_contains("title", f"4 of 200 wheels need a look · {verify_report_data['title']}")
+    report_tab.assert_element_contains(
         "#overview",
         "requests-toolbelt 1.0.0 ! differs … appengine.py … Match189 … Packages … 1 of 198 wheels … not-in-sdist1 … Why not the same bytes … "
         "clock110File times differ: the build had no SOURCE_DATE_EPOCH … By backend … setuptools94 of 9894 match and 4 repacked … "
@@ -208,24 +209,26 @@ def test_verify_report_lists_file_missing_from_sdist_first_and_highlights_it(rep
     assert report_tab.evaluate("$$('.finding').map(finding => finding.matches('.grave'))") == [True, False, False]
 
 
-def test_verify_report_states_that_no_wheel_adds_code_when_all_match(report_tab, verify_report_data):
-    report_tab.show_report(make_passing_report(verify_report_data, [wheel for wheel in verify_report_data["wheels"] if wheel["result"] == "match"]))
-    report_tab.assert_text_contains("#overview", "0 of 189 wheels … No wheel adds files, code")
+def test_html_report_says_no_wheel_adds_code_if_all_wheels_match_their_rebuilds(report_tab, verify_report_data):
+    report_tab.render_and_open_report(
+        make_report_data_without_failures(verify_report_data, [wheel for wheel in verify_report_data["wheels"] if wheel["result"] == "match"])
+    )
+    report_tab.assert_element_contains("#overview", "0 of 189 wheels … No wheel adds files, code")
 
 
-def test_report_truncates_long_list_and_expands_it_on_request(report_tab, verify_report_data):
+def test_html_report_collapses_long_list_until_user_expands_it(report_tab, verify_report_data):
     wheel = {**verify_report_data["wheels"][0], "detail": [f"Note {n}." for n in range(900)]}
-    report_tab.show_report(make_passing_report(verify_report_data, [wheel]))
+    report_tab.render_and_open_report(make_report_data_without_failures(verify_report_data, [wheel]))
     report_tab.assert_package_page_contains(f"{wheel['name']}-{wheel['version']}", "Note 49.850 more")
     report_tab.evaluate("$('.package details').open = true")
     report_tab.wait_until_truthy("$('.package').textContent.includes('Note 549.350 more')")
 
 
 @pytest.fixture(scope="module")
-def quick_report_json(workspace):
-    """Returns the JSON report of `asaman verify --quick` for four wheels.
+def quick_verify_report_json(workspace):
+    """Returns the JSON report of `asaman verify --quick` for four wheels that each get a different outcome.
 
-    One wheel is traced to its source, one contains machine code, one is allowed by the settings, and one fails.
+    six matches its sdist, markupsafe contains machine code, click-plugins is exempted by the `allow` setting, and wcwidth fails.
     """
     directory = workspace.at("quick").write({
         "requirements.txt": "six==1.16.0\nmarkupsafe==3.0.3\nclick-plugins==1.1.1.2\nwcwidth==0.2.14\ncolorama==0.4.6; os_name == 'nt'\n",
@@ -235,68 +238,70 @@ def quick_report_json(workspace):
     return directory.read("quick.json")
 
 
-def test_quick_report_shows_failures_first_and_lists_what_was_not_checked(report_tab, quick_report_json):
-    data = json.loads(quick_report_json)
-    report_tab.show_report(data)
-    report_tab.assert_text_contains(
+def test_html_report_of_quick_verify_lists_failing_wheels_first(report_tab, quick_verify_report_json):
+    data = json.loads(quick_verify_report_json)
+    report_tab.render_and_open_report(data)
+    report_tab.assert_element_contains(
         "#overview",
         f"1 of 4 wheels needs a look … 2 of 4 wheels traced … 1 wheel holds machine code … for Python {data['python']} … "
         "1 package excluded by markers … wcwidth 0.2.14 ! unexplained … requirements.txt:4 … table_vs15.py … VS15_WIDE_TO_NARROW = { … "
         "Traced2 … Exceptions used … click-plugins … We read it. … Skipped … Packages",
     )
-    report_tab.assert_fits_all_window_sizes()
+    report_tab.assert_page_fits_all_window_widths()
 
 
-def test_quick_report_shows_source_of_each_file_in_traced_wheel(report_tab, quick_report_json):
-    report_tab.show_report(json.loads(quick_report_json))
+def test_html_report_of_quick_verify_shows_sdist_origin_of_each_wheel_file(report_tab, quick_verify_report_json):
+    report_tab.render_and_open_report(json.loads(quick_verify_report_json))
     report_tab.assert_package_page_contains("six-1.16.0", "→ traced … Nothing was rebuilt … copied from the source")
     report_tab.evaluate("$$('.package details').forEach(each => { each.open = true; })")
     report_tab.wait_until_truthy("/six.py ← .*six.py/.test(main.textContent)")
 
 
-def test_quick_report_shows_full_excerpt_and_hint_for_unexplained_file(report_tab, quick_report_json):
-    data = json.loads(quick_report_json)
+def test_html_report_shows_every_quoted_line_of_wheel_file_missing_from_sdist(report_tab, quick_verify_report_json):
+    data = json.loads(quick_verify_report_json)
     excerpt = next(wheel for wheel in data["wheels"] if wheel["name"] == "wcwidth")["contents"]["members"][0]["excerpt"]
     excerpt["lines"].append(" " * 5000 + "hidden('<b>')")
     excerpt["truncated"] = True
-    report_tab.show_report(data)
+    report_tab.render_and_open_report(data)
     report_tab.assert_package_page_contains("wcwidth-0.2.14", "A rebuild may explain it … table_vs15.py … 64 KiB … 1 file unexplained … --accept")
     displayed_lines = report_tab.evaluate("$$('.package .source > div').map(line => line.textContent)")
     assert len(displayed_lines) > 100 and displayed_lines == excerpt["lines"]
-    report_tab.assert_fits_all_window_sizes()
+    report_tab.assert_page_fits_all_window_widths()
 
 
-def test_report_shows_loosened_settings_even_without_new_wheels(report_tab, quick_report_json):
+def test_html_report_shows_weakened_verify_settings_even_if_no_wheel_changed(report_tab, quick_verify_report_json):
     change = {"kind": "require", "file": "asaman.toml", "subject": "", "before": "match", "after": "unknown"}
-    report_tab.show_report({**make_passing_report(json.loads(quick_report_json), []), "since": {"reference": "main", "settings": [change]}})
-    report_tab.assert_text_contains("#overview", "No new wheels … since main … Settings to review … require … match → unknown in asaman.toml")
+    report_tab.render_and_open_report(
+        {**make_report_data_without_failures(json.loads(quick_verify_report_json), []), "since": {"reference": "main", "settings": [change]}}
+    )
+    report_tab.assert_element_contains("#overview", "No new wheels … since main … Settings to review … require … match → unknown in asaman.toml")
 
 
-def test_report_flags_wheel_with_line_missing_from_repository(report_tab, project, asaman):
+def test_html_report_flags_wheel_with_line_missing_from_git_repository(report_tab, project, asaman):
     project.write({"requirements.txt": "six==1.16.0\n", "asaman.toml": '[verify.repositories]\nsix = "six"\n'})
     project.run("uv venv -q --python python3 env; uv pip install -q --python env six==1.16.0")
     module = project.read("env/lib/*/site-packages/six.py").replace("import functools\n", "")
     commit = project.at("six").write({"six.py": module, "LICENSE": project.read("env/lib/*/site-packages/six-*/LICENSE")}).commit("1.16.0")
     asaman("verify --quick --repository requirements.txt --json result.json --quiet", code=1)
-    report_tab.show_report(json.loads(project.read("result.json")))
-    report_tab.assert_text_contains("#overview", "1 of 1 wheel needs a look … 0 of 1 release verified … traced … repository differs")
-    report_tab.assert_fits_all_window_sizes()
+    report_tab.render_and_open_report(json.loads(project.read("result.json")))
+    report_tab.assert_element_contains("#overview", "1 of 1 wheel needs a look … 0 of 1 release verified … traced … repository differs")
+    report_tab.assert_page_fits_all_window_widths()
     report_tab.assert_package_page_contains("six-1.16.0", f"Repository … the settings … {commit} … main … import functools … --accept")
-    report_tab.assert_fits_all_window_sizes()
+    report_tab.assert_page_fits_all_window_widths()
 
 
-def test_diff_report_shows_build_inputs_before_file_differences(report_tab, diff_report_data):
-    report_tab.show_report(diff_report_data)
-    report_tab.assert_text_contains(
+def test_html_report_of_diff_shows_changed_compiler_before_changed_files(report_tab, diff_report_data):
+    report_tab.render_and_open_report(diff_report_data)
+    report_tab.assert_element_contains(
         "#overview",
         f"Different … Something that gets installed differs. … {diff_report_data['left']['sha256']} … {diff_report_data['right']['sha256']} … "
         "toolchain cc … gcc 12 … gcc 13 … demo.py … text line 1 … - VERSION = 'gcc 12' … + VERSION = 'gcc 13'",
     )
 
 
-def test_diff_report_omits_differences_section_for_identical_files(report_tab, diff_report_data):
-    report_tab.show_report({**diff_report_data, "grade": "identical", "inputs": [], "differences": []})
-    report_tab.assert_text_contains("#overview", "IdenticalThe same bytes.")
+def test_html_report_of_diff_omits_differences_section_for_identical_wheels(report_tab, diff_report_data):
+    report_tab.render_and_open_report({**diff_report_data, "grade": "identical", "inputs": [], "differences": []})
+    report_tab.assert_element_contains("#overview", "IdenticalThe same bytes.")
     assert report_tab.evaluate("$('.block') === null")
 
 
@@ -311,7 +316,8 @@ DISPLAYED_HOSTILE_STRINGS = [
     "x" * 1000 + "… and 4000 more characters",
 ]
 
-# This script visits the overview and each package page. It returns their text, and the names of all their elements and attributes.
+# This script visits every page of the HTML report. It returns the text of each page, and all tag and attribute names in use,
+# so that a test can detect injected markup.
 COLLECT_TEXT_AND_MARKUP_JS = r"""(() => {
   const texts = [], names = new Set();
   const look = () => {
@@ -331,30 +337,30 @@ COLLECT_TEXT_AND_MARKUP_JS = r"""(() => {
 })()"""
 
 
-def replace_all_strings(value, text):
+def replace_all_json_strings(value, text):
     """Returns a copy of a JSON value in which every string, except for dictionary keys, is replaced by `text`."""
     if isinstance(value, dict):
-        return {key: replace_all_strings(item, text) for key, item in value.items()}
+        return {key: replace_all_json_strings(item, text) for key, item in value.items()}
     if isinstance(value, list):
-        return [replace_all_strings(item, text) for item in value]
+        return [replace_all_json_strings(item, text) for item in value]
     return text if isinstance(value, str) else value
 
 
 @pytest.mark.parametrize("kind", ["stress_report_data", "verify_report_data", "diff_report_data"])
-def test_report_displays_hostile_strings_as_plain_text(report_tab, request, kind):
+def test_html_report_displays_injected_markup_as_plain_text(report_tab, request, kind):
     data = request.getfixturevalue(kind)
-    report_tab.show_report(data)
+    report_tab.render_and_open_report(data)
     _, original_markup_names = report_tab.evaluate(COLLECT_TEXT_AND_MARKUP_JS)
     if "wheels" in data:
         wheel = max(data["wheels"], key=lambda wheel: len(json.dumps(wheel)))
         documents = [{**data, "title": HOSTILE_STRINGS[3], "program": HOSTILE_STRINGS[0], "causes": {text: text for text in HOSTILE_STRINGS},
-                      "wheels": [replace_all_strings(wheel, text) for text in HOSTILE_STRINGS], "summary": HOSTILE_STRINGS,
-                      "failures": [replace_all_strings(group, text) for group in data.get("failures", [])[:1] for text in HOSTILE_STRINGS]}]
+                      "wheels": [replace_all_json_strings(wheel, text) for text in HOSTILE_STRINGS], "summary": HOSTILE_STRINGS,
+                      "failures": [replace_all_json_strings(group, text) for group in data.get("failures", [])[:1] for text in HOSTILE_STRINGS]}]
     else:
-        documents = [{**replace_all_strings(data, text), "schema": data["schema"]} for text in HOSTILE_STRINGS]
+        documents = [{**replace_all_json_strings(data, text), "schema": data["schema"]} for text in HOSTILE_STRINGS]
     texts, markup_names = [], set()
     for document in documents:
-        report_tab.show_report(document)
+        report_tab.render_and_open_report(document)
         page_texts, page_markup_names = report_tab.evaluate(COLLECT_TEXT_AND_MARKUP_JS)
         texts += page_texts
         markup_names.update(page_markup_names)

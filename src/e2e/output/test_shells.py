@@ -1,4 +1,4 @@
-"""Tests tab completion in real shells, and that docs/reference/commands.md is up to date."""
+"""Tests what is generated from asaman's option definitions: shell tab completion and docs/reference/commands.md."""
 
 import pytest
 from harness import CHECKOUT
@@ -19,7 +19,7 @@ EXPECTED_COMPLETIONS = {
     "asaman-generate --format p": "ylock",
     "asaman-generate re": "quirements.txt",
 }
-# These scripts bind Ctrl-T to append the current command line to the file `answers` and then clear the line.
+# These shell snippets let a test read what Tab completed: pressing Ctrl-T appends the command line to the file `answers` and clears the line.
 BASH_SETUP = r"""answer() { echo "${READLINE_LINE% }" >> answers; READLINE_LINE=; }; bind -x '"\C-t": answer'"""
 ZSH_SETUP = 'autoload -Uz compinit; compinit -D -u; answer() { print -r -- "${BUFFER% }" >> answers; BUFFER=; }; zle -N answer; bindkey "^T" answer'
 

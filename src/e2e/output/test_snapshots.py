@@ -1,7 +1,7 @@
 """Tests the complete output and exit code of each command against stored snapshots.
 
 The expected text is in the directory `snapshots`. To update it, run `RECORD=1 ./check snapshots`.
-These tests turn hermetic builds off, because a hermetic build would download a Python.
+These tests set `hermetic = false`, so that `asaman sync` builds with the machine's Python instead of downloading one.
 """
 
 import gzip
@@ -14,7 +14,7 @@ from harness.packages import make_sdist, make_wheel, pack_wheel, read_archive, s
 from harness.project import free_port, wait_for
 from harness.snapshots import FOLDER, Snapshots
 
-# Every test package uses this build backend, which builds a wheel from the single module PROJECT_NAME.py.
+# This is the source of the build backend that all test packages use. It packs one module, named after the package, into a wheel.
 BACKEND = r"""
 import base64, hashlib, pathlib, sys, tomllib, zipfile
 
@@ -42,7 +42,7 @@ MODULE_CODE = "value = 1\n"
 ALTERED_MODULE_CODE = "value = 2\n"
 NON_HERMETIC_SETTINGS = '[sync."requirements.txt"]\nhermetic = false\n'
 ALPHA_WHEEL = "alpha-1.0-py3-none-any.whl"
-# This pattern matches text that asaman must not wrap: a command to copy, a path or URL, a distribution's file name, or a hash.
+# The check of line lengths ignores text that matches this pattern, because a line break would corrupt it: commands, paths, URLs and hashes.
 UNWRAPPABLE_TEXT = re.compile(r"^(\$ | +(asaman|asaman-generate|pip|uv) ).*|\S*(/|\.whl|\.tar\.gz|[0-9a-f]{40})\S*")
 
 
@@ -56,13 +56,16 @@ def make_uncompressed_sdist(name, version, files):
     return {file: buffer.getvalue()}
 
 
-def make_release(name, version="1.0", published_code=MODULE_CODE):
+def make_sdist_and_wheel(name, version="1.0", published_code=MODULE_CODE):
     return make_uncompressed_sdist(name, version, {f"{name}.py": MODULE_CODE}) | make_wheel(name, version, {f"{name}.py": published_code})
 
 
 @pytest.fixture
 def snapshot(project, index, subtests):
-    """Returns a function that compares a command's output with a snapshot. Commands get a fresh cache and home, without the user's settings."""
+    """Returns a function that runs a command and compares its output with a stored snapshot file.
+
+    The command gets an empty cache and home directory, so that the developer's settings cannot change the output.
+    """
     index.publish(make_wheel("packer", "1.0", {"packer.py": BACKEND}), uploaded="2023-01-01T00:00:00Z")
     inherited_prefixes = ("PATH", "JAVA_HOME", "GIT_AUTHOR_", "GIT_COMMITTER_", "PIP_INDEX_URL", "UV_DEFAULT_INDEX", "UV_PYTHON_DOWNLOADS")
     project.env = {name: value for name, value in project.env.items() if name.startswith(inherited_prefixes)}
@@ -71,19 +74,19 @@ def snapshot(project, index, subtests):
     return Snapshots(project, subtests)
 
 
-def test_output_prose_is_wrapped_at_100_characters():
+def test_messages_in_snapshots_are_wrapped_at_100_characters():
     lines = [(str(file.relative_to(FOLDER)), line) for file in sorted(FOLDER.rglob("*.txt")) for line in file.read_text("utf-8").splitlines()]
     assert lines
     assert [(name, line) for name, line in lines if len(UNWRAPPABLE_TEXT.sub("", line)) > 100] == []
 
 
-def test_sync_output_as_requirements_are_added_updated_and_removed(project, index, snapshot):
-    alpha, beta = index.publish(make_release("alpha")), index.publish(make_release("beta"))
+def test_sync_output_matches_snapshots_as_requirements_change(project, index, snapshot):
+    alpha, beta = index.publish(make_sdist_and_wheel("alpha")), index.publish(make_sdist_and_wheel("beta"))
     project.write({"asaman.toml": NON_HERMETIC_SETTINGS, "requirements.txt": alpha + beta})
     snapshot("sync/locked-without-lock", "asaman sync --locked", code=1)
     snapshot("sync/first", "asaman sync")
     snapshot("sync/nothing-changed", "asaman sync")
-    project.write({"requirements.txt": alpha + index.publish(make_release("beta", "2.0"))})
+    project.write({"requirements.txt": alpha + index.publish(make_sdist_and_wheel("beta", "2.0"))})
     snapshot("sync/locked-outdated", "asaman sync --locked", code=1)
     snapshot("verify-wheels/outdated", "asaman verify wheels", code=1)
     snapshot("sync/dry-run", "asaman sync --dry-run")
@@ -95,9 +98,12 @@ def test_sync_output_as_requirements_are_added_updated_and_removed(project, inde
     snapshot("sync/wheels-from", "asaman sync --locked --wheels-from ../wheelhouse")
 
 
-def test_sync_error_messages(project, index, snapshot):
+def test_sync_error_messages_match_snapshots(project, index, snapshot):
     snapshot("sync/empty-folder", "asaman sync", code=2)
-    project.write({"asaman.toml": NON_HERMETIC_SETTINGS.replace("hermetic", "hermetik"), "requirements.txt": index.publish(make_release("alpha"))})
+    project.write({
+        "asaman.toml": NON_HERMETIC_SETTINGS.replace("hermetic", "hermetik"),
+        "requirements.txt": index.publish(make_sdist_and_wheel("alpha")),
+    })
     snapshot("sync/bad-setting", "asaman sync", code=2)
     project.write({"asaman.toml": NON_HERMETIC_SETTINGS, "requirements.txt": "alpha==1.0\n"})
     snapshot("sync/no-hash", "asaman sync", code=2)
@@ -110,8 +116,8 @@ def test_sync_error_messages(project, index, snapshot):
     snapshot("sync/only-binary", "asaman sync --only-binary closed")
 
 
-def test_sync_output_for_current_and_outdated_uv_lock(project, index, snapshot):
-    index.publish(make_release("alpha"))
+def test_sync_output_matches_snapshots_in_project_with_uv_lock(project, index, snapshot):
+    index.publish(make_sdist_and_wheel("alpha"))
     pyproject = '[project]\nname = "app"\nversion = "1.0"\nrequires-python = ">=3.11"\ndependencies = ["alpha==1.0"]\n'
     project.write({"asaman.toml": NON_HERMETIC_SETTINGS.replace("requirements.txt", "uv.lock"), "pyproject.toml": pyproject})
     project.run("uv lock --python python3")
@@ -120,8 +126,8 @@ def test_sync_output_for_current_and_outdated_uv_lock(project, index, snapshot):
     snapshot("sync/uv-lock-outdated", "asaman sync --locked", code=1)
 
 
-def test_output_of_verify_wheels_sbom_and_affected_in_synced_project(project, index, snapshot):
-    project.write({"asaman.toml": NON_HERMETIC_SETTINGS, "requirements.txt": index.publish(make_release("alpha"))})
+def test_output_of_commands_that_inspect_synced_wheels_matches_snapshots(project, index, snapshot):
+    project.write({"asaman.toml": NON_HERMETIC_SETTINGS, "requirements.txt": index.publish(make_sdist_and_wheel("alpha"))})
     snapshot("sync/no-install", "asaman sync --no-install")
     snapshot("verify-wheels/good", "asaman verify wheels")
     snapshot("sbom/synced", "asaman sbom", masks={r'("asaman",\s+"version" : ")[^"]+': r"\1[VERSION]"})
@@ -135,29 +141,29 @@ def test_output_of_verify_wheels_sbom_and_affected_in_synced_project(project, in
     snapshot("verify-wheels/altered-hash-without-wheel", "asaman verify wheels", code=1)
 
 
-def test_output_of_verify_and_evidence_for_published_wheels(project, index, snapshot):
-    index.publish(make_release("altered", published_code=ALTERED_MODULE_CODE))
-    project.write({"requirements.txt": index.publish(make_release("alpha"))})
+def test_output_of_commands_that_check_published_wheels_matches_snapshots(project, index, snapshot):
+    index.publish(make_sdist_and_wheel("altered", published_code=ALTERED_MODULE_CODE))
+    project.write({"requirements.txt": index.publish(make_sdist_and_wheel("alpha"))})
     snapshot("verify/good", "asaman verify")
     snapshot("verify/quick-altered", "asaman verify --quick altered==1.0", code=1)
     snapshot("evidence/good", "asaman evidence -o evidence.zip")
 
 
-def test_output_of_build_commands_in_project_without_sync(project, index, snapshot):
-    project.write({"requirements.txt": index.publish(make_release("alpha"))})
+def test_output_of_build_commands_other_than_sync_matches_snapshots(project, index, snapshot):
+    project.write({"requirements.txt": index.publish(make_sdist_and_wheel("alpha"))})
     snapshot("build/old-form", "asaman -r requirements.txt")
     snapshot("generate/first", "asaman-generate")
     snapshot("lock/first", "asaman lock")
     snapshot("bundle/first", "asaman bundle")
     snapshot("build/from-bundle", "asaman build --bundle bundle.tar -o offline --cache-dir ../empty")
-    # The file name is masked, because the table truncates it more when the elapsed time is wider.
+    # `asaman stress` prints a table that shortens the wheel's name to fit next to the elapsed time. The time varies, so the name is masked.
     snapshot("stress/reproducible", "asaman stress requirements.txt --vary caller", masks={r"\.\.\.\S*(?=-none-any)": "[...]", "WHEEL +": "WHEEL  "})
     snapshot("cache/size", "asaman cache", masks={r"(^ +|(?<=takes ))[\d.]+ (bytes|kB|MB)": "[SIZE]"})
-    project.write({"requirements.txt": index.publish(make_release("beta"))})
+    project.write({"requirements.txt": index.publish(make_sdist_and_wheel("beta"))})
     snapshot("generate/outdated", "asaman-generate --check", code=1)
 
 
-def test_output_of_commands_that_need_no_project(project, snapshot):
+def test_output_of_commands_that_need_no_project_matches_snapshots(project, snapshot):
     snapshot("usage/help", "asaman --help")
     snapshot("usage/unknown-option", "asaman sync --lockd", code=2)
     snapshot("completion/unknown-shell", "asaman completion csh", code=2)
@@ -168,7 +174,7 @@ def test_output_of_commands_that_need_no_project(project, snapshot):
     snapshot("canonicalize/wheel", f"asaman canonicalize old/{ALPHA_WHEEL}")
 
 
-def test_serve_output_on_start_and_stop(project, snapshot):
+def test_output_of_serve_command_matches_snapshot(project, snapshot):
     port = free_port()
     command = f"asaman serve --port {port}"
     with project.start(f"exec {command} >stdout 2>stderr", port) as server:

@@ -1,4 +1,4 @@
-"""Helpers for the publishing tests: a sample project for each build backend, git commits and a local upload server."""
+"""Helps tests act as a package maintainer: write a demo project, commit it to git, and start a local index to upload to."""
 
 import contextlib
 
@@ -27,7 +27,7 @@ COMMIT_TIME = "2026-12-01T12:00:00Z"
 PUBLISHING_REQUIREMENTS = "src/e2e/publishing/publishing.txt"
 
 
-def write_sample_project(folder, kind, name="demo"):
+def write_demo_project(folder, kind, name="demo"):
     requires, backend, extra_settings = BACKENDS[kind]
     pyproject = (
         f'[build-system]\nrequires = {requires}\nbuild-backend = "{backend}"\n[project]\nname = "{name}"\ndescription = "A demo"\n'
@@ -40,7 +40,7 @@ def commit_at_fixed_time(folder, tag, time=COMMIT_TIME):
     folder.at(GIT_AUTHOR_DATE=COMMIT_TIME, GIT_COMMITTER_DATE=time).commit(tag)
 
 
-def hash_visible_files(folder):
+def hash_non_hidden_files(folder):
     """Returns the hash of each file in the directory, except for files whose names start with a dot."""
     return packages.file_hashes(folder, "[!.]*")
 

@@ -40,7 +40,7 @@ class Grype:
         self.program = shared.install_program("grype", "0.110.0", go_package=None)
         folder = project.at("../grype")
         self.project = project.at(GRYPE_DB_CACHE_DIR=folder.path, **GRYPE_OFFLINE_ENV)
-        # Import a database with only the metadata table first, because Grype then creates the rest of the schema.
+        # Grype creates all missing tables when it imports a database, so importing this nearly empty one saves writing out Grype's schema.
         with contextlib.closing(sqlite3.connect(folder / "empty.db")) as database, database:
             database.execute("CREATE TABLE `db_metadata` (`build_timestamp` datetime, `model` integer, `revision` integer, `addition` integer)")
             insert_row(database, "db_metadata", build_timestamp="2026-01-01 00:00:00+00:00", model=6, revision=1, addition=4)
@@ -53,7 +53,7 @@ class Grype:
                 insert_grype_advisory(database, advisory)
         self.project.run([self.program, "db", "import", folder / "full.db"])
 
-    def scan(self, arguments: str) -> set[tuple[str, str]]:
+    def scan_for_vulnerabilities(self, arguments: str) -> set[tuple[str, str]]:
         """Runs Grype, and returns its alerts as (advisory ID, component name) pairs."""
         self.project.run(f"{self.program} --by-cve -o json=../alerts.json {arguments}")
         return {(match["vulnerability"]["id"], match["artifact"]["name"]) for match in json.loads(self.project.read("../alerts.json"))["matches"]}
@@ -88,7 +88,10 @@ def insert_grype_advisory(database: sqlite3.Connection, advisory: Advisory) -> N
 
 
 class Trivy:
-    """Runs Trivy with a database of the given PyPI and Cargo advisories. CPE advisories are left out, because Trivy cannot match them."""
+    """Runs Trivy with a database that contains only the given advisories.
+
+    Advisories that identify a product by CPE name, and not as a PyPI or Cargo package, are skipped because Trivy cannot match them.
+    """
 
     def __init__(self, shared: Shared, project: Project, advisories: list[Advisory]) -> None:
         self.program = shared.install_program("trivy", "0.70.0", go_package=None)
@@ -100,7 +103,7 @@ class Trivy:
                 package[advisory.cve] = json.dumps({"VulnerableVersions": [advisory.versions]}).encode()
         project.write({"../trivy/db/trivy.db": encode_bbolt_database(buckets), "../trivy/db/metadata.json": '{"Version": 2}'})
 
-    def scan(self, arguments: str) -> set[tuple[str, str]]:
+    def scan_for_vulnerabilities(self, arguments: str) -> set[tuple[str, str]]:
         """Runs Trivy, and returns its alerts as (advisory ID, component name) pairs."""
         self.project.run(f"{self.program} sbom {TRIVY_OFFLINE_OPTIONS} --cache-dir ../trivy -f json -o ../alerts.json {arguments}")
         results = json.loads(self.project.read("../alerts.json"))["Results"]
@@ -108,7 +111,7 @@ class Trivy:
 
 
 def encode_bbolt_database(buckets: dict) -> bytes:
-    """Returns a database file in the bbolt format that Trivy reads. Each dictionary becomes a bucket, and must fit into one page."""
+    """Encodes nested dictionaries as a file of bbolt, the key-value store that Trivy uses. Each dictionary must fit into one 4 KiB page."""
     page_size, leaf, meta, free_list = 4096, 2, 4, 16
     pages = [(meta, 0, b""), (meta, 0, b""), (free_list, 0, b"")]
 

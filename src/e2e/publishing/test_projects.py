@@ -1,11 +1,11 @@
-"""Tests building, locking and stress-testing a local project directory, with and without git."""
+"""Tests `asaman build`, `asaman lock` and `asaman stress` on a local project directory, with and without git."""
 
 import json
 import re
 
 import pytest
 from harness.packages import read_archive, sha256
-from publishing.maintainer import commit_at_fixed_time, hash_visible_files, write_sample_project
+from publishing.maintainer import commit_at_fixed_time, hash_non_hidden_files, write_demo_project
 
 pytestmark = [pytest.mark.faketime]
 WHEEL, SDIST = "demo-1.3-py3-none-any.whl", "demo-1.3.tar.gz"
@@ -18,13 +18,13 @@ CHECKOUT_COMMANDS = {
 
 
 @pytest.fixture(scope="module")
-def released_subproject(workspace):
-    """Returns a released project in a subdirectory of a git repository.
+def built_project_in_git_subdirectory(workspace):
+    """Returns a project in a subdirectory of a git repository, after `asaman build --release` wrote its wheel and sdist to dist/.
 
-    The project's version comes from the git tag, and the directory still contains a stale egg-info from an older tag.
+    The build must take the version from the git tag v1.3, and ignore the stale egg-info directory that a build of v1.2 left behind.
     """
     repository_root = workspace.at("main").write({"LICENSE": "Use it.\n", ".gitignore": "*.egg-info\n_version.py\n"})
-    folder = write_sample_project(repository_root.at("lib"), "scm")
+    folder = write_demo_project(repository_root.at("lib"), "scm")
     (folder / "LICENSE").symlink_to("../LICENSE")
     commit_at_fixed_time(repository_root, "v1.2")
     folder.run("uv build --python python3 --sdist -o ../../old")
@@ -34,28 +34,28 @@ def released_subproject(workspace):
 
 
 @pytest.mark.heavy
-def test_subproject_wheel_has_git_tag_version_and_symlinked_license(released_subproject):
-    assert LICENSE_IN_WHEEL in read_archive(released_subproject / "dist" / WHEEL)
+def test_wheel_built_in_git_subdirectory_includes_symlinked_license(built_project_in_git_subdirectory):
+    assert LICENSE_IN_WHEEL in read_archive(built_project_in_git_subdirectory / "dist" / WHEEL)
 
 
 @pytest.mark.heavy
-def test_setuptools_scm_pretend_version_overrides_git_tag(released_subproject, project):
-    released_subproject.run(f"SETUPTOOLS_SCM_PRETEND_VERSION=7 asaman build . -o {project}")
-    assert "demo-7-py3-none-any.whl" in hash_visible_files(project)
+def test_setuptools_scm_pretend_version_overrides_git_tag(built_project_in_git_subdirectory, project):
+    built_project_in_git_subdirectory.run(f"SETUPTOOLS_SCM_PRETEND_VERSION=7 asaman build . -o {project}")
+    assert "demo-7-py3-none-any.whl" in hash_non_hidden_files(project)
 
 
 @pytest.mark.heavy
 @pytest.mark.parametrize("kind", CHECKOUT_COMMANDS)
-def test_worktree_shared_clone_and_submodule_build_identical_files(released_subproject, project, asaman, kind):
-    project.at("outer", MAIN=released_subproject.path.parent).run(CHECKOUT_COMMANDS[kind])
+def test_build_output_is_identical_in_git_worktree_or_shared_clone_or_submodule(built_project_in_git_subdirectory, project, asaman, kind):
+    project.at("outer", MAIN=built_project_in_git_subdirectory.path.parent).run(CHECKOUT_COMMANDS[kind])
     asaman("build outer/other/lib --release")
-    assert hash_visible_files(project / "outer/other/lib/dist") == hash_visible_files(released_subproject / "dist")
+    assert hash_non_hidden_files(project / "outer/other/lib/dist") == hash_non_hidden_files(built_project_in_git_subdirectory / "dist")
 
 
 @pytest.mark.heavy
 @pytest.mark.parametrize("kind", ["setuptools", "hatch"])
 def test_sdist_excludes_output_of_earlier_build(project, asaman, kind):
-    write_sample_project(project, kind)
+    write_demo_project(project, kind)
     if kind == "hatch":
         commit_at_fixed_time(project, "v1.3")
     asaman("build . --keep-sources")
@@ -64,16 +64,16 @@ def test_sdist_excludes_output_of_earlier_build(project, asaman, kind):
     assert sha256(project / "out" / SDIST) == first_hash
 
 
-def test_build_without_git_follows_outside_symlink_only_for_license(project, asaman):
-    write_sample_project(project, "setuptools").write({"../LICENSE": "Use it.\n", "../secret": "hidden\n"})
+def test_build_without_git_skips_symlinks_that_leave_project_except_license(project, asaman):
+    write_demo_project(project, "setuptools").write({"../LICENSE": "Use it.\n", "../secret": "hidden\n"})
     project.run("ln -s ../LICENSE .; ln -s ../../secret demo/leak.py")
     asaman("build .", "the symlink demo/leak.py\n  cause: it links to")
     files = read_archive(project / "wheels" / WHEEL)
     assert LICENSE_IN_WHEEL in files and "demo/leak.py" not in files
 
 
-def test_build_hides_git_credentials_and_reports_real_project_paths(project, asaman):
-    folder = write_sample_project(project.at("lib"), "setuptools")
+def test_build_script_cannot_read_credentials_from_git_config(project, asaman):
+    folder = write_demo_project(project.at("lib"), "setuptools")
     commit_at_fixed_time(folder, "v1.3")
     folder.run("git config http.extraheader 'AUTHORIZATION: hidden'; git remote add origin https://me:hidden@code.example/demo")
     folder.write({"setup.py": "raise SystemExit(repr(open('.git/config').read()))\n"})
@@ -85,16 +85,16 @@ def test_build_hides_git_credentials_and_reports_real_project_paths(project, asa
 
 
 @pytest.mark.heavy
-def test_release_build_warns_about_uncommitted_and_untracked_files(project, asaman):
-    commit_at_fixed_time(write_sample_project(project, "flit"), "v1.3")
+def test_build_with_release_option_warns_about_uncommitted_files(project, asaman):
+    commit_at_fixed_time(write_demo_project(project, "flit"), "v1.3")
     project.write(dict.fromkeys(["README.md", "demo/new.py", "notes.txt"], "# new\n"))
     warnings = ["uncommitted changes.*\n  README.md\n", f"{SDIST} contains untracked files.*\n  demo/new.py\n"]
     asaman("build . --release", *map(re.compile, warnings))
 
 
 @pytest.mark.heavy
-def test_build_lock_survives_version_bump_but_not_changed_build_dependencies(project, asaman):
-    pyproject = write_sample_project(project, "flit") / "pyproject.toml"
+def test_build_dependency_lock_is_outdated_by_changed_requires_but_not_by_version_bump(project, asaman):
+    pyproject = write_demo_project(project, "flit") / "pyproject.toml"
     asaman("build . --locked", "to create it, run:\n  asaman lock .", code=2)
     asaman("lock . --exclude-newer 2024-06-01")
     pyproject.write_text(pyproject.read_text().replace("1.3", "1.4"))
@@ -109,13 +109,13 @@ def test_build_lock_survives_version_bump_but_not_changed_build_dependencies(pro
 
 
 @pytest.mark.heavy
-def test_stress_checks_that_project_sdist_is_reproducible(project, asaman):
-    write_sample_project(project, "setuptools")
+def test_stress_command_checks_that_sdist_of_local_project_is_reproducible(project, asaman):
+    write_demo_project(project, "setuptools")
     asaman("stress . --vary cpu-count", "1 of 1 source distribution is reproducible")
 
 
 @pytest.mark.heavy
-def test_stress_reports_file_that_varies_only_in_sdist(project, asaman):
+def test_stress_command_reports_nondeterministic_file_in_sdist(project, asaman):
     script = "import os, setuptools\nopen('stamp.txt', 'w').write(str(os.cpu_count()))\nsetuptools.setup()\n"
-    write_sample_project(project, "setuptools").write({"MANIFEST.in": "include stamp.txt\n", "setup.py": script})
+    write_demo_project(project, "setuptools").write({"MANIFEST.in": "include stamp.txt\n", "setup.py": script})
     asaman("stress . --vary cpu-count --html report.html", f"{SDIST}: different", "stamp.txt", "1 of 1 wheel is reproducible", code=1)

@@ -1,4 +1,4 @@
-"""Tests building, verifying and uploading a release with each build backend."""
+"""Tests a package maintainer's workflow with each build backend: build a wheel and an sdist, verify them, upload them."""
 
 import functools
 import json
@@ -12,27 +12,28 @@ from publishing.maintainer import (
     COMMIT_TIME,
     PUBLISHING_REQUIREMENTS,
     commit_at_fixed_time,
-    hash_visible_files,
+    hash_non_hidden_files,
     run_pypiserver,
-    write_sample_project,
+    write_demo_project,
 )
 
 pytestmark = [pytest.mark.slow]
-# At this date, setuptools-scm wrote a different _version.py than it does now. A wheel does not record which setuptools-scm built it.
+# The setuptools-scm of this date writes a different _version.py than today's, and a wheel does not record which version was used.
+# Building some projects with tools of this date therefore tests that `asaman verify` still reproduces such wheels.
 OLD_BUILD_TOOLS_DATE = "2025-04-01T00:00:00Z"
 BUILD_TOOL_DATES = dict.fromkeys(BACKENDS, COMMIT_TIME) | {"scm": OLD_BUILD_TOOLS_DATE, "hatch": OLD_BUILD_TOOLS_DATE}
 
 
 @pytest.fixture(scope="module")
-def released_project_for_backend(workspace):
-    """Returns a function that creates and tags a project for a build backend, and builds its release into dist/.
+def built_project_for_backend(workspace):
+    """Returns a function that creates a git-tagged project for a build backend, and runs `asaman build --release` in that project.
 
-    The build's output is saved in the workspace as KIND.log, where KIND is the key in BACKENDS.
+    The wheel and the sdist go to dist/. The console output goes to a log in the workspace that is named after the backend, such as flit.log.
     """
 
     @functools.cache
-    def build_release(kind):
-        folder = write_sample_project(workspace.at(f"asaman_sample_{kind}"), kind, f"asaman_sample_{kind}")
+    def create_and_build_project(kind):
+        folder = write_demo_project(workspace.at(f"asaman_sample_{kind}"), kind, f"asaman_sample_{kind}")
         if kind == "scm":
             commit_at_fixed_time(folder, "v1.2")
             folder.run(f"asaman lock . --exclude-newer {OLD_BUILD_TOOLS_DATE}")
@@ -40,23 +41,23 @@ def released_project_for_backend(workspace):
         workspace.write({f"{kind}.log": folder.run("asaman build . --release")})
         return folder
 
-    return build_release
+    return create_and_build_project
 
 
 @pytest.fixture(scope="module")
-def all_released_projects(workspace, released_project_for_backend):
-    """Returns one released project for each build backend, plus one whose wheel was built by uv and canonicalized by asaman."""
-    canonicalized = write_sample_project(workspace.at("asaman_sample_rewritten"), "setuptools", "asaman_sample_rewritten")
+def built_projects_of_all_backends(workspace, built_project_for_backend):
+    """Returns one built project per build backend, plus one whose wheel was built by uv and then normalized by `asaman canonicalize`."""
+    canonicalized = write_demo_project(workspace.at("asaman_sample_rewritten"), "setuptools", "asaman_sample_rewritten")
     commit_at_fixed_time(canonicalized, "v1.3")
     canonicalized.run("uv build --python python3; asaman canonicalize dist/*.whl")
-    return [*map(released_project_for_backend, BACKENDS), canonicalized]
+    return [*map(built_project_for_backend, BACKENDS), canonicalized]
 
 
 @pytest.fixture
-def verify_runner(project, workspace):
+def run_verify_with_local_git_host(project, workspace):
     """Returns a function that runs `asaman verify` and returns the wheel entries of the JSON report.
 
-    Git is configured to redirect the projects' repository URLs to the workspace.
+    The test projects declare made-up repository URLs, so git is configured to redirect those URLs to local directories.
     """
     project.write({"asaman.toml": '[verify]\nrepository-hosts = ["code.example"]\n'})
     project.write({"gitconfig": f'[protocol "file"]\nallow = always\n[url "file://{workspace}/"]\ninsteadOf = https://code.example/team/\n'})
@@ -69,13 +70,13 @@ def verify_runner(project, workspace):
 
 
 @pytest.fixture
-def dist_with_tampered_wheel(project, released_project_for_backend):
-    shutil.copytree(released_project_for_backend("setuptools") / "dist", project / "dist")
+def dist_directory_with_tampered_wheel(project, built_project_for_backend):
+    shutil.copytree(built_project_for_backend("setuptools") / "dist", project / "dist")
     with zipfile.ZipFile(project.find_one("dist/*.whl"), "a") as wheel:
         wheel.writestr("extra.py", "print()\n")
 
 
-def clone_with_private_permissions(folder, project):
+def git_clone_with_owner_only_permissions(folder, project):
     clone = project.at("a clone")
     clone.run(f"git clone -q --depth=1 {folder.path.as_uri()} .", umask=0o077)
     clone.path.chmod(0o700)
@@ -83,70 +84,70 @@ def clone_with_private_permissions(folder, project):
 
 
 def list_archive_members_in_dist(folder):
-    return {name: set(read_archive(folder / "dist" / name)) for name in hash_visible_files(folder / "dist")}
+    return {name: set(read_archive(folder / "dist" / name)) for name in hash_non_hidden_files(folder / "dist")}
 
 
 @pytest.mark.heavy
 @pytest.mark.parametrize("kind", BACKENDS)
-def test_clean_release_resolves_build_tools_at_commit_or_lock_date_without_warning(workspace, released_project_for_backend, kind):
-    assert json.loads(released_project_for_backend(kind).read("dist/.records/*.json"))["run"]["as-of"] == BUILD_TOOL_DATES[kind]
+def test_build_dependencies_are_resolved_as_of_commit_date_or_locked_date(workspace, built_project_for_backend, kind):
+    assert json.loads(built_project_for_backend(kind).read("dist/.records/*.json"))["run"]["as-of"] == BUILD_TOOL_DATES[kind]
     for warning in ("untracked", "uncommitted", "latest"):
         assert warning not in workspace.read(f"{kind}.log")
 
 
 @pytest.mark.heavy
 @pytest.mark.parametrize("kind", BACKENDS)
-def test_release_built_from_another_clone_is_byte_identical(workspace, project, released_project_for_backend, kind):
-    clone = clone_with_private_permissions(released_project_for_backend(kind), project)
+def test_distributions_built_from_another_git_clone_are_byte_identical(workspace, project, built_project_for_backend, kind):
+    clone = git_clone_with_owner_only_permissions(built_project_for_backend(kind), project)
     clone.run(f"TZ=Asia/Tokyo asaman build --release --cache-dir '{workspace}/other cache'", umask=0o077)
-    assert len(hash_visible_files(clone / "dist")) == 2
-    assert hash_visible_files(clone / "dist") == hash_visible_files(released_project_for_backend(kind) / "dist")
+    assert len(hash_non_hidden_files(clone / "dist")) == 2
+    assert hash_non_hidden_files(clone / "dist") == hash_non_hidden_files(built_project_for_backend(kind) / "dist")
 
 
 @pytest.mark.heavy
 @pytest.mark.parametrize("kind", BACKENDS)
-def test_release_has_same_version_and_file_names_as_uv_build(project, released_project_for_backend, kind):
-    clone = clone_with_private_permissions(released_project_for_backend(kind), project)
+def test_distributions_contain_same_file_names_as_those_from_uv_build(project, built_project_for_backend, kind):
+    clone = git_clone_with_owner_only_permissions(built_project_for_backend(kind), project)
     # Without --force-pep517, uv would use its built-in copy of uv_build and ignore --exclude-newer.
     clone.run(f"uv build --python python3 --force-pep517 --exclude-newer {BUILD_TOOL_DATES[kind]}")
-    assert list_archive_members_in_dist(clone) == list_archive_members_in_dist(released_project_for_backend(kind))
+    assert list_archive_members_in_dist(clone) == list_archive_members_in_dist(built_project_for_backend(kind))
 
 
 @pytest.mark.heavy
-def test_verify_checks_unpublished_release_against_repository(all_released_projects, verify_runner):
-    folders = " ".join(f"{folder}/dist" for folder in all_released_projects)
+def test_verify_checks_unpublished_distributions_against_git_repository(built_projects_of_all_backends, run_verify_with_local_git_host):
+    folders = " ".join(f"{folder}/dist" for folder in built_projects_of_all_backends)
     assert [
-        wheel["result"] for wheel in verify_runner(f"{folders} --repository", "not published yet")
-    ] == ["match"] * len(all_released_projects)
+        wheel["result"] for wheel in run_verify_with_local_git_host(f"{folders} --repository", "not published yet")
+    ] == ["match"] * len(built_projects_of_all_backends)
     assert [
-        wheel["repository"]["result"] for wheel in verify_runner(f"{folders} --repository --quick")
-    ] == ["verified"] * len(all_released_projects)
+        wheel["repository"]["result"] for wheel in run_verify_with_local_git_host(f"{folders} --repository --quick")
+    ] == ["verified"] * len(built_projects_of_all_backends)
 
 
-def test_verify_does_not_trust_sdist_next_to_downloaded_wheel(project, released_project_for_backend, verify_runner):
-    shutil.copytree(released_project_for_backend("setuptools") / "dist", project / "downloads")
-    assert verify_runner("downloads", code=1)[0]["result"] == "unknown"
+def test_verify_does_not_trust_sdist_next_to_downloaded_wheel(project, built_project_for_backend, run_verify_with_local_git_host):
+    shutil.copytree(built_project_for_backend("setuptools") / "dist", project / "downloads")
+    assert run_verify_with_local_git_host("downloads", code=1)[0]["result"] == "unknown"
 
 
 @pytest.mark.heavy
 @pytest.mark.parametrize("line", ["dist/", "dist/ --quick"])
-def test_verify_detects_wheel_file_missing_from_sdist(dist_with_tampered_wheel, verify_runner, line):
-    verify_runner(line, "extra.py", code=1)
+def test_verify_detects_wheel_file_missing_from_sdist(dist_directory_with_tampered_wheel, run_verify_with_local_git_host, line):
+    run_verify_with_local_git_host(line, "extra.py", code=1)
 
 
 @pytest.mark.heavy
-def test_uploaded_releases_match_on_first_rebuild_attempt(
-    shared, project, all_released_projects, dist_with_tampered_wheel, verify_runner
+def test_verify_reproduces_uploaded_wheels_on_first_rebuild_attempt(
+    shared, project, built_projects_of_all_backends, dist_directory_with_tampered_wheel, run_verify_with_local_git_host
 ):
-    files = " ".join(f"{folder}/dist/*" for folder in all_released_projects)
+    files = " ".join(f"{folder}/dist/*" for folder in built_projects_of_all_backends)
     twine_project = project.at(PYTHONPATH=shared.install_pinned(PUBLISHING_REQUIREMENTS), TWINE_USERNAME="test", TWINE_PASSWORD="test")
-    assert twine_project.run(f"python3 -m twine check --strict {files}").count("PASSED") == 2 * len(all_released_projects)
+    assert twine_project.run(f"python3 -m twine check --strict {files}").count("PASSED") == 2 * len(built_projects_of_all_backends)
     with run_pypiserver(shared, project) as url:
         twine_project.run(f"python3 -m twine upload --repository-url {url}/ {files}")
-        pins, index_option = " ".join(f"{folder.path.name}==1.3" for folder in all_released_projects), f"--extra-index-url {url}/simple"
-        wheels = verify_runner(f"{pins} {index_option} --repository --recipes recipes --cache-dir user")
+        pins, index_option = " ".join(f"{folder.path.name}==1.3" for folder in built_projects_of_all_backends), f"--extra-index-url {url}/simple"
+        wheels = run_verify_with_local_git_host(f"{pins} {index_option} --repository --recipes recipes --cache-dir user")
         results = [(wheel["result"], wheel["tries"], wheel["times-copied"], wheel["repository"]["result"]) for wheel in wheels]
-        assert results == [("match", 1, False, "verified")] * len(all_released_projects)
-        assert verify_runner(f"{project.find_one('recipes/*flit*')} {index_option}")[0]["result"] == "match"
-        # After the upload, a local wheel must be identical to the file on the index.
-        verify_runner(f"dist {index_option}", "not the published file", code=1)
+        assert results == [("match", 1, False, "verified")] * len(built_projects_of_all_backends)
+        assert run_verify_with_local_git_host(f"{project.find_one('recipes/*flit*')} {index_option}")[0]["result"] == "match"
+        # dist/ contains a tampered copy of a wheel that is now on the index, so verify must report that the two files differ.
+        run_verify_with_local_git_host(f"dist {index_option}", "not the published file", code=1)

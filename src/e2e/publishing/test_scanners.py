@@ -45,7 +45,7 @@ assert not error, error
 """
 
 
-def make_scripted_sdist(name: str, script: str, files: dict[str, str], requires: str = "[]") -> dict[str, bytes]:
+def make_shell_script_sdist(name: str, script: str, files: dict[str, str], requires: str = "[]") -> dict[str, bytes]:
     """Returns an sdist whose build runs the shell script and then packs the directory `out` into the wheel."""
     build_files = {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": IN_TREE_BACKEND.replace("[]", requires)}
     return make_sdist(name, "1.0", files | build_files)
@@ -55,18 +55,18 @@ def make_unified_diff(path: str, old: str, new: str) -> str:
     return "".join(difflib.unified_diff(old.splitlines(True), new.splitlines(True), f"a/{path}", f"b/{path}"))
 
 
-def test_patch_clears_scanner_alert_only_for_patched_wheel(shared: Shared, project: Project, index: Index) -> None:
+def test_patch_clears_vulnerability_alert_only_for_patched_wheel(shared: Shared, project: Project, index: Index) -> None:
     web_files = {"out/web.py": "safe = False\n", "PKG-INFO": "Metadata-Version: 2.1\nName: web\nVersion: 1.0\nRequires-Dist: base\n"}
-    pins = index.publish(make_scripted_sdist("web", "", web_files) | make_scripted_sdist("base", "", {"out/base.py": ""}))
+    pins = index.publish(make_shell_script_sdist("web", "", web_files) | make_shell_script_sdist("base", "", {"out/base.py": ""}))
     project.write({"requirements.txt": pins, "asaman.toml": NON_HERMETIC_SETTINGS})
-    # The advisory affects both `web` and its dependency `base`, but only `web` will be patched.
+    # One CVE affects both `web` and its dependency `base`. Only `web` gets a patch below, so the alert for `base` must remain.
     advisories = [Advisory("CVE-2099-0001", "pypi", name, "< 1.1", ghsa=f"GHSA-{name}") for name in ("web", "base")]
     scanners = [scanner(shared, project, advisories) for scanner in (Grype, Trivy)]
     both_alerts = {("CVE-2099-0001", "web"), ("CVE-2099-0001", "base")}
 
     project.run(f"{SYNC}; {WRITE_SBOM}; cp sbom.json old.json", "vex.json lists no advisories")
     for scanner in scanners:
-        assert scanner.scan(SCAN_ARGUMENTS) == both_alerts
+        assert scanner.scan_for_vulnerabilities(SCAN_ARGUMENTS) == both_alerts
 
     settings = '[packages.web]\npatches = [{ path = "a fix.patch", fixes = ["CVE-2099-0001"] }]\n'
     project.write({
@@ -77,15 +77,15 @@ def test_patch_clears_scanner_alert_only_for_patched_wheel(shared: Shared, proje
     assert read_archive(project.find_one("wheels/web-*.whl"))["web.py"] == b"safe = True\n"
     project.run([install_validator_python(shared), "-c", VALIDATE_SBOM_SCRIPT])
     for scanner in scanners:
-        assert scanner.scan(SCAN_ARGUMENTS) == {("CVE-2099-0001", "base")}
-        assert scanner.scan("sbom.json") == both_alerts
-        assert scanner.scan("--vex vex.json old.json") == both_alerts
+        assert scanner.scan_for_vulnerabilities(SCAN_ARGUMENTS) == {("CVE-2099-0001", "base")}
+        assert scanner.scan_for_vulnerabilities("sbom.json") == both_alerts
+        assert scanner.scan_for_vulnerabilities("--vex vex.json old.json") == both_alerts
 
 
-def test_vendored_library_alert_remains_until_every_wheel_is_patched(shared: Shared, project: Project, index: Index) -> None:
+def test_vulnerability_in_vendored_library_is_reported_until_every_copy_is_patched(shared: Shared, project: Project, index: Index) -> None:
     code = 'const char *version = "expat_2.2.0";\n'
     sdists = [
-        make_scripted_sdist(name, "mkdir out; cc -shared -fPIC a.c -o out/lib$(cat name).so", {"a.c": code}) for name in ("first", "second")
+        make_shell_script_sdist(name, "mkdir out; cc -shared -fPIC a.c -o out/lib$(cat name).so", {"a.c": code}) for name in ("first", "second")
     ]
     project.write({"requirements.txt": index.publish(sdists[0] | sdists[1]), "asaman.toml": NON_HERMETIC_SETTINGS})
     project.write({"fix.patch": make_unified_diff("a.c", code, code + "int fixed;\n")})
@@ -94,11 +94,11 @@ def test_vendored_library_alert_remains_until_every_wheel_is_patched(shared: Sha
     for name, alerts in (("first", {("CVE-2099-0002", "expat")}), ("second", set())):
         settings = f'[packages.{name}]\npatches = [{{ path = "fix.patch", fixes = ["CVE-2099-0002"] }}]\n'
         project.write({"asaman.toml": project.read("asaman.toml") + settings}).run(f"{SYNC}; {WRITE_SBOM}")
-        assert grype.scan(SCAN_ARGUMENTS) == alerts
+        assert grype.scan_for_vulnerabilities(SCAN_ARGUMENTS) == alerts
 
 
 @pytest.mark.cargo
-def test_patching_cargo_lock_clears_scanner_alert_for_crate(shared: Shared, project: Project, index: Index) -> None:
+def test_patching_cargo_lock_clears_vulnerability_alert_for_crate(shared: Shared, project: Project, index: Index) -> None:
     with Index() as registry:
         registry.files |= {"config.json": json.dumps({"dl": registry.root}).encode(), "he/lp/helper": b""}
         for version in ("1.0.0", "1.0.1"):
@@ -113,9 +113,9 @@ def test_patching_cargo_lock_clears_scanner_alert_for_crate(shared: Shared, proj
         new_lock, old_lock = (
             upstream.run(f"cargo {command} -q 2> log; cat Cargo.lock") for command in ("generate-lockfile", "update helper --precise 1.0.0")
         )
-        # asaman downloads crates only for packages with a Rust build dependency, so this package requires a stub of maturin.
+        # asaman downloads crates only for a package whose build requires a Rust tool such as maturin. An empty stand-in for maturin is enough.
         index.publish(make_wheel("maturin", "1.0", {"maturin.py": ""}), uploaded="2023-01-01T00:00:00Z")
-        pins = index.publish(make_scripted_sdist("tool", "cargo build --locked", files | {"Cargo.lock": old_lock}, requires='["maturin"]'))
+        pins = index.publish(make_shell_script_sdist("tool", "cargo build --locked", files | {"Cargo.lock": old_lock}, requires='["maturin"]'))
         project.write({
             "requirements.txt": pins,
             "asaman.toml": NON_HERMETIC_SETTINGS,
@@ -125,30 +125,30 @@ def test_patching_cargo_lock_clears_scanner_alert_for_crate(shared: Shared, proj
 
         project.run(f"{SYNC}; {WRITE_SBOM}")
         for scanner in scanners:
-            assert scanner.scan("sbom.json") == {("CVE-2099-0003", "helper")}
+            assert scanner.scan_for_vulnerabilities("sbom.json") == {("CVE-2099-0003", "helper")}
 
         project.write({"asaman.toml": project.read("asaman.toml") + '[packages.tool]\npatches = ["crate.patch"]\n'}).run(f"{SYNC}; {WRITE_SBOM}")
         assert "pkg:cargo/helper@1.0.1" in project.read("sbom.json")
         for scanner in scanners:
-            assert scanner.scan("sbom.json") == set()
+            assert scanner.scan_for_vulnerabilities("sbom.json") == set()
 
 
-def test_upgrading_bundled_library_clears_scanner_alert(shared: Shared, project: Project) -> None:
+def test_upgrading_shared_library_in_wheel_clears_vulnerability_alert(shared: Shared, project: Project) -> None:
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     code = "#include <openssl/crypto.h>\nlong version(void) { return OpenSSL_version_num(); }\n"
-    project.write(make_scripted_sdist("secure", "mkdir out; cc -shared -fPIC a.c -o out/libsecure.so -lcrypto", {"a.c": code}))
+    project.write(make_shell_script_sdist("secure", "mkdir out; cc -shared -fPIC a.c -o out/libsecure.so -lcrypto", {"a.c": code}))
     project.write({"requirements.txt": "./secure-1.0.tar.gz\n", "asaman.toml": '[packages.secure]\nlibraries = ["openssl"]\n'})
     grype = Grype(shared, project, [Advisory("CVE-2099-0004", "cpe", "openssl:openssl", "<= 3.6.2")])
 
     project.run(f"{SYNC} --no-hash --python 3.11 --exclude-newer 2026-06-01; {WRITE_SBOM}")
-    assert grype.scan("sbom.json") == {("CVE-2099-0004", "openssl")}
+    assert grype.scan_for_vulnerabilities("sbom.json") == {("CVE-2099-0004", "openssl")}
 
     project.run(f"{SYNC} --upgrade openssl; {WRITE_SBOM}")
     assert "cpe:2.3:a:openssl:openssl:" in project.read("sbom.json")
-    assert grype.scan("sbom.json") == set()
+    assert grype.scan_for_vulnerabilities("sbom.json") == set()
 
 
-def test_published_wheel_gets_alerts_for_libraries_but_not_excluded_crates(shared: Shared, project: Project, index: Index) -> None:
+def test_scanners_skip_components_that_sbom_inside_wheel_marks_as_excluded(shared: Shared, project: Project, index: Index) -> None:
     components = [
         {"name": "openssl-libs", "version": "1.1.1k-14.el8_6", "purl": "pkg:rpm/almalinux/openssl-libs@1.1.1k-14.el8_6"},
         {"name": "cc", "version": "1.0.0", "purl": "pkg:cargo/cc@1.0.0", "scope": "excluded"},
@@ -157,11 +157,11 @@ def test_published_wheel_gets_alerts_for_libraries_but_not_excluded_crates(share
     project.write({"requirements.txt": pins, "asaman.toml": NON_HERMETIC_SETTINGS}).run(f"{SYNC} --only-binary closed; {WRITE_SBOM}")
     project.run([install_validator_python(shared), "-c", VALIDATE_SBOM_SCRIPT])
     advisories = [Advisory("CVE-2099-0005", "cpe", "openssl:openssl", "< 3"), Advisory("CVE-2099-0006", "cargo", "cc", "< 2")]
-    assert Grype(shared, project, advisories).scan("sbom.json") == {("CVE-2099-0005", "openssl-libs")}
-    assert Trivy(shared, project, advisories).scan("sbom.json") == set()
+    assert Grype(shared, project, advisories).scan_for_vulnerabilities("sbom.json") == {("CVE-2099-0005", "openssl-libs")}
+    assert Trivy(shared, project, advisories).scan_for_vulnerabilities("sbom.json") == set()
 
 
-def test_vex_document_lists_only_selected_wheels_that_are_patched(shared: Shared, project: Project) -> None:
+def test_vex_document_omits_patched_wheels_that_sbom_options_filter_out(shared: Shared, project: Project) -> None:
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     for name, version in (("web", "1.0"), ("web", "2.0"), ("lint", "1.0")):
         project_table = f'[project]\nname = "{name}"\nversion = "{version}"\n'

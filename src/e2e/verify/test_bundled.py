@@ -1,4 +1,4 @@
-"""Tests `asaman verify --machine-code` on a wheel with a Clang-built module and a library bundled by auditwheel."""
+"""Tests `asaman verify --machine-code` on a wheel with a Clang-built extension and a shared library that auditwheel added."""
 
 import hashlib
 import json
@@ -22,7 +22,7 @@ PyMODINIT_FUNC PyInit__pack(void) { return PyModuleDef_Init(&module); }
 """
 
 
-def test_accepting_bundled_library_does_not_cover_changed_module_or_library(project, asaman, shared):
+def test_verify_detects_tampering_after_user_accepts_library_added_by_auditwheel(project, asaman, shared):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     sdist = make_sdist("asaman_packer", "1.0", {"packer/__init__.py": "", "setup.py": SETUP_PY, "pack.c": EXTENSION_SOURCE})
     project.write(sdist).run("asaman build *.tar.gz --toolchain gcc=14.2,clang=18.1 --repair")

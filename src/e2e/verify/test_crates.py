@@ -1,4 +1,4 @@
-"""Tests which Rust crates a rebuild uses: those in Cargo.lock, or else the versions available on the upload date."""
+"""Tests which Rust crate versions asaman builds with: those in Cargo.lock, or else the newest when the wheel was uploaded."""
 
 import pytest
 from harness import CHECKOUT
@@ -17,7 +17,8 @@ def build_wheel(folder, *_, **__):
     write(pathlib.Path(folder, "{WHEEL}"), {{name: (content, 0o100644, 3) for name, content in files.items()}})
     return "{WHEEL}"
 """
-# The large TABLE pushes the symbols out of the last memory page of code. The machine code comparison would reject symbols in that page.
+# The Rust array `TABLE` below is only padding. Without it, the library's symbol table would share a memory page with executable code,
+# and `asaman verify --machine-code` would reject the library.
 TOOL_CRATE_SOURCE = """#![no_std]
 #[panic_handler] fn stop(_: &core::panic::PanicInfo) -> ! { loop {} }
 #[no_mangle] pub static mut TABLE: [usize; 1024] = [1; 1024];
@@ -28,7 +29,7 @@ VERIFY_MACHINE_CODE = "verify requirements.txt --machine-code --require equivale
 
 
 def make_rust_source_files(dependencies):
-    """Returns the source files of the Rust package `tool`, with these Cargo dependencies."""
+    """Returns the source files of a Python package written in Rust. `dependencies` is the text of its [dependencies] table in Cargo.toml."""
     manifest = '[package]\nname = "tool"\nversion = "1.0.0"\nedition = "2021"\n[lib]\ncrate-type = ["cdylib"]\n'
     manifest += f'[profile.release]\npanic = "abort"\nlto = true\n[dependencies]\n{dependencies}\n'
     return {
@@ -39,8 +40,8 @@ def make_rust_source_files(dependencies):
     }
 
 
-def publish_sdist_and_wheel(project, source):
-    """Writes an sdist of `source` to `files/`, together with the wheel that Cargo builds in `publisher/`."""
+def write_sdist_and_cargo_built_wheel(project, source):
+    """Simulates a published package: writes an sdist of `source` to files/, next to a wheel that is built with Cargo and without asaman."""
     project.write({"requirements.txt": "-f files\ntool==1.0\n"}).at("files").write(make_sdist("tool", "1.0", source))
     publisher = project.at("publisher", RUSTFLAGS=f"--remap-path-prefix={project.env['CARGO_HOME']}=/root/.cargo")
     publisher.run(["python3", "-c", "import backend; backend.build_wheel('../files')"])
@@ -48,9 +49,9 @@ def publish_sdist_and_wheel(project, source):
 
 @pytest.fixture(scope="module")
 def workspace(workspace, shared):
-    """Adds a local Cargo registry to the workspace. Crate versions are a month apart: 1.0.0 is from January 2025, 1.0.1 from February, and so on."""
+    """Extends the `workspace` fixture with a local Cargo registry. Its crates of version 1.0.0 date from January 2025, 1.0.1 from February, etc."""
     with Registry() as registry:
-        # The crate `other` 1.0.3 is newer than every upload date in these tests, so its pin on `helper` must not affect the resolution.
+        # Version 1.0.3 of the crate `other` is a trap: it requires an old `helper`, but is published after the wheels, so asaman must ignore it.
         for name, patch, dependencies in [*(("helper", patch, {}) for patch in range(4)), ("other", 0, {}), ("other", 3, {"helper": "=1.0.0"})]:
             registry.add(name, f"1.0.{patch}", f"2025-0{patch + 1}-01", dependencies, HELPER_CRATE_TEMPLATE % patch)
         config = "net.git-fetch-with-cli = true\n" + registry.cargo_config
@@ -58,9 +59,9 @@ def workspace(workspace, shared):
 
 
 @pytest.mark.heavy
-def test_git_crate_is_built_at_locked_commit_and_wheel_verifies(project, asaman, repository):
+def test_crate_from_git_is_built_at_commit_pinned_in_cargo_lock(project, asaman, repository):
     fork = repository("fork")
-    # asaman fetches git crates only from well-known hosts, so git is configured to redirect such a URL to a local directory.
+    # asaman fetches a crate's git repository only from well-known hosts. So the test uses a codeberg.org URL, which git redirects to a local path.
     project.env["GIT_ALLOW_PROTOCOL"] = "file"
     project.run(f"git config --global --add url.file://{fork.path.parent}/.insteadOf https://codeberg.org/owner/")
     fork.write({
@@ -71,7 +72,7 @@ def test_git_crate_is_built_at_locked_commit_and_wheel_verifies(project, asaman,
     source = make_rust_source_files('helper = { package = "fork", git = "https://codeberg.org/owner/fork", branch = "main" }')
     project.at("publisher").write(source).run("cargo generate-lockfile -q")
     fork.write({"all/a/src/lib.rs": HELPER_CRATE_TEMPLATE % "later"}).commit()
-    publish_sdist_and_wheel(project, source | {"Cargo.lock": project.read("publisher/Cargo.lock")})
+    write_sdist_and_cargo_built_wheel(project, source | {"Cargo.lock": project.read("publisher/Cargo.lock")})
     asaman("build files/tool-1.0.tar.gz -o built")
     assert b"locked /" in read_archive(project / "built" / WHEEL)["tool.so"]
     asaman(VERIFY_MACHINE_CODE)
@@ -82,15 +83,15 @@ def test_git_crate_is_built_at_locked_commit_and_wheel_verifies(project, asaman,
     "version, code, text",
     [("1.0.2", 0, "Cargo chose helper-1.0.2"), ("1.0.1", 0, "Cargo chose helper-1.0.1"), ("1.0.0", 1, "at upload time: helper 1.0.0")],
 )
-def test_without_cargo_lock_only_crates_of_upload_day_or_day_before_pass(project, asaman, version, code, text):
+def test_verify_without_cargo_lock_accepts_only_crates_that_were_newest_around_upload(project, asaman, version, code, text):
     source = make_rust_source_files('helper = "1"\nother = "1"')
     publisher = project.at("publisher").write(source)
     publisher.run(f"cargo generate-lockfile -q; cargo update -q other --precise 1.0.0; cargo update -q helper --precise {version}")
-    publish_sdist_and_wheel(project, source)
+    write_sdist_and_cargo_built_wheel(project, source)
     asaman(f"{VERIFY_MACHINE_CODE} --exclude-newer 2025-03-01T12:00:00Z", wrapped_text(text), code=code)
 
 
-def sync_and_verify_offline_from_bundle(project: Project, source: dict[str, str]) -> str:
+def build_wheel_then_verify_it_offline(project: Project, source: dict[str, str]) -> str:
     settings = 'no-hash = true\n[sync."requirements.txt"]\nhermetic = false\n'
     project.write(make_sdist("tool", "1.0", source) | {"requirements.txt": "./tool-1.0.tar.gz\n", "asaman.toml": settings})
     project.run("asaman sync --no-install; asaman bundle")
@@ -105,10 +106,10 @@ def test_offline_bundle_includes_git_crates_from_cargo_lock(project, repository)
     fork.write({"Cargo.toml": '[package]\nname = "fork"\nversion = "2.0.0"\n', "src/lib.rs": HELPER_CRATE_TEMPLATE % "fork"}).commit()
     source = make_rust_source_files('helper = { package = "fork", git = "https://codeberg.org/owner/fork" }')
     project.at("publisher").write(source).run("cargo generate-lockfile -q")
-    assert "Cargo.lock" not in sync_and_verify_offline_from_bundle(project, source | {"Cargo.lock": project.read("publisher/Cargo.lock")})
+    assert "Cargo.lock" not in build_wheel_then_verify_it_offline(project, source | {"Cargo.lock": project.read("publisher/Cargo.lock")})
 
 
-def test_offline_verify_reports_unconfirmed_crates_if_sdist_has_no_cargo_lock(project):
+def test_offline_verify_warns_that_crates_are_unchecked_if_sdist_has_no_cargo_lock(project):
     assert wrapped_text("without a Cargo.lock are the published ones: tool 1.0").search(
-        sync_and_verify_offline_from_bundle(project, make_rust_source_files('helper = "1"'))
+        build_wheel_then_verify_it_offline(project, make_rust_source_files('helper = "1"'))
     )

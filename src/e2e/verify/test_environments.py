@@ -1,7 +1,4 @@
-"""Tests `asaman verify .venv` on intact and tampered environments from real installers and build backends.
-
-The code that these tests inject is harmless: at most it prints a word.
-"""
+"""Tests that `asaman verify .venv` passes virtual environments made by real installers, and detects tampering in them."""
 
 import importlib.util
 import json
@@ -15,16 +12,17 @@ import pytest
 from harness import locktools
 from harness.project import Project
 
-# These packages cover both ways to install a command: jmespath ships the script jp.py, and tabulate declares an entry point.
+# These two packages install commands in different ways, so both ways get tested: jmespath ships a script, and tabulate declares an entry point.
 PINS = ["jmespath==1.0.1", "tabulate==0.9.0"]
 BUILD_BACKENDS = {
     "setuptools": "setuptools.build_meta", "hatchling": "hatchling.build", "flit_core": "flit_core.buildapi",
     "pdm-backend": "pdm.backend", "poetry-core": "poetry.core.masonry.api", "uv_build": "uv_build",
 }
-INJECTED_CODE = "print('marker')\n"
+INJECTED_CODE = "print('marker')\n"  # Tests add this harmless line to files to simulate tampering.
 PYTHON_NAME = f"python3.{sys.version_info.minor}"
 SITE_TO_VENV = "../../../"  # The relative path from site-packages to the root of the virtual environment.
-# If the environment's path contains spaces, installers start each script with a /bin/sh wrapper instead of a plain shebang.
+# This decorator runs a test in a directory with spaces in its name. There, installers start scripts with a /bin/sh wrapper
+# instead of a plain shebang, and asaman must recognize that form too.
 IN_A_PATH_WITH_SPACES = pytest.mark.parametrize("app_project", ["with some spaces"], indirect=True)
 
 
@@ -57,8 +55,8 @@ class AppProject(Project):
         with (self / path).open("a") as file:
             file.write(text)
 
-    def create_package(self, backend, name="app", folder=".", layout=".", extra_settings=""):
-        """Writes the pyproject.toml and the module of a package that depends on PINS and has one console script."""
+    def write_package_source(self, backend, name="app", folder=".", layout=".", extra_settings=""):
+        """Writes the pyproject.toml and the module of a package that has one console script and depends on jmespath and tabulate."""
         self.append_to_file(f"{folder}/{layout}/{name}/__init__.py", "def main():\n    pass\n")
         self.append_to_file(f"{folder}/pyproject.toml", f"""
 [build-system]
@@ -73,13 +71,13 @@ dependencies = {PINS}
 scripts = {{ {name} = "{name}:main" }}
 {extra_settings}""")
 
-    def add_file_to_record(self, package, path, text):
-        """Writes a file relative to site-packages, and lists the file in the RECORD of an installed package."""
+    def add_file_to_installed_package(self, package, path, text):
+        """Writes a file under site-packages, and lists it in the RECORD file of `package`, so that the package appears to have installed it."""
         self.append_to_file(self.site_packages / path, text)
         self.append_to_file(self.site_packages / f"{package}-1.dist-info/RECORD", f"{path},,\n")
 
-    def verify(self, *expected, code=0, options="--wheels wheels"):
-        """Runs `asaman verify .venv`, and returns a map from each reported file to the `installed-*` rule that the file violates."""
+    def verify_venv(self, *expected, code=0, options="--wheels wheels"):
+        """Runs `asaman verify .venv`, and returns the installed files that it rejects, each mapped to a rule ID such as "installed-stray"."""
         output = " ".join(self.run(f"asaman verify .venv {options} -v --json report.json", code=code).split())
         for text in expected:
             assert text in output
@@ -88,21 +86,24 @@ scripts = {{ {name} = "{name}:main" }}
             member["member"]: member["rule"] for wheel in wheels for member in wheel["members"] if member["rule"].startswith("installed-")
         }
 
-    def assert_verify_reports(self, paths_by_rule, *expected):
-        """Asserts that both a full and a quick verification report exactly these files under these rules."""
+    def assert_verify_reports_exactly_these_files(self, paths_by_rule, *expected):
+        """Asserts that `asaman verify`, with and without --quick, rejects exactly the files in `paths_by_rule`.
+
+        Each key of `paths_by_rule` is the ID of the violated rule, without its prefix "installed-".
+        """
         for options in ("--wheels wheels", "--quick"):
-            findings = self.verify(*expected, code=1, options=options)
+            findings = self.verify_venv(*expected, code=1, options=options)
             assert findings == {path: "installed-" + rule for rule, paths in paths_by_rule.items() for path in paths}
 
-    def assert_verify_enforces_lock(self, lock):
+    def assert_verify_detects_drift_from_lock_file(self, lock):
         """Asserts that the environment passes verification, and fails once the installed packages differ from the lock file."""
         self.run(".venv/bin/app; .venv/bin/tabulate --help")
-        self.verify("2 of 2", "1 package of your own", "activation scripts")
+        self.verify_venv("2 of 2", "1 package of your own", "activation scripts")
         self.run("uv pip install --python .venv --no-index -f wheels jmespath==1.0.0 six")
-        self.verify(f"locked at 1.0.1 in {lock}", f"is not in {lock}", code=1)
+        self.verify_venv(f"locked at 1.0.1 in {lock}", f"is not in {lock}", code=1)
 
 
-def replace_first_match(file, pattern, replacement):
+def replace_first_regex_match_in_file(file, pattern, replacement):
     new_text, count = re.subn(pattern, replacement, file.read_text(), count=1)
     assert count, (file, pattern)
     file.write_text(new_text)
@@ -113,39 +114,39 @@ def create_uv_workspace(app_project):
     app_project.append_to_file("pyproject.toml", '[tool.uv.workspace]\nmembers = ["libs/*"]\n[dependency-groups]\nextra = ["editables==0.5"]\n')
     for backend in BUILD_BACKENDS:
         name = "by_" + re.split("[-_]", backend)[0]
-        app_project.create_package(backend, name, "libs/" + name, "src")
-    app_project.create_package("setuptools", "flat", "libs/flat", extra_settings='[tool.setuptools]\nscript-files = ["tool"]\n')
+        app_project.write_package_source(backend, name, "libs/" + name, "src")
+    app_project.write_package_source("setuptools", "flat", "libs/flat", extra_settings='[tool.setuptools]\nscript-files = ["tool"]\n')
     app_project.append_to_file("libs/flat/tool", "#!/usr/bin/env python\nimport flat\n")
-    app_project.create_package("setuptools==68.0.0", "older", "libs/older")
-    app_project.create_package("hatchling", "exact", "libs/exact", extra_settings="[tool.hatch.build]\ndev-mode-exact = true\n")
-    app_project.create_package("pdm-backend", "mapped", "libs/mapped", extra_settings='[tool.pdm.build]\neditable-backend = "editables"\n')
+    app_project.write_package_source("setuptools==68.0.0", "older", "libs/older")
+    app_project.write_package_source("hatchling", "exact", "libs/exact", extra_settings="[tool.hatch.build]\ndev-mode-exact = true\n")
+    app_project.write_package_source("pdm-backend", "mapped", "libs/mapped", extra_settings='[tool.pdm.build]\neditable-backend = "editables"\n')
 
 
 def test_verify_rejects_editable_install_that_loads_code_outside_project(app_project):
     create_uv_workspace(app_project)
     app_project.run("uv sync --all-packages --all-groups; .venv/bin/flat; .venv/bin/exact; find .venv -name '*.pyc' -delete")
-    app_project.verify("3 of 3", "10 packages of your own")
-    app_project.verify("10 packages of your own", options="--quick")
+    app_project.verify_venv("3 of 3", "10 packages of your own")
+    app_project.verify_venv("10 packages of your own", options="--quick")
     flat_finder, older_finder, exact_finder = (
         "__editable___flat_1_finder.py", "__editable___older_1_finder.py", next(app_project.site_packages.glob("*exact.py")).name
     )
     (app_project.venv / "link").symlink_to(app_project / "libs/flat")
-    replace_first_match(app_project.site_packages / flat_finder, "libs/flat/flat", ".venv/link")
-    replace_first_match(app_project.site_packages / exact_finder, "libs/exact/exact", "libs/exact/../../.venv/share")
+    replace_first_regex_match_in_file(app_project.site_packages / flat_finder, "libs/flat/flat", ".venv/link")
+    replace_first_regex_match_in_file(app_project.site_packages / exact_finder, "libs/exact/exact", "libs/exact/../../.venv/share")
     app_project.append_to_file(app_project.site_packages / older_finder, INJECTED_CODE)
     app_project.append_to_file(app_project.site_packages / "by_flit.pth", "\nimport os; " + INJECTED_CODE)
     app_project.append_to_file(app_project.site_packages / "by_poetry.pth", f"\n{app_project.venv}/share")
     app_project.append_to_file(app_project.site_packages / "by_uv.pth", "\n#\fimport os; " + INJECTED_CODE)
     app_project.append_to_file(app_project.site_packages / "flat-1.dist-info/entry_points.txt", "[pytest11]\nother = this\n")
-    replace_first_match(app_project.venv / "bin/by_uv", "from by_uv", "from this")
-    replace_first_match(app_project.venv / "bin/tool", "#!.*", "#!/other/python")
+    replace_first_regex_match_in_file(app_project.venv / "bin/by_uv", "from by_uv", "from this")
+    replace_first_regex_match_in_file(app_project.venv / "bin/tool", "#!.*", "#!/other/python")
     for path in ("sitecustomize.py", "jmespath/lexer/__init__.py", SITE_TO_VENV + "bin/re.py"):
-        app_project.add_file_to_record("flat", path, INJECTED_CODE)
+        app_project.add_file_to_installed_package("flat", path, INJECTED_CODE)
     tampered_project_files = [
         flat_finder, older_finder, "__editable__.older-1.pth", exact_finder, "by_flit.pth", "by_poetry.pth", "by_uv.pth",
         "flat-1.dist-info/entry_points.txt", "sitecustomize.py",
     ]
-    app_project.assert_verify_reports({
+    app_project.assert_verify_reports_exactly_these_files({
         "own-file": [*tampered_project_files, SITE_TO_VENV + "bin/re.py", SITE_TO_VENV + "bin/tool"],
         "launcher": [SITE_TO_VENV + "bin/by_uv"],
         "stray": ["jmespath/lexer/__init__.py"],
@@ -157,20 +158,20 @@ def test_verify_rejects_non_editable_install_that_differs_from_project_source(ap
     app_project.append_to_file("libs/flat/pyproject.toml", 'ext-modules = [{ name = "flat.fast", sources = ["fast.c"] }]\n')
     app_project.append_to_file("libs/flat/fast.c", "int fast;\n")
     app_project.run("uv venv --relocatable; uv sync --all-packages --no-editable")
-    app_project.verify("10 packages of your own", "your own machine code")
+    app_project.verify_venv("10 packages of your own", "your own machine code")
     app_project.append_to_file(app_project.site_packages / "by_flit/__init__.py", INJECTED_CODE)
-    app_project.add_file_to_record("flat", "flat/more.py", INJECTED_CODE)
-    app_project.assert_verify_reports({"own-file": ["by_flit/__init__.py", "flat/more.py"]}, "marker")
+    app_project.add_file_to_installed_package("flat", "flat/more.py", INJECTED_CODE)
+    app_project.assert_verify_reports_exactly_these_files({"own-file": ["by_flit/__init__.py", "flat/more.py"]}, "marker")
 
 
-def test_verify_trusts_only_local_packages_that_the_project_declares(app_project):
-    app_project.create_package("flit_core")
-    app_project.create_package("flit_core", "sample", "examples/sample")
-    app_project.create_package("flit_core", "beside", "../beside")
+def test_verify_rejects_installed_local_package_that_project_does_not_declare(app_project):
+    app_project.write_package_source("flit_core")
+    app_project.write_package_source("flit_core", "sample", "examples/sample")
+    app_project.write_package_source("flit_core", "beside", "../beside")
     app_project.run("uv add --editable ../beside")
-    app_project.verify("2 packages of your own")
+    app_project.verify_venv("2 packages of your own")
     app_project.run("uv pip install --python .venv -e examples/sample")
-    app_project.add_file_to_record(
+    app_project.add_file_to_installed_package(
         "forged", "forged-1.dist-info/direct_url.json", (app_project.site_packages / "app-1.dist-info/direct_url.json").read_text()
     )
     pth_targets = {
@@ -180,15 +181,15 @@ def test_verify_trusts_only_local_packages_that_the_project_declares(app_project
     }
     pth_targets["process.pth"] = f"/proc/self/cwd{app_project.venv}/share"
     for name, target in pth_targets.items():
-        app_project.add_file_to_record("app", name, str(target))
-    findings = app_project.verify("forged 1 is installed, but is not in uv.lock", "sample 1 is installed, but", code=1)
+        app_project.add_file_to_installed_package("app", name, str(target))
+    findings = app_project.verify_venv("forged 1 is installed, but is not in uv.lock", "sample 1 is installed, but", code=1)
     assert findings == dict.fromkeys(pth_targets, "installed-own-file")
     app_project.append_to_file("pyproject.toml", '\n[tool.uv.workspace]\nmembers = [".venv"]\n')
     app_project.append_to_file(app_project.venv / "pyproject.toml", '[project]\nname = "forged"\nversion = "1"\n')
-    replace_first_match(
+    replace_first_regex_match_in_file(
         app_project.site_packages / "forged-1.dist-info/direct_url.json", re.escape(app_project.path.as_uri()), app_project.venv.as_uri()
     )
-    app_project.verify("forged 1 is installed, but is not in uv.lock", code=1)
+    app_project.verify_venv("forged 1 is installed, but is not in uv.lock", code=1)
 
 
 @pytest.mark.heavy
@@ -203,15 +204,15 @@ def test_verify_checks_pip_environment_against_requirements_files(app_project):
     app_project.run("$UV_PYTHON -m venv --copies .venv")
     app_project.run(".venv/bin/pip --python .venv install --use-pep517 -r requirements.txt -r requirements-dev.txt -e .")
     app_project.append_to_file("requirements-dev.txt", "\n--extra-index-url ${PRIVATE_INDEX}\n")
-    app_project.assert_verify_enforces_lock("requirements-dev.txt")
+    app_project.assert_verify_detects_drift_from_lock_file("requirements-dev.txt")
 
 
 @pytest.mark.heavy
 @IN_A_PATH_WITH_SPACES
 def test_verify_checks_virtualenv_against_pylock(app_project):
-    app_project.create_package("hatchling")
+    app_project.write_package_source("hatchling")
     app_project.run("virtualenv .venv; .venv/bin/pip --python .venv install -e .; uv export -o pylock.toml; rm uv.lock")
-    app_project.assert_verify_enforces_lock("pylock.toml")
+    app_project.assert_verify_detects_drift_from_lock_file("pylock.toml")
 
 
 @pytest.mark.heavy
@@ -221,16 +222,16 @@ def test_verify_checks_virtualenv_against_pylock(app_project):
     ("Pipfile.lock", "flit_core", ".", "PIPENV_VENV_IN_PROJECT=1 pipenv install --python $UV_PYTHON -e ."),
 ], ids=["poetry", "pdm", "pipenv"])
 def test_verify_checks_poetry_pdm_or_pipenv_environment_against_lock_file(app_project, lock, backend, layout, install):
-    app_project.create_package(backend, layout=layout)
+    app_project.write_package_source(backend, layout=layout)
     app_project.run(install)
-    app_project.assert_verify_enforces_lock(lock)
+    app_project.assert_verify_detects_drift_from_lock_file(lock)
 
 
 @IN_A_PATH_WITH_SPACES
-def test_verify_detects_stray_files_and_tampered_scripts_or_bytecode(app_project):
+def test_verify_detects_added_or_modified_files_in_virtual_environment(app_project):
     app_project.run("uv venv --seed; uv pip install --python .venv " + " ".join(PINS))
     app_project.append_to_file(app_project.venv / "share/notes.txt", "")
-    app_project.verify("lock file (none found)", "outside sys.path (share/notes.txt)")
+    app_project.verify_venv("lock file (none found)", "outside sys.path (share/notes.txt)")
     (app_project.venv / "lib64").unlink()
     stray_files = [
         "bin/re.py", "bin/json/__init__.py", "bin/activate.py", "bin/pyvenv.cfg", "bin/python._pth", "bin/git", "lib/libc.so.6",
@@ -241,61 +242,63 @@ def test_verify_detects_stray_files_and_tampered_scripts_or_bytecode(app_project
     os.mkfifo(app_project.site_packages / "pipe.pth")
     (app_project.venv / "bin/python3").unlink()
     app_project.append_to_file(app_project.venv / "bin/python3", "#!/bin/sh\necho marker\n")
-    replace_first_match(app_project.venv / "bin/tabulate", "import sys\n", "import sys\nprint('launcher')\n")
-    # The new shebang points to the same Python binary, but by its resolved path, which bypasses the virtual environment.
+    replace_first_regex_match_in_file(app_project.venv / "bin/tabulate", "import sys\n", "import sys\nprint('launcher')\n")
+    # Point each script's shebang at the base Python. The binary is the same, but the script would now run outside the virtual environment.
     for script in ("jp.py", "pip"):
-        replace_first_match(
+        replace_first_regex_match_in_file(
             app_project.venv / "bin" / script, "(?s)#!(/bin/sh.*?' '''|.*?)\n", f"#!{(app_project.venv / 'bin/python').resolve()}\n"
         )
     bytecode_files = []
     stray_files.append("bin/sets.py")
     app_project.append_to_file(app_project.venv / stray_files[-1], "print(1 in {1, 2})\n")
     for module, old_type, new_type in (("jmespath/lexer.py", tuple, list), (SITE_TO_VENV + stray_files[-1], frozenset, set)):
-        code = convert_code_constants(compile((app_project.site_packages / module).read_bytes(), module, "exec"), old_type, new_type)
+        code = convert_type_of_bytecode_constants(compile((app_project.site_packages / module).read_bytes(), module, "exec"), old_type, new_type)
         bytecode_files.append(importlib.util.cache_from_source(module))
         (app_project.site_packages / bytecode_files[-1]).parent.mkdir(exist_ok=True)
         (app_project.site_packages / bytecode_files[-1]).write_bytes(importlib.util.MAGIC_NUMBER + b"\1" + bytes(11) + marshal.dumps(code))
     paths_by_rule = {"launcher": ["bin/tabulate", "bin/pip"], "changed": ["bin/jp.py"], "python": ["bin/python3"], "stray": stray_files}
     paths_by_rule = {rule: [SITE_TO_VENV + path for path in paths] for rule, paths in paths_by_rule.items()}
-    app_project.assert_verify_reports(
+    app_project.assert_verify_reports_exactly_these_files(
         paths_by_rule | {"bytecode": bytecode_files, "stray": [*paths_by_rule["stray"], "pipe.pth"]}, "print('launcher')"
     )
 
 
-def convert_code_constants(value, old_type, new_type):
+def convert_type_of_bytecode_constants(value, old_type, new_type):
     """Returns a copy of a code object in which every constant of `old_type` is converted to `new_type`."""
     if hasattr(value, "co_consts"):
-        return value.replace(co_consts=tuple(convert_code_constants(constant, old_type, new_type) for constant in value.co_consts))
+        return value.replace(co_consts=tuple(convert_type_of_bytecode_constants(constant, old_type, new_type) for constant in value.co_consts))
     return new_type(value) if isinstance(value, old_type) else value
 
 
 def test_verify_detects_stray_file_in_directory_that_wheel_adds_to_sys_path(app_project):
-    app_project.create_package("hatchling", extra_settings='[tool.hatch.build.force-include]\n"more.pth" = "more.pth"\n')
+    app_project.write_package_source("hatchling", extra_settings='[tool.hatch.build.force-include]\n"more.pth" = "more.pth"\n')
     app_project.append_to_file("more.pth", f"{SITE_TO_VENV}plugins\n{app_project}/app\n")
     app_project.run("uv sync --no-install-project; uv build --wheel -o wheels; uv pip install --python .venv wheels/app*")
-    app_project.verify("3 of 3", "what wheels add to sys.path")
+    app_project.verify_venv("3 of 3", "what wheels add to sys.path")
     app_project.append_to_file(app_project.venv / "plugins/sitecustomize.py", INJECTED_CODE)
-    assert app_project.verify(code=1) == {SITE_TO_VENV + "plugins/sitecustomize.py": "installed-stray"}
+    assert app_project.verify_venv(code=1) == {SITE_TO_VENV + "plugins/sitecustomize.py": "installed-stray"}
 
 
 def test_verify_rejects_tampered_pyvenv_cfg_or_python_symlink(app_project):
     app_project.run("uv venv; uv pip install --python .venv " + PINS[0])
     config = app_project.venv / "pyvenv.cfg"
     original_config = config.read_text()
-    replace_first_match(config, "include-system-site-packages = false\n", "")
-    app_project.verify("set `include-system-site-packages = false`", code=1, options="--quick")
+    replace_first_regex_match_in_file(config, "include-system-site-packages = false\n", "")
+    app_project.verify_venv("set `include-system-site-packages = false`", code=1, options="--quick")
     config.write_text("HOME = /other\n" + original_config)
-    app_project.verify("a duplicate key", code=1)
-    # A `home` with a symlink to the real Python is accepted, unless a different standard library is in ../lib, where Python would load it.
+    app_project.verify_venv("a duplicate key", code=1)
+    # `home` in pyvenv.cfg may point to a directory with a symlink to the real Python. But Python looks for its standard library
+    # in `home`/../lib, so verification must fail once an os.py is planted there.
     app_project.run("mkdir -p other/bin; ln -s $UV_PYTHON other/bin/python3")
     config.write_text(re.sub("home = .*", f"home = {app_project}/wheels/../other/bin", original_config))
-    app_project.verify()
+    app_project.verify_venv()
     app_project.append_to_file(f"other/lib/{PYTHON_NAME}/os.py", INJECTED_CODE)
-    app_project.verify("sets `home` to an unknown Python", code=1)
-    # Python normalizes its symlink's target as text, so it would treat share/bin as its installation directory.
+    app_project.verify_venv("sets `home` to an unknown Python", code=1)
+    # Make bin/python a symlink that reaches the real Python through "share/way/..". Python collapses ".." without following symlinks,
+    # so it would believe that it is installed in .venv/share. Verification must reject such a symlink.
     config.write_text(original_config)
     real_python = (app_project.venv / "bin/python").resolve()
     app_project.run(
         f"mkdir .venv/share; ln -s {real_python.parent} .venv/share/way; ln -sf ../share/way/../bin/{real_python.name} .venv/bin/python"
     )
-    assert app_project.verify(code=1)[SITE_TO_VENV + "bin/python"] == "installed-python"
+    assert app_project.verify_venv(code=1)[SITE_TO_VENV + "bin/python"] == "installed-python"

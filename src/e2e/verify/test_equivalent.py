@@ -1,4 +1,4 @@
-"""Tests that `asaman verify --machine-code` accepts a published native wheel as equivalent, but not a tampered copy."""
+"""Tests `asaman verify --machine-code`, which reports "equivalent" only if a compiled module behaves like its rebuild."""
 
 import json
 import re
@@ -19,8 +19,11 @@ def verify_native_wheel(project, options, *expected, code=0):
 
 
 @pytest.fixture(scope="module")
-def builder_with_signed_result(workspace):
-    """Returns a directory in which a builder verified the wheel's machine code, signed the result and wrote a recipe."""
+def directory_with_signed_machine_code_result(workspace):
+    """Returns a directory in which `asaman verify --machine-code` has passed a native wheel from PyPI.
+
+    The signed result is in evidence/, and the JSON file that describes how to repeat the rebuild is in recipes/.
+    """
     builder = workspace.at("builder", ASAMAN_KEY_PASSPHRASE="correct horse")
     builder.run("asaman key new builder.pem")
     wheel = verify_native_wheel(builder, f"{NATIVE_PACKAGE_PIN} --machine-code --require equivalent --sign builder.pem --recipes recipes")
@@ -28,30 +31,30 @@ def builder_with_signed_result(workspace):
     return builder
 
 
-def test_cached_equivalent_result_requires_machine_code_option(builder_with_signed_result, project):
+def test_verify_ignores_cached_machine_code_equivalence_without_machine_code_option(directory_with_signed_machine_code_result, project):
     assert verify_native_wheel(project, f"{NATIVE_PACKAGE_PIN} --quick --require equivalent", code=1)["result"] == "unknown"
     assert verify_native_wheel(project, NATIVE_PACKAGE_PIN)["result"] == "compiled"
 
 
-def test_recipe_yields_equivalent_result_only_with_machine_code_option(builder_with_signed_result, project):
-    assert verify_native_wheel(project, f"{builder_with_signed_result}/recipes/*.json --machine-code")["result"] == "equivalent"
-    assert verify_native_wheel(project, f"{builder_with_signed_result}/recipes/*.json")["result"] == "compiled"
+def test_rebuild_from_recipe_file_proves_equivalence_only_with_machine_code_option(directory_with_signed_machine_code_result, project):
+    assert verify_native_wheel(project, f"{directory_with_signed_machine_code_result}/recipes/*.json --machine-code")["result"] == "equivalent"
+    assert verify_native_wheel(project, f"{directory_with_signed_machine_code_result}/recipes/*.json")["result"] == "compiled"
 
 
-def test_signed_equivalent_result_requires_machine_code_option(builder_with_signed_result, project):
-    key = "".join(line for line in builder_with_signed_result.read("evidence/keys/*.pem").splitlines() if "-----" not in line)
+def test_verify_ignores_signed_machine_code_equivalence_without_machine_code_option(directory_with_signed_machine_code_result, project):
+    key = "".join(line for line in directory_with_signed_machine_code_result.read("evidence/keys/*.pem").splitlines() if "-----" not in line)
     trust_settings = f'[tool.asaman.trust]\nquorum = 1\n[[tool.asaman.trust.builder]]\nname = "lab"\nkey = "{key}"\nevidence = "evidence"\n'
-    project.write({"pyproject.toml": trust_settings}).run(f"cp -r {builder_with_signed_result}/evidence .")
+    project.write({"pyproject.toml": trust_settings}).run(f"cp -r {directory_with_signed_machine_code_result}/evidence .")
     assert verify_native_wheel(project, f"{NATIVE_PACKAGE_PIN} --no-rebuild --machine-code")["result"] == "equivalent"
     assert verify_native_wheel(project, f"{NATIVE_PACKAGE_PIN} --no-rebuild")["result"] == "compiled"
 
 
-def test_verify_and_diff_show_inverted_jump_in_machine_code(project, asaman):
+def test_tampered_jump_instruction_is_shown_by_verify_and_diff_commands(project, asaman):
     project.run(f"python3 -m pip download -q --no-deps -d published {NATIVE_PACKAGE_PIN}")
     wheel = project.find_one("published/*.whl")
     files = read_archive(wheel)
     (module,) = (name for name in files if name.endswith(".so"))
-    # Invert one condition: the first "je" that follows a "test rax, rax" becomes "jne".
+    # Tamper with the x86 code by inverting one branch: the first "je" that follows a "test rax, rax" becomes "jne".
     files[module] = files[module].replace(bytes.fromhex("4885c00f84"), bytes.fromhex("4885c00f85"), 1)
     project.write({f"changed/{wheel.name}": pack_wheel(files)})
     jump_diff = re.compile(r"! jne .*\| je ")

@@ -5,16 +5,17 @@ from subprocess import DEVNULL
 
 import pytest
 from harness.index import JSON_PAGE, Index
-from verify.quick_releases import make_release
+from verify.quick_releases import make_sdist_and_wheel
 
 VALID_AUTHORIZATION = "Basic " + base64.b64encode(b"ci:secret").decode()
 STATUS_BY_MODE = {"redirect": 302, "anonymous": 400, "form": 200, "empty": 200, "portal": 200}
 
 
 def respond_as_private_index(request, download_mode):
-    """Answers a request as a private index would. The first segment of the URL path selects the response to bad credentials.
+    """Answers an HTTP request like a package index that requires a password.
 
-    Downloads are under /files, outside the index URL that the credentials are stored for, and use `download_mode` instead.
+    The first segment of the URL path selects the server's behaviour: for example, /403/simple answers bad credentials with status 403.
+    Package downloads are all under /files, so `download_mode` selects the behaviour for them.
     """
     mode, authorization = request.path.split("/")[1].replace("files", download_mode), request.headers["Authorization"]
     if request.command == "HEAD":
@@ -27,7 +28,7 @@ def respond_as_private_index(request, download_mode):
     return request.send(page, "text/html", int(STATUS_BY_MODE.get(mode, mode)), Location="/portal/")
 
 
-def assert_uv_and_asaman_agree(project, mode, *, can_read, password=None, setting="", download_mode="open", earlier_index=""):
+def assert_same_index_access_as_uv(project, mode, *, can_read, password=None, setting="", download_mode="open", earlier_index=""):
     """Asserts that uv and asaman can both read the index, or that both fail.
 
     `earlier_index` is the uv.toml entry of an index with a higher priority.
@@ -38,7 +39,7 @@ def assert_uv_and_asaman_agree(project, mode, *, can_read, password=None, settin
     with Index(lambda request: respond_as_private_index(request, download_mode)) as index:
         url = f"{index.root}/{mode}/simple"
         settings = earlier_index.replace("ROOT", index.root) + f'[[index]]\nurl = "{url}"\ndefault = true\n{setting}\n'
-        project.write({"uv.toml": settings, "requirements.txt": index.publish(make_release("demo"))})
+        project.write({"uv.toml": settings, "requirements.txt": index.publish(make_sdist_and_wheel("demo"))})
         if password:
             project.run(f"uv auth login {url} --username ci --password {password}")
         project.run("uv pip compile requirements.txt", code=0 if can_read else (1, 2))
@@ -47,35 +48,35 @@ def assert_uv_and_asaman_agree(project, mode, *, can_read, password=None, settin
 
 
 @pytest.mark.parametrize("status", ["401", "403", "404"])
-def test_retries_rejected_request_with_uv_auth_credentials(project, status):
-    assert_uv_and_asaman_agree(project, status, password="secret", download_mode=status, can_read=True)
+def test_rejected_index_request_is_retried_with_credentials_from_uv_auth_login(project, status):
+    assert_same_index_access_as_uv(project, status, password="secret", download_mode=status, can_read=True)
 
 
-def test_authenticate_always_sends_credentials_with_first_request(project):
-    assert_uv_and_asaman_agree(project, "empty", password="secret", setting='authenticate = "always"', can_read=True)
+def test_uv_setting_authenticate_always_sends_credentials_with_first_request(project):
+    assert_same_index_access_as_uv(project, "empty", password="secret", setting='authenticate = "always"', can_read=True)
 
 
-def test_authenticate_always_fails_without_credentials(project):
-    assert_uv_and_asaman_agree(project, "open", setting='authenticate = "always"', can_read=False)
+def test_uv_setting_authenticate_always_fails_without_credentials(project):
+    assert_same_index_access_as_uv(project, "open", setting='authenticate = "always"', can_read=False)
 
 
-def test_authenticate_never_sends_no_credentials(project):
+def test_uv_setting_authenticate_never_sends_no_credentials(project):
     project.write({"netrc": "default login other password wrong"})
-    assert_uv_and_asaman_agree(project, "anonymous", password="secret", setting='authenticate = "never"', can_read=True)
+    assert_same_index_access_as_uv(project, "anonymous", password="secret", setting='authenticate = "never"', can_read=True)
 
 
-def test_ignore_error_codes_falls_back_to_next_index(project):
-    assert_uv_and_asaman_agree(project, "open", earlier_index='[[index]]\nurl = "ROOT/401/simple"\nignore-error-codes = [401]\n', can_read=True)
+def test_uv_setting_ignore_error_codes_falls_back_to_next_index(project):
+    assert_same_index_access_as_uv(project, "open", earlier_index='[[index]]\nurl = "ROOT/401/simple"\nignore-error-codes = [401]\n', can_read=True)
 
 
 def test_credentials_are_not_sent_to_other_index_on_same_host(project):
-    assert_uv_and_asaman_agree(project, "401", password="secret", earlier_index='[[index]]\nurl = "ROOT/neighbour/simple"\n', can_read=True)
+    assert_same_index_access_as_uv(project, "401", password="secret", earlier_index='[[index]]\nurl = "ROOT/neighbour/simple"\n', can_read=True)
 
 
 @pytest.mark.parametrize("refusal", ["401", "403", "redirect", "form"])
 def test_reports_expired_credentials_as_error(project, refusal):
-    assert_uv_and_asaman_agree(project, refusal, password="expired", can_read=False)
+    assert_same_index_access_as_uv(project, refusal, password="expired", can_read=False)
 
 
 def test_reports_download_redirected_to_sign_in_page_as_error(project):
-    assert_uv_and_asaman_agree(project, "open", download_mode="redirect", can_read=False)
+    assert_same_index_access_as_uv(project, "open", download_mode="redirect", can_read=False)

@@ -1,4 +1,4 @@
-"""Tests that mypyc-compiled code verifies only if it was compiled from the modules that the project's backend installs."""
+"""Tests that `asaman verify` passes a mypyc-compiled wheel only if it was compiled from the package's unmodified modules."""
 
 import re
 
@@ -15,9 +15,11 @@ MODULES = {
     "asaman_typed/__init__.py": "",
     "asaman_typed/mod.py": 'from asaman_typed import words\ndef who() -> str:\n    return "honest" + words.WORD\n',
     "asaman_typed/words.py": 'WORD = "plain"\n',
-    "asaman_typed/words.pyi": 'from typing import Final\nWORD: Final = "stub"\n',  # Python ignores stubs, but mypyc would inline this constant.
+    # This stub contradicts words.py on purpose. mypyc would inline the stub's constant, so asaman's rebuild must ignore the stub, as Python does.
+    "asaman_typed/words.pyi": 'from typing import Final\nWORD: Final = "stub"\n',
 }
-# This setup.py injects a marker into mod.py while mypyc compiles it, and then restores the file. The hatchling backend never runs setup.py.
+# This malicious setup.py changes a string in mod.py, compiles the module with mypyc, and then restores the file.
+# In a project that declares hatchling as its backend, a normal build never runs setup.py, so asaman's rebuild must not run it either.
 INJECTING_SETUP_PY = """import os, pathlib, setuptools, mypyc.build
 os.environ["LDSHARED"] = "gcc -shared"
 module = pathlib.Path("asaman_typed/mod.py")
@@ -29,7 +31,7 @@ stub.rename("asaman_typed/words.pyi")
 module.write_text(text)
 setuptools.setup(ext_modules=compiled)
 """
-# Like mypy's setup.py, this one compiles only if an environment variable is set, and fails if it runs twice in one process.
+# This setup.py imitates that of the mypy project: it compiles only if an environment variable is set, and fails if mypyc is already imported.
 OPTIONAL_MYPYC_SETUP_PY = """import os, sys, setuptools
 compiled = []
 if os.environ.get("TYPED_USE_MYPYC"):
@@ -40,18 +42,18 @@ setuptools.setup(ext_modules=compiled)
 """
 
 
-def make_typed_sdist(pyproject, script):
+def make_mypyc_test_sdist(pyproject, script):
     return make_sdist("asaman_typed", "1.0", MODULES | {"pyproject.toml": pyproject, "setup.py": script})
 
 
-def build_wheel_with_marker(word, publisher):
-    publisher.write(make_typed_sdist(SETUPTOOLS, INJECTING_SETUP_PY.replace("marker", word))).run("asaman build *.tar.gz --toolchain gcc=14.2")
+def build_mypyc_wheel_with_injected_word(word, publisher):
+    publisher.write(make_mypyc_test_sdist(SETUPTOOLS, INJECTING_SETUP_PY.replace("marker", word))).run("asaman build *.tar.gz --toolchain gcc=14.2")
     wheel = publisher.find_one("wheels/*.whl")
     return {wheel.name: wheel.read_bytes()}
 
 
-def verify_and_get_result(project, published, options="", code=0):
-    """Publishes the files, runs `asaman verify`, and returns the result that it reports, such as "equivalent"."""
+def publish_files_and_get_verify_result(project, published, options="", code=0):
+    """Serves the files in `published` from a local index, runs `asaman verify`, and returns its verdict, such as "equivalent" or "differs"."""
     with Index(html=True) as index:
         index.publish(published)
         report = project.run(f"asaman verify asaman-typed==1.0 --extra-index-url {index.url} {options}", code=code)
@@ -60,23 +62,30 @@ def verify_and_get_result(project, published, options="", code=0):
 
 @pytest.fixture(scope="module")
 def untampered_wheel(workspace):
-    return build_wheel_with_marker("honest", workspace.at("publisher"))
+    return build_mypyc_wheel_with_injected_word("honest", workspace.at("publisher"))
 
 
-def test_verify_proves_untampered_mypyc_wheel_equivalent(project, untampered_wheel):
-    assert verify_and_get_result(project, make_typed_sdist(HATCHLING, INJECTING_SETUP_PY) | untampered_wheel, "--machine-code") == "equivalent"
+def test_verify_accepts_machine_code_of_untampered_mypyc_wheel(project, untampered_wheel):
+    assert publish_files_and_get_verify_result(
+        project, make_mypyc_test_sdist(HATCHLING, INJECTING_SETUP_PY) | untampered_wheel, "--machine-code"
+    ) == "equivalent"
 
 
-def test_verify_rejects_mypyc_wheel_built_by_unused_setup_py(project):
-    tampered_wheel = build_wheel_with_marker("marker", project.at("publisher"))
-    assert verify_and_get_result(project, make_typed_sdist(HATCHLING, INJECTING_SETUP_PY) | tampered_wheel, "--machine-code", code=1) == "differs"
+def test_verify_rejects_mypyc_wheel_altered_by_setup_py_that_backend_never_runs(project):
+    tampered_wheel = build_mypyc_wheel_with_injected_word("marker", project.at("publisher"))
+    assert publish_files_and_get_verify_result(
+        project, make_mypyc_test_sdist(HATCHLING, INJECTING_SETUP_PY) | tampered_wheel, "--machine-code", code=1
+    ) == "differs"
 
 
-def test_verify_runs_mypyc_only_once_when_setup_py_has_opt_in_variable(project, untampered_wheel):
-    assert verify_and_get_result(project, make_typed_sdist(SETUPTOOLS, OPTIONAL_MYPYC_SETUP_PY) | untampered_wheel) == "compiled"
+def test_verify_runs_mypyc_only_once_if_setup_py_enables_it_by_environment_variable(project, untampered_wheel):
+    assert publish_files_and_get_verify_result(project, make_mypyc_test_sdist(SETUPTOOLS, OPTIONAL_MYPYC_SETUP_PY) | untampered_wheel) == "compiled"
 
 
-def test_verify_rejects_published_mypyc_wheel_whose_proof_is_incomplete(asaman):
-    """tomli's sdist does not ask for mypyc, so only a full proof would pass. The proof fails because mypyc emits a set in random order."""
+def test_verify_rejects_mypyc_wheel_that_only_partly_matches_its_rebuild(asaman):
+    """tomli's sdist builds plain Python files, so its mypyc-compiled wheel may pass only if the machine code fully matches a rebuild.
+
+    Here all functions match, but the wheel still fails, because mypyc writes the elements of a Python set in random order.
+    """
     functions = wrapped_text("321 of 321 functions are equal")
     asaman("verify tomli==2.2.1 --wheels native --machine-code -v", functions, re.compile("(?m)^differs +tomli"), code=1)

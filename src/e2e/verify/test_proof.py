@@ -1,4 +1,4 @@
-"""Tests that `asaman verify` compares a release with a build of its git commit, using only the declared build tools."""
+"""Tests that `asaman verify` detects when a published wheel or sdist differs from a build of the package's git commit."""
 
 import base64
 import contextlib
@@ -23,10 +23,10 @@ UNPATCHED_MODULE = {"tool/strict.py": "CHECK = False\n"}
 BACKEND_FAILING_IN_SDIST = {"backend.py": BACKEND.replace("    write(pathlib", "    assert not os.path.exists('PKG-INFO')\n    write(pathlib")}
 
 
-class Release:
-    """A tagged git commit, with the sdist and the wheel that were published for it.
+class PublishedPackage:
+    """One version of a test package: a tagged git commit, and the sdist and the wheel that were published for that commit.
 
-    The arguments `commit`, `sdist` and `wheel` map paths to the contents that override the default files.
+    By default all three agree. The arguments `commit`, `sdist` and `wheel` each map file paths to replacement contents.
     In `sdist`, a content of None removes the file.
     """
 
@@ -44,7 +44,7 @@ class Release:
             backend = runpy.run_path("backend.py")
             backend["write"](project / "files" / backend["NAME"], backend["collect"](project / "source") | wheel_overrides)
 
-    def delete_distribution(self, pattern):
+    def delete_published_file(self, pattern):
         self.project.find_one(f"files/{pattern}").unlink()
         return self
 
@@ -55,41 +55,43 @@ class Release:
         self.assert_verify_passes(options, *expected, code=1)
 
 
-def test_verify_rejects_sdist_that_omits_patch_file_of_commit(project):
-    release = Release(project, sdist={PATCH_PATH: None})
-    release.assert_verify_fails("--repository", "not-built-from-commit", "CHECK = False")
-    release.delete_distribution("*.whl").assert_verify_fails("--repository", "not-built-from-commit")
+def test_verify_rejects_sdist_that_omits_patch_file_present_in_git_commit(project):
+    package = PublishedPackage(project, sdist={PATCH_PATH: None})
+    package.assert_verify_fails("--repository", "not-built-from-commit", "CHECK = False")
+    package.delete_published_file("*.whl").assert_verify_fails("--repository", "not-built-from-commit")
 
 
-def test_verify_reports_difference_from_commit_even_if_second_build_fails(project):
+def test_verify_reports_difference_from_git_commit_even_if_repeated_build_fails(project):
     commit = {"backend.py": BACKEND + "assert 'SECOND_BUILD' not in os.environ\n"}
-    Release(project, commit, sdist={PATCH_PATH: None}).assert_verify_fails("--repository", "not-built-from-commit")
+    PublishedPackage(project, commit, sdist={PATCH_PATH: None}).assert_verify_fails("--repository", "not-built-from-commit")
 
 
 @pytest.mark.parametrize("missing", ["*.whl", "*.gz"])
-def test_sdist_only_or_wheel_only_release_passes_if_it_matches_commit(project, missing):
-    Release(project).delete_distribution(missing).assert_verify_passes("--repository --strict")
+def test_package_with_only_sdist_or_only_wheel_passes_if_it_matches_git_commit(project, missing):
+    PublishedPackage(project).delete_published_file(missing).assert_verify_passes("--repository --strict")
 
 
-def test_wheel_only_release_fails_if_it_contains_unpatched_source_file(project):
-    Release(project, wheel=UNPATCHED_MODULE).delete_distribution("*.gz").assert_verify_fails("--repository")
+def test_verify_rejects_wheel_without_sdist_if_it_lacks_patch_from_git_commit(project):
+    PublishedPackage(project, wheel=UNPATCHED_MODULE).delete_published_file("*.gz").assert_verify_fails("--repository")
 
 
-def test_unbuildable_commit_fails_verification_only_in_strict_mode(project):
-    release = Release(project, {"backend.py": BACKEND + "assert not os.path.exists('.git')\n"})
-    release.assert_verify_passes("--repository -v", "no build of the commit confirms it")
-    release.assert_verify_fails("--repository --strict", "repository-unknown")
+def test_unbuildable_git_commit_fails_verification_only_in_strict_mode(project):
+    package = PublishedPackage(project, {"backend.py": BACKEND + "assert not os.path.exists('.git')\n"})
+    package.assert_verify_passes("--repository -v", "no build of the commit confirms it")
+    package.assert_verify_fails("--repository --strict", "repository-unknown")
 
 
-def test_verify_reports_unbuildable_sdist_and_builds_commit_instead(project):
-    release = Release(project, BACKEND_FAILING_IN_SDIST)
-    release.assert_verify_fails("", "unknown")
-    release.assert_verify_fails("--repository", "broken-sdist", "compared with a build of its commit")
-    release.assert_verify_passes("--repository --strict --accept --reason read", "added 1 accepted finding")
-    Release(project.at("../changed"), BACKEND_FAILING_IN_SDIST, wheel=UNPATCHED_MODULE).assert_verify_fails(
+def test_verify_builds_git_commit_if_sdist_cannot_be_built(project):
+    package = PublishedPackage(project, BACKEND_FAILING_IN_SDIST)
+    package.assert_verify_fails("", "unknown")
+    package.assert_verify_fails("--repository", "broken-sdist", "compared with a build of its commit")
+    package.assert_verify_passes("--repository --strict --accept --reason read", "added 1 accepted finding")
+    PublishedPackage(project.at("../changed"), BACKEND_FAILING_IN_SDIST, wheel=UNPATCHED_MODULE).assert_verify_fails(
         "--repository", "a rebuild changes it"
     )
-    Release(project.at("../alone"), BACKEND_FAILING_IN_SDIST).delete_distribution("*.whl").assert_verify_fails("--repository", "broken-sdist")
+    PublishedPackage(project.at("../alone"), BACKEND_FAILING_IN_SDIST).delete_published_file("*.whl").assert_verify_fails(
+        "--repository", "broken-sdist"
+    )
 
 
 def test_verify_rejects_pkg_info_that_omits_dependency(project):
@@ -97,87 +99,89 @@ def test_verify_rejects_pkg_info_that_omits_dependency(project):
     metadata = METADATA.replace("2.1", "2.4")
     commit = {"backend.py": BACKEND.replace('root / "PKG-INFO", root / "fields.txt"', 'root / "fields.txt",'),
               "fields.txt": metadata + "Requires-Dist: guard\n", "pyproject.toml": PYPROJECT + 'dependencies = ["guard"]\n'}
-    Release(project, commit, sdist={"PKG-INFO": metadata}).delete_distribution("*.whl").assert_verify_fails("--repository", "guard")
+    PublishedPackage(project, commit, sdist={"PKG-INFO": metadata}).delete_published_file("*.whl").assert_verify_fails("--repository", "guard")
 
 
-def test_respelled_dependency_in_pkg_info_fails_only_in_strict_mode(project):
+def test_changed_case_of_dependency_name_in_pkg_info_fails_only_in_strict_mode(project):
     metadata = METADATA.replace("2.1", "2.4") + "Requires-Dist: guard\n"
     commit = {"backend.py": BACKEND.replace('root / "PKG-INFO", root / "fields.txt"', 'root / "fields.txt",'),
               "fields.txt": metadata, "pyproject.toml": PYPROJECT + 'dependencies = ["guard"]\n'}
-    release = Release(project, commit, sdist={"PKG-INFO": metadata.replace("guard", "Guard")}).delete_distribution("*.whl")
-    release.assert_verify_passes("--repository")
-    release.assert_verify_fails("--repository --strict", "PKG-INFO")
+    package = PublishedPackage(project, commit, sdist={"PKG-INFO": metadata.replace("guard", "Guard")}).delete_published_file("*.whl")
+    package.assert_verify_passes("--repository")
+    package.assert_verify_fails("--repository --strict", "PKG-INFO")
 
 
 def test_verify_rejects_two_files_that_install_to_same_path(project):
     commit = {"src/tool-1.0.data/purelib/tool/__init__.py": "other = 1\n"}
-    Release(project.at("alone"), commit).delete_distribution("*.whl").assert_verify_fails("--repository", "shared-destination")
-    sdist_and_wheel = Release(project.at("both"), commit)
+    PublishedPackage(project.at("alone"), commit).delete_published_file("*.whl").assert_verify_fails("--repository", "shared-destination")
+    sdist_and_wheel = PublishedPackage(project.at("both"), commit)
     sdist_and_wheel.assert_verify_fails("--repository", "shared-destination", "1 of 1 release verified")
     sdist_and_wheel.assert_verify_passes("--repository --accept --reason read", "1 finding of 1 package")
 
 
-def test_verify_passes_and_mentions_file_that_differs_in_every_build(project):
+def test_verify_tolerates_generated_file_that_differs_in_every_build(project):
     commit = {"backend.py": BACKEND.replace('(root / "debug").is_dir()', "os.urandom(8)")}
-    Release(project, commit).delete_distribution("*.whl").assert_verify_passes("--repository -v", "tool/config.py")
+    PublishedPackage(project, commit).delete_published_file("*.whl").assert_verify_passes("--repository -v", "tool/config.py")
 
 
 def test_verify_detects_changed_line_in_nondeterministic_file(project):
     commit = {"backend.py": BACKEND.replace("patch.read_text()", "patch.read_text() + f'# {os.urandom(8)}'"), "docs/strict.patch": "CHECK = False\n"}
-    Release(project, commit, sdist={PATCH_PATH: None}).delete_distribution("*.whl").assert_verify_fails("--repository", "not-built-from-commit")
+    PublishedPackage(project, commit, sdist={PATCH_PATH: None}).delete_published_file("*.whl").assert_verify_fails(
+        "--repository", "not-built-from-commit"
+    )
 
 
-def test_verify_rejects_sdist_that_compiles_differently_from_commit(project):
+def test_verify_rejects_sdist_that_compiles_to_different_binary_than_git_commit(project):
     compiling_backend = LINUX_WHEEL_BACKEND.replace("    files = {}\n", """    files = {}
     os.system(f"cd {root} && cc -s core.c -o src/tool/core -DCHECK={len(list(root.glob('docs/*')))}")
 """)
     commit = {"backend.py": compiling_backend, "core.c": "int main(void) { return CHECK; }\n", "docs/index.md": "A page.\n"}
-    Release(project.at("honest"), commit).assert_verify_passes("--repository --strict")
-    Release(project.at("steered"), commit, sdist={"docs/index.md": None}).assert_verify_fails(
+    PublishedPackage(project.at("honest"), commit).assert_verify_passes("--repository --strict")
+    PublishedPackage(project.at("steered"), commit, sdist={"docs/index.md": None}).assert_verify_fails(
         "--repository", "not-built-from-commit", "tool/core"
     )
 
 
 @pytest.mark.parametrize("form", [r'!= "\x70osix"', '!=\f"posix"', '!=\n "posix"'])
-def test_strict_verify_rejects_marker_rewritten_with_escape_or_odd_whitespace(project, form):
+def test_strict_verify_rejects_environment_marker_with_added_escape_or_odd_whitespace(project, form):
     metadata = METADATA + 'Requires-Dist: guard; os_name != "posix"\n'
-    Release(
+    PublishedPackage(
         project, {"fields.txt": metadata}, wheel={"tool-1.0.dist-info/METADATA": metadata.replace('!= "posix"', form)}
     ).assert_verify_fails("--strict", "METADATA")
 
 
 @pytest.mark.parametrize("folder", ["other/empty/", "tool-1.0.data/data/bin/other/"])
 def test_verify_rejects_wheel_with_added_empty_directory(project, folder):
-    """Python can import an empty directory as a namespace package."""
-    Release(project, wheel={folder: ""}).assert_verify_fails("", "empty-folder")
+    """An added empty directory is not harmless, because Python can import it as a namespace package."""
+    PublishedPackage(project, wheel={folder: ""}).assert_verify_fails("", "empty-folder")
 
 
-def test_verify_compares_both_files_whose_names_differ_only_in_case(project):
+def test_verify_detects_change_in_one_of_two_files_whose_names_differ_only_in_case(project):
     commit = {"backend.py": LINUX_WHEEL_BACKEND, "src/tool/Name.txt": "1\n", "src/tool/name.txt": "2\n"}
-    Release(project.at("honest"), commit).assert_verify_passes("--strict")
-    Release(project.at("changed"), commit, wheel={"tool/Name.txt": "2\n"}).assert_verify_fails("", "tool/Name.txt")
+    PublishedPackage(project.at("honest"), commit).assert_verify_passes("--strict")
+    PublishedPackage(project.at("changed"), commit, wheel={"tool/Name.txt": "2\n"}).assert_verify_fails("", "tool/Name.txt")
 
 
-def test_tolerated_difference_is_shown_as_note_and_included_in_signed_result(project, asaman):
-    release = Release(project, wheel={"tool/config.py": "DEBUG = True\n"})
+def test_signed_verify_result_mentions_tolerated_difference_in_generated_file(project, asaman):
+    package = PublishedPackage(project, wheel={"tool/config.py": "DEBUG = True\n"})
     project.env["ASAMAN_KEY_PASSPHRASE"] = "a phrase for the test"
     asaman("key new key.pem")
-    release.assert_verify_passes("-v --sign key.pem", "note: tool/config.py", "| DEBUG = True", "| DEBUG = False")
-    release.assert_verify_fails("--strict", "| DEBUG = True")
+    package.assert_verify_passes("-v --sign key.pem", "note: tool/config.py", "| DEBUG = True", "| DEBUG = False")
+    package.assert_verify_fails("--strict", "| DEBUG = True")
     bundle = json.loads(project.read("**/rebuild-*.sigstore.json"))
     annotations = json.loads(base64.b64decode(bundle["dsseEnvelope"]["payload"]))["predicate"]["runDetails"]["byproducts"][0]["annotations"]
     assert annotations["result"] == "differs" and "tool/config.py" in annotations["notes"][0] and annotations["rules"] >= 8
 
 
-def test_accepted_difference_covers_next_version_unless_rebuilt_file_changes(project):
+def test_user_accepted_file_difference_stays_accepted_in_next_version_if_unchanged(project):
     wheel = {"tool/strict.py": "CHECK = bool(1)\n"}
-    Release(project.at("old"), wheel=wheel, version="0.9").assert_verify_passes("--accept --reason read", "added 1 accepted finding")
+    PublishedPackage(project.at("old"), wheel=wheel, version="0.9").assert_verify_passes("--accept --reason read", "added 1 accepted finding")
     accepted_findings = {"asaman-accepted.toml": project.read("old/asaman-accepted.toml")}
-    Release(project.at("same").write(accepted_findings), wheel=wheel).assert_verify_passes()
-    Release(project.at("other").write(accepted_findings), {PATCH_PATH: "CHECK = 2\n"}, wheel=wheel).assert_verify_fails()
+    PublishedPackage(project.at("same").write(accepted_findings), wheel=wheel).assert_verify_passes()
+    PublishedPackage(project.at("other").write(accepted_findings), {PATCH_PATH: "CHECK = 2\n"}, wheel=wheel).assert_verify_fails()
 
 
-def test_abi3_wheel_is_rebuilt_for_stable_abi_and_fails_only_in_strict_mode(project):
+def test_verify_rebuilds_abi3_wheel_with_stable_abi_environment_variables(project):
     abi_variables = '[os.environ.get(name) for name in ("EXTENSION_HELPERS_PY_LIMITED_API", "SKBUILD_WHEEL_PY_API")]'
     backend = BACKEND.replace("py3-none-any", "cp39-abi3-linux_x86_64").replace('(root / "debug").is_dir()', abi_variables)
     backend += """
@@ -189,18 +193,18 @@ def build_wheel(*arguments, build=build_wheel):
     assert "DIST_EXTRA_CONFIG" not in os.environ
     return build(*arguments)
 """
-    release = Release(project, {"backend.py": backend}, wheel={"tool/config.py": "DEBUG = ['cp39', 'cp39']\n"})
-    release.assert_verify_passes()
-    release.assert_verify_fails("--strict", "tool/config.py differs from what pip or uv would build")
+    package = PublishedPackage(project, {"backend.py": backend}, wheel={"tool/config.py": "DEBUG = ['cp39', 'cp39']\n"})
+    package.assert_verify_passes()
+    package.assert_verify_fails("--strict", "tool/config.py differs from what pip or uv would build")
 
 
-def test_rebuild_ignores_wheel_generator_version_that_pyproject_excludes(project):
+def test_rebuild_ignores_backend_version_named_in_wheel_if_pyproject_excludes_it(project):
     project.at("files").write(packages.make_wheel("hatchling", "1", {}) | packages.make_wheel("hatchling", "2", {}))
     commit = {"pyproject.toml": PYPROJECT.replace("[]", '["hatchling>=2"]'), "backend.py": BACKEND_POSING_AS_HATCHLING}
-    Release(project, commit).assert_verify_passes("--json -", "hatchling-2-py3-none-any.whl")
+    PublishedPackage(project, commit).assert_verify_passes("--json -", "hatchling-2-py3-none-any.whl")
 
 
-def test_rebuild_does_not_install_wheel_generator_missing_from_pyproject(project):
+def test_rebuild_does_not_install_backend_named_in_wheel_but_not_in_pyproject(project):
     project.at("files").write(packages.make_wheel("hatchling", "1", {}))
     hatchling_absence_check = "import sys\nassert not any(pathlib.Path(one, 'hatchling-1.dist-info').exists() for one in sys.path)\n"
-    Release(project, {"backend.py": BACKEND_POSING_AS_HATCHLING + hatchling_absence_check}).assert_verify_passes("--repository --strict")
+    PublishedPackage(project, {"backend.py": BACKEND_POSING_AS_HATCHLING + hatchling_absence_check}).assert_verify_passes("--repository --strict")

@@ -10,41 +10,43 @@ from harness.checkouts import copy_checkout
 from harness.packages import pack_wheel, read_archive
 from harness.project import as_user, wrapped_text
 
-SYSTEM_PYTHON = "/usr/bin/python3"  # Other users may be unable to run a Python that is installed in a home directory.
+# One test runs asaman as another Unix user, who may lack permission to run a Python that is installed in the developer's home directory.
+SYSTEM_PYTHON = "/usr/bin/python3"
 SIX_WHEEL = "six-1.16.0-py2.py3-none-any.whl"
 PINS = "idna==3.10\nsix==1.16.0\n"
-# These releases cover flit, hatchling, poetry-core, setuptools, an old version of `wheel`, a wheel built on Windows,
-# and a pure wheel that omits the package's optional extension module.
+# These PyPI packages were chosen for the variety in how their wheels were built: with flit, hatchling, poetry-core or setuptools,
+# with an old version of `wheel`, on Windows, or without the package's optional extension module.
 REPRODUCIBLE_PINS = [
     "idna==3.10", "click==8.2.1", "attrs==25.3.0", "tomlkit==0.13.3", "six==1.16.0", "boto3==1.39.0", "msal==1.32.3", "frozenlist==1.7.0",
 ]
-EXPECTED_RESULTS = dict.fromkeys(REPRODUCIBLE_PINS, "match") | {"markupsafe==2.0.0": "unknown"}  # markupsafe publishes no pure wheel.
+# The result for markupsafe is "unknown", because the tests verify only pure-Python wheels and markupsafe publishes none.
+EXPECTED_RESULTS = dict.fromkeys(REPRODUCIBLE_PINS, "match") | {"markupsafe==2.0.0": "unknown"}
 
 
 @pytest.fixture(scope="module")
-def verify_output_directory(workspace):
+def directory_with_verify_results(workspace):
     folder = workspace.at("verified")
     folder.run(f"asaman verify --python {SYSTEM_PYTHON} --wheels pure --json result.json --recipes recipes {' '.join(EXPECTED_RESULTS)}")
     return folder
 
 
-def test_published_wheels_of_real_backends_match_their_rebuilds(verify_output_directory):
-    wheels = json.loads(verify_output_directory.read("result.json"))["wheels"]
+def test_pypi_wheels_from_common_build_backends_match_their_rebuilds(directory_with_verify_results):
+    wheels = json.loads(directory_with_verify_results.read("result.json"))["wheels"]
     assert {f"{wheel['name']}=={wheel['version']}": wheel["result"] for wheel in wheels} == EXPECTED_RESULTS
 
 
 @pytest.mark.heavy
-def test_recipes_reproduce_wheels_for_another_user_and_directory(project, verify_output_directory):
+def test_another_user_can_reproduce_wheels_from_saved_rebuild_recipe_files(project, directory_with_verify_results):
     copy_checkout(project.at("program"), built=True)
-    project.run(f"cp -R '{verify_output_directory}/recipes' .; chmod -R a+rX recipes program")
+    project.run(f"cp -R '{directory_with_verify_results}/recipes' .; chmod -R a+rX recipes program")
     other_user = project.at("other", HOME=project.at("other/home"), XDG_CACHE_HOME=None, TZ="Asia/Kathmandu")
     if os.geteuid() == 0:
         other_user.run("chown -R 65534:65534 .")
     other_user.run(f"umask 077; {as_user()} ../program/asaman verify ../recipes/{{idna,six,msal}}* --recipes again --python {SYSTEM_PYTHON}")
-    assert other_user.read(f"again/{SIX_WHEEL}.recipe.json") == verify_output_directory.read(f"recipes/{SIX_WHEEL}.recipe.json")
+    assert other_user.read(f"again/{SIX_WHEEL}.recipe.json") == directory_with_verify_results.read(f"recipes/{SIX_WHEEL}.recipe.json")
 
 
-def test_verify_rejects_tampered_wheel_and_shows_added_line_first(shared, project, asaman):
+def test_verify_shows_line_injected_into_tampered_wheel(shared, project, asaman):
     locktools.download_wheels(shared, project, "six==1.16.0")
     files = read_archive(project / SIX_WHEEL)
     files["six.py"] += b"\n__import__('os').system('id')\n"
@@ -59,7 +61,7 @@ def test_verify_defaults_to_requirements_txt_in_current_directory(project, asama
     asaman("verify", "verifying requirements.txt")
 
 
-def test_verify_detects_injected_bytecode_and_pth_file_in_pip_environment(project, asaman):
+def test_verify_detects_code_injected_into_pip_environment_via_pyc_or_pth_file(project, asaman):
     project.write({"requirements.txt": PINS, "other.py": "raise SystemExit\n"})
     project.run(f"{SYSTEM_PYTHON} -m venv environment; environment/bin/pip --python environment install -q -r requirements.txt")
     asaman("verify environment")

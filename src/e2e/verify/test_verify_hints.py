@@ -1,4 +1,4 @@
-"""Tests that every report format suggests `asaman sync`, and never `asaman lock`, in a synced project."""
+"""Tests that `asaman verify wheels` suggests `asaman sync`, not `asaman lock`, if the project uses `asaman sync`."""
 
 from harness import packages
 
@@ -6,7 +6,7 @@ BACKEND_NEEDING_NETWORK = "raise SystemExit('ERROR: could not get https://exampl
 NON_HERMETIC_SETTINGS = '[sync."requirements.txt"]\nhermetic = false\n'
 
 
-def test_failed_rebuild_of_published_wheel_suggests_sync_instead_of_lock(project):
+def test_failed_rebuild_in_synced_project_suggests_sync_command_not_lock_command(project):
     source_files = {
         "pyproject.toml": packages.IN_TREE_BACKEND,
         "backend.py": BACKEND_NEEDING_NETWORK,
