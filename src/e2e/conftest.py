@@ -1,4 +1,7 @@
-"""Fixtures for all tests. Their commands find this checkout's `asaman` and `uv` on PATH, and its directory in $CHECKOUT."""
+"""Defines the fixtures that all end-to-end tests can use.
+
+The commands that a test runs find `asaman` and `uv` from this git checkout on PATH. $CHECKOUT is the root directory of the checkout.
+"""
 
 import os
 import re
@@ -18,11 +21,11 @@ from harness.shared import Shared
 
 pytest_plugins = ["harness.parts", "harness.progress", "harness.browser", "harness.resident_jvm"]
 pytest.register_assert_rewrite("installation.installations", "installation.emulation", "hermetic.frozen_samples")
-# Set this environment variable to keep the tests' directories after the run, and to reuse the shared files of an earlier run.
+# If you set E2E_FOLDER to a directory, the tests work there and delete nothing, so the next run can reuse the slow shared files.
 RUN_FOLDER_VARIABLE = "E2E_FOLDER"
 
 
-def create_public_folder(name, parent=None):
+def create_world_readable_temp_folder(name, parent=None):
     """Creates a temporary directory that all users can enter. Tests run commands as other users, who cannot enter pytest's tmp_path."""
     folder = Path(tempfile.mkdtemp(prefix=f"{name}-", dir=parent))
     folder.chmod(0o755)
@@ -33,8 +36,8 @@ def pytest_configure(config):
     for name in needs.MARKERS:
         config.addinivalue_line("markers", f"{name}(optional=False): needs {name}")
     if RUN_FOLDER_VARIABLE not in os.environ:
-        os.environ.update({RUN_FOLDER_VARIABLE: str(create_public_folder("asaman")), "E2E_CLEAN": "1"})
-        config.add_cleanup(lambda: remove_unless_kept(os.environ[RUN_FOLDER_VARIABLE]))
+        os.environ.update({RUN_FOLDER_VARIABLE: str(create_world_readable_temp_folder("asaman")), "E2E_CLEAN": "1"})
+        config.add_cleanup(lambda: remove_folder_if_cleanup_is_enabled(os.environ[RUN_FOLDER_VARIABLE]))
 
 
 def pytest_terminal_summary(terminalreporter, config):
@@ -42,7 +45,7 @@ def pytest_terminal_summary(terminalreporter, config):
         terminalreporter.write_line(f"to repeat the random tests of this run, set E2E_SEED={seed()}")
 
 
-def remove_unless_kept(folder):
+def remove_folder_if_cleanup_is_enabled(folder):
     if "E2E_CLEAN" in os.environ:
         subprocess.run(["sh", "-c", 'chmod -Rf u+w "$0"; rm -rf --one-file-system "$0"', folder])
 
@@ -61,15 +64,18 @@ def pytest_runtest_setup(item):
             pytest.skip(f"needs {name}")
 
 
-def share_jdk(shared):
-    """Copies a JDK that tools/mvn has downloaded out of the user's cache, because tests run asaman as users who cannot read that cache."""
+def copy_downloaded_jdk_for_other_users(shared):
+    """If the Maven wrapper tools/mvn has downloaded a JDK, copies it to a world-readable directory and points JAVA_HOME there.
+
+    The download is in the current user's cache directory, and some tests run asaman as other users, who cannot read that directory.
+    """
     version = shared.create_once("maven", '"$CHECKOUT/tools/mvn" -B --version > version') / "version"
     if downloaded := re.search(r"runtime: (.*/asaman-tools/.*)/lib/jvm", version.read_text()):
         shared.directory.env["JAVA_HOME"] = str(shared.create_once("jdk", f'cp -R "{downloaded[1]}/." .; chmod -R a+rX .') / "lib/jvm")
 
 
-def install_commands(folder):
-    """Fills the directory that comes first on the PATH of the tests."""
+def install_asaman_and_uv_commands(folder):
+    """Writes wrapper scripts for asaman and symlinks to uv into `folder`, which the tests put first on their PATH."""
     for program in ("asaman", "asaman-generate"):
         folder.write({program: f'#!/bin/sh\nexec python3 -I -S {shlex.quote(resident_client.__file__)} {program} "$@"\n'})
         (folder / program).chmod(0o755)
@@ -79,39 +85,44 @@ def install_commands(folder):
 
 @pytest.fixture(scope="session")
 def shared():
-    """Builds asaman if necessary, and returns the provider of the files that all tests share."""
-    for name in ("PYTHONPATH", "VIRTUAL_ENV", "COLUMNS", "LINES"):  # These variables are meant for pytest, and would affect the tests' commands.
+    """Builds asaman if necessary, and returns the Shared object, which creates slow files once for all tests."""
+    # Unset the variables that were set for pytest itself, so that the commands of the tests do not inherit them.
+    for name in ("PYTHONPATH", "VIRTUAL_ENV", "COLUMNS", "LINES"):
         os.environ.pop(name, None)
     env = os.environ | AUTHOR | {"CHECKOUT": str(CHECKOUT), "UV_PYTHON_DOWNLOADS": "never"}
-    if "/shims/" in shutil.which("python3"):  # pyenv's shim takes longer to start than most commands take to run.
+    # Put the real Python ahead of pyenv's shim on PATH, because the shim takes longer to start than most commands take to run.
+    if "/shims/" in shutil.which("python3"):
         env["PATH"] = f"{sys.prefix}/bin:{env['PATH']}"
     shared_files = Shared(Project(Path(os.environ[RUN_FOLDER_VARIABLE], "shared"), env))
-    share_jdk(shared_files)
+    copy_downloaded_jdk_for_other_users(shared_files)
     shared_files.directory.run([CHECKOUT / "asaman", "--version"])
-    shared_files.directory.env["PATH"] = f"{shared_files.create_once('bin', install_commands)}:{env['PATH']}"
+    shared_files.directory.env["PATH"] = f"{shared_files.create_once('bin', install_asaman_and_uv_commands)}:{env['PATH']}"
     return shared_files
 
 
 @pytest.fixture(scope="module")
 def workspace(shared, resident_jvm, request):
-    """Provides a directory and an asaman cache that the tests of one file share."""
-    folder = create_public_folder(request.path.stem.removeprefix("test_"), os.environ[RUN_FOLDER_VARIABLE])
+    """Provides a temporary directory for all tests of one test file. These tests also share one asaman cache."""
+    folder = create_world_readable_temp_folder(request.path.stem.removeprefix("test_"), os.environ[RUN_FOLDER_VARIABLE])
     cache = shared.conda_cache if request.node.get_closest_marker("conda") else folder / "cache"
     needs_cold_jvm = request.config.option.cold_jvm or request.node.get_closest_marker("cold_jvm")
     yield Project(folder, shared.directory.env | {"XDG_CACHE_HOME": str(cache)}, None if needs_cold_jvm else resident_jvm)
-    remove_unless_kept(folder)
+    remove_folder_if_cleanup_is_enabled(folder)
 
 
 @pytest.fixture
 def project(workspace, request):
     """Provides an empty project directory. The test may also use its parent directory, which no other test shares."""
     resident_jvm = None if request.node.get_closest_marker("cold_jvm") else workspace.resident_jvm
-    return Project(create_public_folder("test", workspace) / "project", workspace.env, resident_jvm)
+    return Project(create_world_readable_temp_folder("test", workspace) / "project", workspace.env, resident_jvm)
 
 
 @pytest.fixture
 def asaman(project):
-    """Provides a function that runs asaman in the project, as in asaman("build --raw", "an expected text", code=2)."""
+    """Provides a function that runs asaman in the test's project directory, and checks the output and the exit code.
+
+    For example, asaman("build --raw", "no such file", code=2) asserts that the command prints "no such file" and exits with 2.
+    """
     return lambda line, *expected, **options: project.run(f"asaman {line}", *expected, **options)
 
 
@@ -125,7 +136,10 @@ def index(project):
 
 @pytest.fixture
 def repository(project):
-    """Provides a function that returns the directory of a git repository NAME. git maps https://code.example/team/NAME to that directory."""
+    """Provides a function that takes a NAME and returns a local directory for a git repository.
+
+    git is configured to redirect the URL https://code.example/team/NAME to that directory, so tests can clone it without a network.
+    """
     host = project.at(project.path.with_name("host"))
     host.write({"gitconfig": f'[protocol "file"]\nallow = always\n[url "file://{host}/"]\ninsteadOf = https://code.example/team/\n'})
     project.env["GIT_CONFIG_GLOBAL"] = str(host / "gitconfig")

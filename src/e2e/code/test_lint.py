@@ -8,8 +8,8 @@ from harness import CHECKOUT
 
 REQUIREMENT = r"""(^|[["' ])asaman *(\[[a-z,]*\])? *([<>=!~]=|[<>]) *[0-9]"""
 INSTALLER = "(pip|pipx|tool) (install|download|run)|uv add|uvx|--(spec|from|with)|requires *=|dependencies *[:=]"
-BY_NAME = rf"""{REQUIREMENT}|({INSTALLER})( +(-[a-zA-Z-]+|\[)| *\[?"[^"]*",)* *\[?["']?asaman($|["'`$]|@| [^@])"""
-SAMPLES = """\
+INSTALL_BY_NAME = rf"""{REQUIREMENT}|({INSTALLER})( +(-[a-zA-Z-]+|\[)| *\[?"[^"]*",)* *\[?["']?asaman($|["'`$]|@| [^@])"""
+FORBIDDEN_EXAMPLES = """\
 pip install --find-links dist "asaman>=1"
 pip install -q asaman
 pip install "asaman$VERSION"
@@ -26,28 +26,28 @@ def checkout(shared, workspace):
     return workspace.at(CHECKOUT, PYTHONPATH=linters, PATH=f"{linters}/bin:{workspace.env['PATH']}")
 
 
-def is_script(file, suffix, interpreter):
+def has_suffix_or_shebang(file, suffix, interpreter):
     """Returns true if the file has this suffix, or has no suffix and a shebang line that matches the regex `interpreter`."""
     return file.suffix == suffix if file.suffix else re.match(interpreter, file.read_bytes())
 
 
-def list_scripts(checkout, suffix, interpreter):
+def list_scripts_to_lint(checkout, suffix, interpreter):
     names = checkout.run("git ls-files -z --cached --others --exclude-standard ':!src/test/fuzz'").split("\0")
     files = [CHECKOUT / name for name in sorted(set(names) - set(checkout.read("tools/lint-exempt.txt").split("\n")))]
-    found = [file for file in files if file.is_file() and is_script(file, suffix, interpreter)]
+    found = [file for file in files if file.is_file() and has_suffix_or_shebang(file, suffix, interpreter)]
     assert found
     return [str(file.relative_to(CHECKOUT)) for file in found]
 
 
 @pytest.mark.fast
 def test_python_files_pass_ruff(checkout):
-    checkout.run(["ruff", "check", "--no-cache", *list_scripts(checkout, ".py", b"#!.*python")])
+    checkout.run(["ruff", "check", "--no-cache", *list_scripts_to_lint(checkout, ".py", b"#!.*python")])
 
 
 @pytest.mark.fast
 def test_python_sources_pass_mypy(checkout, project):
     """mypy checks one file at a time, because it rejects two scripts with the same name in one run."""
-    for file in list_scripts(checkout, ".py", b"#!.*python"):
+    for file in list_scripts_to_lint(checkout, ".py", b"#!.*python"):
         if not file.startswith(("src/test/", "src/e2e/")):
             checkout.run(["python3", "-m", "mypy", "--cache-dir", project, file])
 
@@ -55,21 +55,24 @@ def test_python_sources_pass_mypy(checkout, project):
 @pytest.mark.fast
 @pytest.mark.shellcheck
 def test_shell_scripts_pass_shellcheck(checkout):
-    checkout.run(["shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *list_scripts(checkout, ".sh", rb"#!.*sh\s")])
+    checkout.run(["shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *list_scripts_to_lint(checkout, ".sh", rb"#!.*sh\s")])
 
 
 @pytest.mark.fast
 def test_no_file_installs_asaman_from_package_index(checkout):
-    """On the package index, the name asaman belongs to another program. Only the benchmarks install that one, pinned by hash."""
-    assert checkout.run(["grep", "-E", BY_NAME], input=SAMPLES) == SAMPLES
+    """On PyPI, the name asaman belongs to an unrelated program. Only the benchmarks in bench/ may install that program, pinned by hash."""
+    assert checkout.run(["grep", "-E", INSTALL_BY_NAME], input=FORBIDDEN_EXAMPLES) == FORBIDDEN_EXAMPLES
     others = [":!bench/peers.in", ":!bench/peers.txt", ":!bench/run.py", f":!{Path(__file__).relative_to(CHECKOUT)}"]
-    found = checkout.run(["git", "grep", "-nIE", "-e", "asaman", "--and", "-e", BY_NAME, "--", *others], code=(0, 1))
+    found = checkout.run(["git", "grep", "-nIE", "-e", "asaman", "--and", "-e", INSTALL_BY_NAME, "--", *others], code=(0, 1))
     assert [line for line in found.splitlines() if "--no-index" not in line] == []
 
 
 @pytest.fixture
 def workflows_directory(project):
-    """Returns a directory with this repository's workflows and the YAML examples of the docs. Examples of bare steps are wrapped in a job."""
+    """Returns a .github/workflows directory with this repository's workflows and with each workflow example from docs/.
+
+    An example that shows only steps is wrapped in a job, so that the linters see a complete workflow.
+    """
     project.run('git init -q; cp -r "$CHECKOUT"/{action.yml,.github} .')
     folder = project.at(".github/workflows")
     for page in CHECKOUT.glob("docs/**/*.md"):
@@ -89,6 +92,6 @@ def test_workflows_pass_actionlint(shared, project, workflows_directory):
     inputs, steps = re.search(r"(?ms)^inputs:(.*?)^outputs:.*?^  steps:\n(.*)", project.read("action.yml")).groups()
     declared = "".join(f"      {name}: {{type: string}}\n" for name in re.findall(r"(?m)^  ([a-z-]+):$", inputs))
     workflows_directory.write({"action-steps.yml": f"on:\n  workflow_call:\n    inputs:\n{declared}{JOB}{steps}"})
-    # With a local path, actionlint checks the inputs that the examples pass against action.yml.
+    # Point the examples at the local action.yml, because actionlint checks the inputs of an action only if it can read the action.
     workflows_directory.run("sed -i 's#uses: OWNER/asaman@.*#uses: ./#' *")
     project.run([shared.install_program("actionlint", "1.7.12", "github.com/rhysd/actionlint/cmd/actionlint")])

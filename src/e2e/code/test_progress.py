@@ -1,4 +1,4 @@
-"""Tests that ./check prints progress and a summary, and prints details only for failures."""
+"""Tests that the test runner ./check prints progress and a summary, and prints details only for failures."""
 
 import os
 import re
@@ -35,7 +35,7 @@ def test_java(subtests):
 MAVEN = "#!/bin/sh\necho '[INFO] noise'; echo '[ERROR] Demo.java:1: cannot find symbol'; exit 1\n"
 
 
-def test_check_prints_details_only_for_failures(tmp_path):
+def test_check_script_prints_details_only_for_failed_tests(tmp_path):
     project = Project(tmp_path, os.environ).at(PYTHONPATH=f"{Path(pytest.__file__).parents[1]}:{CHECKOUT}/src/e2e", PYTEST_ADDOPTS=None)
     settings = (CHECKOUT / "src/e2e/pytest.ini").read_text()
     project.write({"pytest.ini": settings, "test_good.py": PASSING, "test_bad.py": FAILING, "tools/mvn": MAVEN})

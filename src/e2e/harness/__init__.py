@@ -1,4 +1,4 @@
-"""Helpers for all end-to-end tests. conftest.py offers the most common ones as fixtures."""
+"""Helpers for all end-to-end tests. src/e2e/conftest.py provides the most common helpers as pytest fixtures."""
 
 import functools
 import os
@@ -10,6 +10,9 @@ CHECKOUT = Path(__file__).resolve().parents[3]
 
 @functools.cache
 def seed():
-    """Returns the seed of all random tests: $E2E_SEED, or else the first seven digits of the commit's hash, as in RandomSeed.java."""
+    """Returns the seed for randomized tests: $E2E_SEED if set, or else a number derived from the hash of the current git commit.
+
+    RandomSeed.java derives the same number for the Java tests.
+    """
     commit = subprocess.run(["git", "-C", CHECKOUT, "rev-parse", "HEAD"], capture_output=True, text=True).stdout
     return os.environ.get("E2E_SEED") or str(int(commit[:7] or "1", 16))

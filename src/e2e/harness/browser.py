@@ -70,7 +70,10 @@ class Tab:
         return response["result"]
 
     def open_file(self, file, anchor=""):
-        """Opens a file and waits until it has loaded. With an anchor, a blank page comes first, as changing only the anchor triggers no load."""
+        """Opens a local file in the tab, and waits until the page has loaded.
+
+        If `anchor` is given, the tab first visits about:blank, because a navigation that changes only the #anchor fires no load event.
+        """
         for url in ["about:blank", f"{file.as_uri()}#{anchor}"] if anchor else [file.as_uri()]:
             self.loaded = False
             self.send_command("Page.navigate", url=url)

@@ -1,4 +1,4 @@
-"""Finds the program that ./asaman has built, and copies this checkout."""
+"""Locates the compiled asaman program in this git checkout, and creates copies of the checkout for tests."""
 
 import shutil
 from pathlib import Path
@@ -8,7 +8,7 @@ from harness import CHECKOUT
 
 
 class BuiltProgram(NamedTuple):
-    """The files that the first run of ./asaman has put into .tools, and the home of the JDK that it used."""
+    """The paths of asaman's compiled jars, of the uv binary and of the JDK. The launcher script ./asaman prepares all three on its first run."""
 
     folder: Path
     uv: Path
@@ -25,7 +25,7 @@ def find_built_program():
 
 
 def compile_java_helper(shared, class_name):
-    """Compiles one class of src/test/java against the built program, and returns the directory to add to the class path."""
+    """Compiles one class from src/test/java against asaman's jars, and returns the output directory, for use on a class path."""
     program, source = find_built_program(), CHECKOUT / f"src/test/java/{class_name.replace('.', '/')}.java"
     return shared.create_once(class_name, [f"{program.jdk}/bin/javac", "-J-XX:TieredStopAtLevel=1", "-cp", program.class_path, "-d", ".", source])
 
@@ -37,7 +37,7 @@ def copy_checkout(folder, built=False):
     if built:
         program = find_built_program()
         for source in (program.folder, program.uv.parent):
-            # The JVM's class archive (*.jsa) is large, and works only at the path where it was created.
+            # Skip the JVM's class data sharing archive (*.jsa), which is large and works only at the path where it was created.
             shutil.copytree(source, folder / ".tools" / source.name, ignore=shutil.ignore_patterns("*.jsa"))
         shutil.copy2(CHECKOUT / ".tools/current", folder / ".tools")
     return folder

@@ -14,9 +14,9 @@ class Registry(Index):
         self.cargo_config = f'[source.crates-io]\nreplace-with = "own"\n[source.own]\nregistry = "sparse+{self.root}/"\n'
 
     def add(self, name, version, published, needs=None, code="", **fields):
-        """Publishes a crate, whose name must have at least four letters.
+        """Publishes a crate to this registry. The name must have at least four characters, as Cargo uses other index paths for shorter names.
 
-        `needs` maps the name of each dependency to its version requirement. `fields` are added to the crate's entry in the index.
+        `needs` maps the name of each dependency to its version requirement. `fields` are extra JSON fields for the crate's index entry.
         """
         needs = needs or {}
         manifest = f'[package]\nname = "{name}"\nversion = "{version}"\n[dependencies]\n' + "".join(f'{need} = "{needs[need]}"\n' for need in needs)

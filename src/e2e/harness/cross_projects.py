@@ -1,11 +1,11 @@
-"""A sample project that is synced for both x86-64 and Arm, for the tests of cross-compilation."""
+"""Provides a test project whose wheels `asaman sync` has built for both x86-64 and Arm, for the tests of cross-compilation."""
 
 import hashlib
 
 from harness.packages import make_sdist, tiny
 
 BOTH_PLATFORMS = "--platform linux-x86_64 --platform linux-aarch64"
-# Like many real setup scripts, this one queries the CPU architecture, runs a compiled probe, and imports the module that it built.
+# This setup.py is hard to cross-compile, like many real ones: it queries the CPU type, runs a compiled program, and imports its own extension.
 SETUP = r"""import os, platform, subprocess, sys, sysconfig
 from setuptools import Extension, setup
 from setuptools.command.build_ext import build_ext
@@ -49,9 +49,9 @@ def format_requirements(archives, marker=""):
 
 
 def cross_built_project(shared):
-    """Returns the directory of the synced sample project. Its file `first-sync.log` holds the output of the sync.
+    """Returns the directory of a project in which `asaman sync` has built wheels for x86-64 and Arm. The output is in first-sync.log.
 
-    The package `fast` has a C extension that links libyaml, `plain` is pure Python, and `armonly` is required only on Arm.
+    The project requires three packages: `fast` has a C extension that links libyaml, `plain` is pure Python, and `armonly` is only for Arm.
     """
 
     def sync_project(folder):

@@ -14,7 +14,10 @@ JSON_PAGE = "application/vnd.pypi.simple.v1+json"
 
 
 class Request(http.server.BaseHTTPRequestHandler):
-    """One HTTP request. `name` is the last segment of its path, and `earlier_requests` counts the previous requests for that path."""
+    """Handles one HTTP request to the test index.
+
+    The attribute `name` is the last segment of the URL path. `earlier_requests` counts the previous requests for the same path.
+    """
 
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
@@ -44,7 +47,10 @@ class Request(http.server.BaseHTTPRequestHandler):
         return self.send(b"", kind, 304, ETag=tag) if self.headers["If-None-Match"] == tag else self.send(body, kind, ETag=tag)
 
     def send(self, body=b"", kind="application/octet-stream", status=200, **headers):
-        """Sends a response, and returns True so that an `answer` callback can return this call. The keyword Retry_After sets Retry-After."""
+        """Sends an HTTP response. Extra keyword arguments become headers, so Retry_After=1 sends `Retry-After: 1`.
+
+        Always returns True, which is how a test's request callback (Index.answer) signals that it has handled the request.
+        """
         self.server.statuses.append(status)
         self.send_response(status)
         for header, value in ({"Content_Type": kind, "Content_Length": len(body)} | headers).items():
@@ -59,9 +65,9 @@ class Request(http.server.BaseHTTPRequestHandler):
 
 
 class Index(http.server.ThreadingHTTPServer):
-    """Serves the published packages, the contents in the dictionary `files`, and the files below `folder`, in that order.
+    """A package index on a loopback port. It serves the published packages, else the {path: bytes} in `files`, else the files in `folder`.
 
-    The callback `answer` gets each request first. If it returns True, it has sent the response itself.
+    A test can pass the callback `answer` to intercept requests. If the callback returns True, the index sends no response of its own.
     """
 
     request_queue_size = 1000

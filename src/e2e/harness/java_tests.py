@@ -1,4 +1,7 @@
-"""Selects Java test classes for ./check. Packages and classes are written as paths, such as org/asaman/ArchitectureTest."""
+"""Selects which Java test classes the test runner ./check runs.
+
+This module writes Java packages and classes with slashes instead of dots, such as org/asaman/ArchitectureTest.
+"""
 
 import re
 
@@ -18,30 +21,30 @@ def list_classes(pattern):
 
 
 def list_quick_classes():
-    """Returns the test classes that tools/fast-tests.txt selects."""
+    """Returns the quick Java test classes, which are listed as glob patterns in tools/fast-tests.txt. A line with `!` excludes a class."""
     patterns = read_lines_without_comments("tools/fast-tests.txt")
     classes = {name for pattern in patterns if not pattern.startswith("!") for name in list_classes(pattern)}
     return sorted(name for name in classes if f"!{name}" not in patterns)
 
 
 def find_packages(files):
-    """Returns the packages of the Java sources and resources among `files`, which are relative to the checkout."""
+    """Returns the Java packages that contain any of `files`. The paths in `files` are relative to the repository's root."""
     return set(re.findall(r"(?m)^src/[a-z]+/[a-z]+/(org/asaman/.*)/[^/\n]*$", "\n".join(files)))
 
 
 def list_main_packages():
-    """Returns the packages of src/main that have classes or resources."""
+    """Returns the Java packages in src/main that contain at least one class or resource."""
     files = [file for file in CHECKOUT.glob("src/main/**/*.*") if file.name != "package-info.java" and file.suffix != ".pyc"]
     return find_packages(str(file.relative_to(CHECKOUT)) for file in files)
 
 
 def read_package_tests():
-    """Returns {package: glob patterns of test classes} from tools/package-tests.txt."""
+    """Parses tools/package-tests.txt, and returns {Java package: glob patterns of the additional test classes that cover it}."""
     rows = [[ROOT_PACKAGE + word for word in line.split()] for line in read_lines_without_comments("tools/package-tests.txt")]
     return {package: patterns for package, *patterns in rows}
 
 
 def list_classes_that_test(packages):
-    """Returns the test classes in these packages, and those that tools/package-tests.txt lists for them."""
+    """Returns the test classes that cover these Java packages: the tests inside each package, plus those listed in tools/package-tests.txt."""
     listed_patterns = read_package_tests()
     return {name for package in packages for pattern in [f"{package}/*Test", *listed_patterns.get(package, [])] for name in list_classes(pattern)}

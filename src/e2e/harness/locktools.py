@@ -1,4 +1,7 @@
-"""Installs pip, Poetry, PDM and Pipenv, and queries which packages asaman selects from their locks. bench/locks.py uses this too."""
+"""Helpers for comparing how asaman and other package managers (pip, Poetry, PDM, Pipenv) read lock files.
+
+The benchmark bench/locks.py also imports this module.
+"""
 
 import json
 import os
@@ -9,7 +12,7 @@ from pathlib import Path
 from harness.checkouts import compile_java_helper, find_built_program
 
 PYTHON = Path(sys.executable).resolve()
-# hishel is pinned because this version of PDM does not work with hishel 2.
+# hishel, a dependency of PDM, is pinned to version 1 because the PDM version below does not work with hishel 2.
 PINS = ["poetry==2.5.3", "pdm==2.29.4", "hishel==1.4.0", "pipenv==2026.14.2", "pip==26.3.1"]
 
 
@@ -24,9 +27,9 @@ def install_programs(shared, name, packages):
 
 
 def tool_environment(shared, project, index=None):
-    """Returns environment variables that put the package managers on PATH, and hide the user's own configuration from them.
+    """Returns environment variables that put Poetry, PDM and Pipenv on PATH, and make these tools ignore the user's own configuration.
 
-    $TOOLS is the `bin` directory of their virtual environment, which also has `python` and `pip`.
+    The variable TOOLS is set to the `bin` directory of the tools' virtual environment, which also contains `python` and `pip`.
     """
     tools = install_programs(shared, "lock-tools", PINS)
     links = shared.create_once("lock-tools-bin", f'ln -s "{tools}"/{{poetry,pdm,pipenv,virtualenv}} .')
@@ -37,7 +40,8 @@ def tool_environment(shared, project, index=None):
         "PATH": f"{links}:{project.env['PATH']}", "TOOLS": tools, "HOME": project.path.parent, "LC_ALL": "C.UTF-8", "COLUMNS": "200",
         "PIP_CONFIG_FILE": os.devnull, "PIP_DISABLE_PIP_VERSION_CHECK": "1", "PDM_CHECK_UPDATE": "false",
         "UV_PYTHON": PYTHON, "UV_PYTHON_DOWNLOADS": "never", "PYTHON_KEYRING_BACKEND": "keyring.backends.null.Keyring",
-        "PDM_NO_CACHE": "1",  # On a busy machine, PDM's threads time out while they wait for the lock of its cache.
+        # Disable PDM's cache, because on a busy machine PDM's threads time out while they wait to lock the cache.
+        "PDM_NO_CACHE": "1",
     }
 
 
@@ -52,12 +56,15 @@ def normalize_pins(pairs):
 
 
 def run_with_markers(project, code, text=""):
-    """Runs Python code with `json`, `sys` and all names of `packaging.markers` imported, and with `text` as its input."""
+    """Runs the Python snippet `code` with `text` on stdin, and returns its output. `json`, `sys` and `packaging.markers.*` are pre-imported."""
     return project.run([project.env["TOOLS"] / "python", "-c", "import json, sys\nfrom packaging.markers import *\n" + code], input=text)
 
 
 def select_from_locks(shared, project, queries):
-    """Returns asaman's selection of packages for each query. A query is a lock file and options, such as "--group dev" or "--all"."""
+    """Returns, for each query, the packages that asaman would select for installation from a lock file.
+
+    A query is a pair of the lock file's path and a string of options, such as "--group dev" or "--all".
+    """
     program, helper_class = find_built_program(), "org.asaman.formats.applock.LockSelection"
     class_path = f"{compile_java_helper(shared, helper_class)}:{program.class_path}"
     markers, lines = json.loads(run_with_markers(project, "print(json.dumps(default_environment()))")), []

@@ -1,4 +1,4 @@
-"""Runs Java tests, and reports each as a subtest."""
+"""Runs the Java tests with Maven, and reports each Java test as a pytest subtest."""
 
 import contextlib
 import io
@@ -11,9 +11,10 @@ import pytest
 from harness import seed
 
 MAX_ERROR_LINES = 60
-# With the JVM's default sizes, Error Prone spends much of its time on garbage collection and on recompiling its own code.
+# Enlarge the heap and the code cache of Maven's JVM. With the defaults, the Error Prone linter wastes much time on GC and JIT recompilation.
 JVM_OPTIONS = "-Xms2g -XX:ReservedCodeCacheSize=256m"
-# SystemPathsTest needs this form of string concatenation. All runs use it, because they share the compiled classes.
+# -Dconcat selects how javac compiles string concatenation. SystemPathsTest scans class files for paths, and needs `indyWithConstants` for that.
+# Every Maven run passes the option, because the runs reuse each other's compiled classes.
 COMMON_OPTIONS = ["-B", "-ntp", "-Dstyle.color=never", "-Dconcat=indyWithConstants"]
 
 
@@ -22,8 +23,11 @@ def select_tests(patterns):
     return f"-Dtest={','.join(patterns)}"
 
 
-def run_maven(checkout, target, goals):
-    """Runs Maven with its output in a log file. A failure shows only Maven's errors and warnings, since -Werror makes warnings fail too."""
+def run_maven_with_log_file(checkout, target, goals):
+    """Runs Maven, and writes its full output to maven.log in the `target` directory.
+
+    If Maven fails, the test fails with Maven's error and warning lines. Warnings are included because -Werror makes them fatal.
+    """
     log = checkout.at(target) / "maven.log"
     command = shlex.join(["tools/mvn", *COMMON_OPTIONS, f"-Dseed={seed()}", f"-Dtarget={checkout / target}", *goals])
     print(f"$ {command}\nMaven's full output is in {log}")
@@ -41,7 +45,7 @@ def run_tests(checkout, subtests, target, *goals):
     reports = checkout / target / "surefire-reports"
     shutil.rmtree(reports, ignore_errors=True)
     with subtests.test("the build"):
-        run_maven(checkout, target, goals)
+        run_maven_with_log_file(checkout, target, goals)
     cases = [case for report in sorted(reports.glob("TEST-*.xml")) for case in ElementTree.parse(report).iter("testcase")]
     assert cases, "Maven ran no tests"
     for case in cases:

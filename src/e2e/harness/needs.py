@@ -1,4 +1,7 @@
-"""Checks for the programs that tests need, and installs missing ones with apt. A test declares each need with a marker of that name."""
+"""Checks that the prerequisites of the selected tests are installed, and installs missing ones with apt.
+
+A test declares a prerequisite with a pytest marker of the same name, such as `pytest.mark.cargo`.
+"""
 
 import functools
 import os
@@ -7,13 +10,13 @@ import subprocess
 
 import pytest
 
-# Each table maps a need to a shell command that succeeds if the machine meets it, and to the Debian packages that provide it.
-ALWAYS = {
+# The tables below map the name of a prerequisite to (a shell command that succeeds if it is present, the Debian packages that provide it).
+REQUIRED_FOR_EVERY_RUN = {
     "gcc": ("command -v gcc", "gcc"),
     "git": ("command -v git", "git"),
 }
-# All tests need these, except those of plain ./check and of ./check fast.
-USUAL = {
+# These prerequisites are required unless the run has only the quick tests, which `./check` without arguments and `./check fast` select.
+REQUIRED_FOR_LONGER_RUNS = {
     "bubblewrap": ("command -v bwrap", "bubblewrap"),
     "venv": ("/usr/bin/python3 -c 'import ensurepip'", "python3-venv"),
     "headers": ("""/usr/bin/python3 -c 'import os, sysconfig; os.stat(sysconfig.get_path("include") + "/Python.h")'""", "python3-dev"),
@@ -30,7 +33,7 @@ MARKERS = {
     "root": ('test "$(id -u)" = 0', ""),
     "x86_64": ('test "$(uname -m)" = x86_64', ""),
 }
-NEEDS = ALWAYS | USUAL | MARKERS
+NEEDS = REQUIRED_FOR_EVERY_RUN | REQUIRED_FOR_LONGER_RUNS | MARKERS
 
 
 def declared_by(test):
@@ -43,11 +46,18 @@ def is_missing(name):
 
 
 def check_prerequisites(tests, install):
-    """Reports each need of these tests that the machine does not meet. Ends the run if all tests would fail without it."""
-    basic = set(ALWAYS if all(test.get_closest_marker("main") or test.get_closest_marker("fast") for test in tests) else ALWAYS | USUAL)
+    """Reports the prerequisites of `tests` that this machine lacks. If `install` is true, first tries to install them with apt.
+
+    Aborts the pytest run if a basic prerequisite, such as git, is missing.
+    """
+    basic = set(
+        REQUIRED_FOR_EVERY_RUN
+        if all(test.get_closest_marker("main") or test.get_closest_marker("fast") for test in tests)
+        else REQUIRED_FOR_EVERY_RUN | REQUIRED_FOR_LONGER_RUNS
+    )
     names = sorted(basic.union(*map(declared_by, tests)))
     if install:
-        apt_install(names)
+        install_missing_prerequisites_with_apt(names)
     if missing := list(filter(is_missing, names)):
         packages = " ".join(NEEDS[name][1] for name in missing).split()
         line = f"this machine lacks {', '.join(missing)}" + (f" (on Debian: apt install {' '.join(packages)})" if packages else "")
@@ -56,8 +66,8 @@ def check_prerequisites(tests, install):
         print(f"check: {line}; the tests that need them cannot run")
 
 
-def apt_install(names):
-    """Installs the Debian packages for these needs. Does nothing unless the tests run as root on a system with apt."""
+def install_missing_prerequisites_with_apt(names):
+    """Installs the Debian packages for the missing prerequisites among `names`. Does nothing unless run as root on a system with apt."""
     packages = " ".join(NEEDS[name][1] for name in names if is_missing(name)).strip()
     if packages and os.geteuid() == 0 and shutil.which("apt-get"):
         apt = f"DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends {packages}"

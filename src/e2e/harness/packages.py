@@ -1,4 +1,4 @@
-"""Creates and reads small sdists and wheels. A set of files is a dictionary that maps each file name to text or bytes."""
+"""Creates and reads small sdists and wheels for tests. Each `files` parameter is a dictionary that maps paths to text or bytes."""
 
 import base64
 import gzip
@@ -14,7 +14,7 @@ from harness import CHECKOUT
 IN_TREE_BACKEND = '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n'
 
 
-def as_bytes(content):
+def encode_if_text(content):
     return content.encode() if isinstance(content, str) else content
 
 
@@ -27,8 +27,8 @@ def pack_tarball(top, files):
     with tarfile.open(fileobj=packed, mode="w") as archive:
         for path, content in files.items():
             member = tarfile.TarInfo(f"{top}/{path}")
-            member.size = len(as_bytes(content))
-            archive.addfile(member, io.BytesIO(as_bytes(content)))
+            member.size = len(encode_if_text(content))
+            archive.addfile(member, io.BytesIO(encode_if_text(content)))
     return gzip.compress(packed.getvalue(), mtime=0)
 
 
@@ -39,7 +39,7 @@ def make_sdist(name, version, files):
 def pack_wheel(files):
     """Returns the bytes of a wheel that contains these files and a matching RECORD."""
     record = next(path for path in files if re.fullmatch(r"[^/]+\.dist-info/WHEEL", path)).removesuffix("WHEEL") + "RECORD"
-    files = {path: as_bytes(content) for path, content in files.items() if path != record}
+    files = {path: encode_if_text(content) for path, content in files.items() if path != record}
     sums = {path: base64.urlsafe_b64encode(hashlib.sha256(content).digest()).decode().rstrip("=") for path, content in files.items()}
     files[record] = "".join(f"{path},sha256={sums[path]},{len(files[path])}\n" for path in sums) + f"{record},,\n"
     packed = io.BytesIO()
@@ -55,7 +55,7 @@ def make_wheel(name, version, files, more_metadata="", tag="py3-none-any"):
 
 
 def tiny(*names):
-    """Returns {file name: bytes} with an sdist of version 1.0 for each name. These sdists have no build dependencies."""
+    """Returns {file name: bytes} with one minimal sdist, of version 1.0 and without build dependencies, for each package name."""
     sdists = {}
     for name in names:
         ((file, content),) = make_wheel(name, "1.0", {f"{name}.py": "value = 1\n"}).items()
@@ -91,6 +91,6 @@ def file_hashes(folder, pattern="*.whl"):
 
 
 def example_pins(*names, file="requirements.txt"):
-    """Returns the requirement lines, with hashes, that a file in examples/ has for these packages."""
+    """Returns the hash-pinned requirement lines for the named packages, copied from a requirements file in the examples/ directory."""
     text = (CHECKOUT / "examples" / file).read_text()
     return "".join(re.search(rf"(?m)^{name}==(.*\\\n)*.*\n", text)[0] for name in names)

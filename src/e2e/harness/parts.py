@@ -1,4 +1,7 @@
-"""Selects tests by the arguments of ./check. The argument NAME selects test_NAME.py and every test_NAME_*.py, which form a "part"."""
+"""A pytest plugin that selects tests according to the arguments of the test runner ./check.
+
+`./check NAME` runs test_NAME.py and every test_NAME_*.py. Such a group of test files is called a part.
+"""
 
 import itertools
 import os
@@ -7,25 +10,36 @@ import pytest
 
 from harness import needs
 
-# Each test belongs to one of three sets. This table maps each set to the arguments of ./check that select it.
-SETS = {"main": {"main", "all"}, "ci": {"ci", "rest", "all"}, "all": {"heavy", "rest", "all"}}
+# Each test is in one tier: "main" tests run by default, "ci" tests also run in CI, and "all" tests run only in a full run.
+# This table maps each tier to the arguments of the test runner ./check that select the tier.
+ARGUMENTS_BY_TIER = {"main": {"main", "all"}, "ci": {"ci", "rest", "all"}, "all": {"heavy", "rest", "all"}}
 
 
-def part_name(file):
+def get_topic_from_test_file_name(file):
     return file.stem.split("_")[1]
 
 
-def set_name(test):
-    """Returns the key in SETS for a test. A test is also heavy if it uses a fixture that its module lists in HEAVY."""
+def get_tier_of_test(test):
+    """Returns the smallest ./check run that includes this test: "main" (the default run), "ci" (run in CI) or "all" (the full run).
+
+    Only the full run includes a test that has the marker `heavy`, or that uses a fixture listed in its module's HEAVY variable.
+    """
     heavy = test.get_closest_marker("heavy") or set(test.fixturenames) & getattr(test.module, "HEAVY", set())
     return "all" if heavy else "main" if test.get_closest_marker("main") else "ci"
 
 
-def selecting_arguments(test):
-    """Returns the arguments of ./check that select this test. The argument `ci` always means CI's set, and never the file test_ci.py."""
+def list_arguments_that_select_test(test):
+    """Returns every ARGUMENT for which `./check ARGUMENT` runs this test.
+
+    A file test_NAME.py is normally selected by NAME. test_ci.py is the exception, because `./check ci` means the tests that run in CI.
+    """
     if any(marker.kwargs.get("only") for marker in test.iter_markers("fast")):
         return {"fast"}
-    return {*SETS[set_name(test)], *({part_name(test.path)} - {"ci"}), *(marker.name for marker in test.iter_markers("fast"))}
+    return {
+        *ARGUMENTS_BY_TIER[get_tier_of_test(test)],
+        *({get_topic_from_test_file_name(test.path)} - {"ci"}),
+        *(marker.name for marker in test.iter_markers("fast")),
+    }
 
 
 def pytest_addoption(parser):
@@ -36,7 +50,7 @@ def pytest_addoption(parser):
 
 
 def pytest_xdist_auto_num_workers():
-    """Starts three workers for every two processors, because a typical test is idle for a third of its time."""
+    """Makes pytest-xdist start three workers for every two CPUs, because a typical test is idle for a third of its time."""
     return (len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()) * 3 // 2
 
 
@@ -55,7 +69,7 @@ def pytest_cmdline_main(config):
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config, items):
-    items[:] = [test for test in items if selecting_arguments(test) & set(config.option.part)]
+    items[:] = [test for test in items if list_arguments_that_select_test(test) & set(config.option.part)]
     items.sort(key=lambda test: not test.get_closest_marker("slow"))
     if config.option.needs:
         if items:
@@ -65,8 +79,8 @@ def pytest_collection_modifyitems(config, items):
         for file, group in itertools.groupby(sorted(items, key=lambda test: test.path), lambda test: test.path):
             tests = list(group)
             needed = ", ".join(sorted(set().union(*map(needs.declared_by, tests))))
-            sets = ",".join(name for name in SETS if name in map(set_name, tests))
-            print(f"{part_name(file):13}{sets:9}{tests[0].module.__doc__.splitlines()[0]}{needed and f' Needs {needed}.'}")
+            tiers = ",".join(name for name in ARGUMENTS_BY_TIER if name in map(get_tier_of_test, tests))
+            print(f"{get_topic_from_test_file_name(file):13}{tiers:9}{tests[0].module.__doc__.splitlines()[0]}{needed and f' Needs {needed}.'}")
         items.clear()
 
 

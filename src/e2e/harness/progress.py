@@ -1,4 +1,4 @@
-"""Prints a line for each finished test file and for each failure. With -v or -q, pytest prints its own progress instead."""
+"""A pytest plugin that prints a line for each finished test file and for each failure. It is disabled by -v and -q."""
 
 import threading
 import time
@@ -7,7 +7,8 @@ from dataclasses import dataclass, field
 
 import pytest
 
-CRASH_PHASE = "???"  # If a worker crashes, xdist reports this phase for its test, and no teardown.
+# If a pytest-xdist worker crashes, the report for its test has this value in `report.when`, and no "teardown" report follows.
+CRASH_PHASE = "???"
 
 
 def pytest_addoption(parser):
@@ -54,7 +55,7 @@ class Progress:
 
     @pytest.hookimpl(wrapper=True)
     def pytest_runtestloop(self):
-        heartbeat = threading.Thread(target=self.print_heartbeats, daemon=True)
+        heartbeat = threading.Thread(target=self.print_running_tests_after_silence, daemon=True)
         heartbeat.start()
         try:
             return (yield)
@@ -66,8 +67,9 @@ class Progress:
     def pytest_report_teststatus(self):
         category, letter, word = yield
         if not self.end_of_run.is_set():
-            return category, "", ""  # With an empty letter, pytest counts the result but prints nothing.
-        # pytest's summary gives all skipped tests the label of the first one, and that label could contain a subtest's name.
+            # Return an empty status letter, so that pytest counts the result but does not print its usual progress dot.
+            return category, "", ""
+        # Label every skipped test plainly as SKIPPED. pytest's summary reuses the first skip's label for all skips, and it may name a subtest.
         return category, letter, "SKIPPED" if category == "skipped" else word
 
     def pytest_runtest_logstart(self, nodeid):
@@ -80,28 +82,28 @@ class Progress:
             self.results[path_from_nodeid(report.nodeid)].outcomes[category] += 1
         if report.failed:
             subtest = f" [{report.context.msg}]" if isinstance(report, pytest.SubtestReport) else ""
-            self.print_line(f"{category.upper()} {report.nodeid}{subtest}", red=True)
+            self.print_progress_line(f"{category.upper()} {report.nodeid}{subtest}", red=True)
         if report.when in ("teardown", CRASH_PHASE):
-            self.finish_test(report.nodeid)
+            self.record_finished_test(report.nodeid)
 
-    def finish_test(self, nodeid):
+    def record_finished_test(self, nodeid):
         self.running_tests.pop(nodeid, None)
         self.finished_tests.add(nodeid)
         file = path_from_nodeid(nodeid)
         if file not in map(path_from_nodeid, self.collected_tests - self.finished_tests):
             result = self.results[file]
             counts = ", ".join(f"{count} {category}" for category, count in sorted(result.outcomes.items()))
-            self.print_line(f"{file}  {counts} in {format_elapsed_time(result.start)}")
+            self.print_progress_line(f"{file}  {counts} in {format_elapsed_time(result.start)}")
 
-    def print_heartbeats(self):
+    def print_running_tests_after_silence(self):
         """Lists the running tests after a long silence, so that a slow test does not look like a hang."""
         interval = self.config.getini("progress_interval")
         while not self.end_of_run.wait(interval / 10):
             tests = [f"{nodeid} ({format_elapsed_time(start)})" for nodeid, start in self.running_tests.copy().items()]
             if tests and time.monotonic() - self.last_output >= interval:
-                self.print_line(f"still running: {', '.join(tests)}")
+                self.print_progress_line(f"still running: {', '.join(tests)}")
 
-    def print_line(self, text, **markup):
+    def print_progress_line(self, text, **markup):
         with self.output_lock:
             self.terminal.write_line(f"[{100 * len(self.finished_tests) // len(self.collected_tests):3}%] {text}", **markup)
             self.terminal.flush()

@@ -11,10 +11,10 @@ import time
 from pathlib import Path
 
 CRASH = re.compile(r"a bug in asaman \(|\n\tat org\.asaman\.")
-# Matches output that consists of exactly one error, with its indented causes and its hints.
+# Matches output that consists of exactly one asaman error: an `error:` line, any indented cause lines, and at least one `hint:` line.
 ONE_ERROR = re.compile(r"\Aerror: .*\n(  .*\n)*(hint: .*\n)+\Z")
 AUTHOR = {f"GIT_{role}_{field}": text for role in ("AUTHOR", "COMMITTER") for field, text in {"NAME": "demo", "EMAIL": "demo@example.org"}.items()}
-# This range lies below the kernel's ephemeral ports, so no client socket or mock server takes one of these ports by chance.
+# free_port() picks from this range. It lies below the kernel's ephemeral ports, so the kernel never assigns one of them to another socket.
 PORTS = range(12_000, 16_000)
 
 
@@ -25,9 +25,9 @@ class Output(str):
 
 
 class Project:
-    """A directory with environment variables, in which a test runs commands.
+    """A working directory and a set of environment variables, with which a test runs commands.
 
-    A command is a list of arguments or a Bash script. A script stops at the first failure, even inside a pipeline.
+    A command is either a list of arguments or a string of Bash code. Bash runs with `-eo pipefail`, so it stops at the first failure.
     """
 
     def __init__(self, path, env, resident_jvm=None):
@@ -106,12 +106,12 @@ class Project:
 
 
 def wrapped_text(text):
-    """Returns a pattern for text in a verification report, which may break a line at any space."""
+    """Returns a regex that matches `text` with any whitespace between its words, for output that asaman wraps across lines."""
     return re.compile(r"\s+".join(map(re.escape, text.split())))
 
 
 def as_user(number=65534):
-    """Returns a command prefix that runs the command with this user ID. Unless the tests run as root, the prefix does nothing."""
+    """Returns a shell prefix that runs a command as the user with this ID (default: nobody). If not run as root, the prefix has no effect."""
     return f"setpriv --reuid {number} --regid {number} --clear-groups" if os.geteuid() == 0 else "env"
 
 
@@ -126,7 +126,8 @@ def wait_for(condition, seconds=300, pause=0.1):
 def free_port():
     """Returns an unused TCP port, and reserves it for as long as this process runs.
 
-    The reservation is a UDP socket with the same port number, so other pytest workers skip the port even before its server has started.
+    To reserve the port, it keeps a UDP socket with the same number open. Other pytest workers then fail to bind that UDP port and move on,
+    even if the test has not started its TCP server yet.
     """
     for port in PORTS:
         with contextlib.suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as claim, socket.socket() as probe:

@@ -1,6 +1,6 @@
-"""Keeps one JVM running for the asaman commands of each pytest worker, because a new JVM needs seconds for even a short command.
+"""Keeps one JVM running per pytest worker and reuses it for asaman commands, because a new JVM needs seconds for even a short command.
 
-resident_client.py decides for each command whether it can use that JVM. To start a new JVM for every command, pass --cold-jvm.
+resident_client.py decides for each command whether it can use this "resident JVM". To start a new JVM for every command, pass --cold-jvm.
 """
 
 import contextlib
@@ -23,7 +23,7 @@ sys.path.append(str(CHECKOUT / "src/python"))
 from asaman import launcher  # noqa: E402
 
 SERVER_CLASS = "org.asaman.apps.cli.ResidentJvmServer"
-# The server changes its working directory and its PATH through private members of these packages.
+# These JVM options open JDK internals, which ResidentJvmServer.java needs to change its working directory and PATH for each command.
 OPENED_PACKAGES = [f"--add-opens=java.base/{package}=ALL-UNNAMED" for package in ("java.io", "java.lang", "sun.nio.fs")]
 
 
@@ -32,21 +32,25 @@ def pytest_addoption(parser):
 
 
 class ResidentJvm:
-    """A process of ResidentJvmServer.java, which starts when the first command needs it."""
+    """Manages a long-running JVM (ResidentJvmServer.java) that executes the tests' asaman commands. The JVM starts on first use."""
 
     def __init__(self, shared, folder):
         self.shared, self.folder = shared, folder
         self.process = self.initial_state = None
 
     def prepare_command(self):
-        """Makes sure that the server runs, and returns the environment variable that leads resident_client.py to it."""
-        if not self.is_reusable():
+        """Starts or restarts the shared JVM if necessary, and returns the environment variable that tells resident_client.py where to connect."""
+        if not self.is_jvm_reusable():
             self.stop()
             self.start()
         return {resident_client.SERVER_VARIABLE: self.folder}
 
-    def is_reusable(self):
-        """Returns false if the server is gone, lost its client during a command, or has confined itself with seccomp for a build."""
+    def is_jvm_reusable(self):
+        """Returns true if the running JVM can safely execute another command.
+
+        It cannot if it has exited, if the previous command was killed midway (the file `busy` remains), or if its process settings
+        have changed, as when asaman applies a seccomp filter to itself for a build.
+        """
         if not self.process or self.process.poll() is not None or (self.folder / "busy").exists():
             return False
         return resident_client.read_process_state(self.process.pid) == self.initial_state
@@ -73,7 +77,7 @@ class ResidentJvm:
 
 @pytest.fixture(scope="session")
 def resident_jvm(shared):
-    # The path of a Unix socket is limited to 107 bytes, so this directory is not inside E2E_FOLDER.
+    # This directory will contain a Unix socket, whose path is limited to 107 bytes. The tests' own directory could be too deep for that.
     with tempfile.TemporaryDirectory(prefix="asaman-jvm-") as folder:
         server = ResidentJvm(shared, Path(folder))
         yield server

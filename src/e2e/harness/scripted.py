@@ -16,9 +16,10 @@ def build_wheel(folder, *_, **__):
 
 
 def scripted_sdist(name, code="", files=(), requires=(), version="1.0"):
-    """Returns {file name: bytes} for an sdist that runs `code` when it is built.
+    """Returns {file name: bytes} for an sdist whose build backend runs the Python snippet `code` and then writes a wheel.
 
-    The code can set FILES to choose the wheel's files. Otherwise the wheel has one module, whose text is the value of the variable MADE.
+    The snippet can assign {path: content} to the global FILES to choose the wheel's files. Otherwise the wheel has a single module,
+    which contains the repr() of whatever the snippet assigns to the global MADE.
     """
     backend_files = {
         "pyproject.toml": f'[project]\nname = "{name}"\nversion = "{version}"\n' + packages.IN_TREE_BACKEND.replace("[]", str(list(requires))),

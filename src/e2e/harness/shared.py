@@ -1,4 +1,7 @@
-"""Files that are slow to create, and that all tests of a run share. The first test that needs one creates it, while others wait."""
+"""Creates slow test files, such as root file systems and installed tools, once per pytest run and shares them between all tests.
+
+The first test that needs a file creates it, and concurrent tests wait for it.
+"""
 
 import contextlib
 import fcntl
@@ -10,18 +13,19 @@ import pytest
 
 from harness import CHECKOUT
 
-ROOTS = {
+DEBIAN_PACKAGES_BY_KIND = {
     "c": "gcc libc6-dev libffi-dev pkg-config python3-dev python3-pip",
     "rust": "build-essential cargo-web libffi-dev libssl-dev pkg-config python3-dev python3-pip rustc-web",
 }
 
 
 class Shared:
-    """Creates the shared files on demand. Tests must not modify them, except for `conda_cache`."""
+    """Creates files on demand that all tests share. Tests must not modify these files, except for the cache directory `conda_cache`."""
 
     def __init__(self, directory):
         self.directory = directory
-        self.conda_cache = directory / "conda-cache"  # Tests with the marker `conda` use this as XDG_CACHE_HOME.
+        # Tests with the marker `conda` share this directory as their XDG_CACHE_HOME, so that conda's compilers are downloaded only once.
+        self.conda_cache = directory / "conda-cache"
 
     @contextlib.contextmanager
     def lock(self, name):
@@ -30,9 +34,10 @@ class Shared:
             yield
 
     def create_once(self, name, make, cache_key=None):
-        """Returns a directory that `make` fills once in each run. `make` is a command, or a function that takes a Project.
+        """Returns the shared directory `name`, and calls `make` to fill it if no test has done so yet in this pytest run.
 
-        With `cache_key`, the directory is stored in .tools, and later runs reuse it until the key changes.
+        `make` is a command to run in the directory, or a function that receives the directory as a Project.
+        With `cache_key`, the directory is stored in the checkout's .tools directory, and later runs reuse it until the key changes.
         """
         folder = self.directory / name
         if cache_key:
@@ -46,15 +51,17 @@ class Shared:
         return folder
 
     def debian_root(self, kind):
-        """Returns a tar archive of a Debian 12 root file system with compilers. `kind` is "c" or "rust"."""
+        """Returns the path of a tar archive of a Debian 12 root file system. `kind` selects its compilers, and is "c" or "rust"."""
         script = CHECKOUT / "tools/make-root.sh"
-        return self.create_once(f"root-{kind}", [script, "root.tar", *ROOTS[kind].split()], ROOTS[kind] + script.read_text()) / "root.tar"
+        return self.create_once(
+            f"root-{kind}", [script, "root.tar", *DEBIAN_PACKAGES_BY_KIND[kind].split()], DEBIAN_PACKAGES_BY_KIND[kind] + script.read_text()
+        ) / "root.tar"
 
     def portable_wheel(self):
         return next(self.create_once("portable", [CHECKOUT / "package", "--portable", "."]).glob("*.whl"))
 
     def release_files(self):
-        """Runs ./package, and returns a directory with asaman's sdist and wheels."""
+        """Builds asaman's own sdist and wheels with the script ./package, and returns the directory that contains them."""
         return self.create_once("dist", '"$CHECKOUT/package"; cp "$CHECKOUT"/dist/* .')
 
     def wheel_with_java(self):
@@ -66,7 +73,7 @@ class Shared:
         return self.create_once(f"pinned-{file.stem}", [CHECKOUT / "tools/install-pinned.sh", file, "."], sys.version + file.read_text())
 
     def install_python(self, version):
-        """Installs a Python from conda-forge, and returns a directory for PATH that holds only its executable, such as python3.14t."""
+        """Installs a Python version from conda-forge, and returns a directory to put on PATH. It contains one executable, such as python3.14t."""
         package = f"python-freethreading={version[:-1]}" if version.endswith("t") else f"python={version}"
         make = f'micromamba create -q -y -p "$PWD/env" -c conda-forge {package}; mkdir bin; ln -s "$PWD/env/bin/python{version}" bin'
         return self.create_once(f"python{version}", make) / "bin"

@@ -1,4 +1,4 @@
-"""A Debian root file system with a C compiler, reduced to half its size for tests that copy, compress or upload it."""
+"""Creates a Debian root file system with a C compiler, stripped to half its size to speed up tests that copy, compress or upload it."""
 
 UNUSED_FILES = [
     *("./usr/share/doc", "./usr/share/info", "./usr/share/locale", "./usr/share/man", "./var/cache/*"),

@@ -1,4 +1,4 @@
-"""Compares the output and exit code of a command with a stored snapshot. With RECORD=1, it rewrites the snapshot instead."""
+"""Compares the output and exit code of a command with a snapshot file. If the environment has RECORD=1, rewrites the file instead."""
 
 import difflib
 import os
@@ -11,14 +11,17 @@ import pytest
 from harness import CHECKOUT
 
 FOLDER = CHECKOUT / "src/e2e/output/snapshots"
-UPDATE = "RECORD=1 ./check snapshots"
-# Maps each regex for text that varies between runs or machines to its replacement.
+UPDATE_COMMAND = "RECORD=1 ./check snapshots"
+# Some output, such as ports and durations, varies between runs. Each regex here is replaced before the output is compared with its snapshot.
 MASKS = {
-    r"^running .*\n": "",  # asaman prints this line once a minute, so it appears only on a busy machine.
-    r"(^fetched .*\n)+": lambda lines: "".join(sorted(lines[0].splitlines(keepends=True))),  # Downloads finish in any order.
+    # Drop the `running ...` progress lines. asaman prints one per minute, so they appear only when the machine is slow.
+    r"^running .*\n": "",
+    # Sort the `fetched ...` lines, because downloads finish in any order.
+    r"(^fetched .*\n)+": lambda lines: "".join(sorted(lines[0].splitlines(keepends=True))),
     r"(127\.0\.0\.1:|--port )\d+": r"\1[PORT]",
     r"\b(\d+m\d\d|\d+\.\d)s\b": "[TIME]",
-    r"(?<=  TIME  ) +": "",  # The width of the TIME column depends on the durations.
+    # Drop the padding after a table's TIME heading, because the column's width depends on the measured durations.
+    r"(?<=  TIME  ) +": "",
     r"(?<= )/\S*/python[\d.]*$": "[PYTHON]",
     rf"\b3\.{sys.version_info.minor}\.\d[\w+]*": "3.[X].[Y]",
     rf"\b3\.{sys.version_info.minor}\b": "3.[X]",
@@ -32,14 +35,20 @@ class Snapshots:
         self.project, self.subtests = project, subtests
 
     def __call__(self, name, command, code=0, masks=None):
-        """Runs a command, and compares it with NAME.txt. The test states the exit code, so that RECORD=1 accepts no new failure."""
+        """Runs a command, and compares its output with the snapshot file `name`.txt.
+
+        The exit code must equal `code` even while snapshots are being rewritten (RECORD=1), so a new failure is never saved as expected output.
+        """
         with tempfile.TemporaryFile() as stdout:
             stderr = self.project.run(command, code=code, stdout=stdout)
             stdout.seek(0)
             self.compare(name, command, stderr.code, stdout.read().decode(), stderr, masks)
 
     def compare(self, name, command, code, stdout, stderr, masks=None):
-        """Compares the result of a command that has already run with NAME.txt. `masks` has replacements to apply in addition to MASKS."""
+        """Compares the output and exit code of a finished command with the snapshot file `name`.txt.
+
+        `masks` maps additional regexes to placeholders, for text that varies between runs.
+        """
         actual = f"$ {command}\nexit code: {code}\n----- stdout -----\n{stdout}----- stderr -----\n{stderr}"
         actual = actual.replace(str(self.project.path.parent), "[TEMP]")
         for pattern, replacement in (MASKS | (masks or {})).items():
@@ -50,8 +59,8 @@ class Snapshots:
             file.write_bytes(actual.encode())
         with self.subtests.test(name):
             if not file.exists():
-                pytest.fail(f"{file} is missing; to write it, run {UPDATE}\n{actual}", pytrace=False)
+                pytest.fail(f"{file} is missing; to write it, run {UPDATE_COMMAND}\n{actual}", pytrace=False)
             expected = file.read_bytes().decode()
             if actual != expected:
                 diff = difflib.unified_diff(expected.splitlines(keepends=True), actual.splitlines(keepends=True), str(file), "this run")
-                pytest.fail(f"the output changed; to accept it, run {UPDATE}\n{''.join(diff)}", pytrace=False)
+                pytest.fail(f"the output changed; to accept it, run {UPDATE_COMMAND}\n{''.join(diff)}", pytrace=False)

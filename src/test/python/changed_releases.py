@@ -1,12 +1,12 @@
-"""Generates a test project, and releases of that project with a randomly tampered wheel or sdist.
+"""Generates a test project, and pairs of an sdist and a wheel of that project in which one of the two is randomly tampered.
 
 Usage: changed_releases.py OUTPUT_DIRECTORY FIRST_SEED COUNT
 
 The script creates these subdirectories:
   commit/        the project's source tree
   dependencies/  the wheels that the project depends on
-  honest/        an untampered release
-  SEED/          one tampered release per seed
+  honest/        an untampered sdist and wheel
+  SEED/          for each seed, an sdist and a wheel, one of them tampered
 """
 
 import gzip
@@ -35,7 +35,7 @@ SOURCE_TEXTS = {
     "src/tool/version.py": "__version__ = '1.0'\n", "src/tool/strict.py": "CHECK = False\n", "src/tool/list.txt": "a\nb\n",
     "src/tool/key_test.py": "pass\n", "src/tool/.gitignore": "*.log\n", "src/tool/hook.sample": "#!/bin/sh\n", "src/tool/run.sh": "#!/bin/sh\n:\n",
 }
-# Each path maps to (content, Unix mode, ZIP `create_system`). A `create_system` of 3 means Unix.
+# The files of the test project's git commit. Each path maps to (content, Unix mode, ZipInfo.create_system), where system 3 means Unix.
 COMMIT_FILES = {name: (text.encode(), EXECUTABLE_MODE if name.endswith(".sh") else REGULAR_MODE, 3) for name, text in SOURCE_TEXTS.items()}
 INJECTABLE_FILES = {
     "tool/py.typed": b"", "tool/more.pyi": b"a: int\n", "tool/_version.py": b"__version__ = '1.0'\n", "tool/._list.txt": b"\0\5\26\7",
@@ -50,7 +50,10 @@ ENVIRONMENT_MARKERS = [
 
 
 def make_obfuscated_metadata_edits(rng):
-    """Returns (old, new) metadata edits that a lenient parser could miss: escapes, unusual whitespace, control characters, folded lines."""
+    """Returns (old text, new text) replacements for a METADATA file that different parsers may read differently.
+
+    The replacements use escapes, unusual whitespace, control characters and folded header lines.
+    """
     separator = rng.choice([*UNUSUAL_CHARACTERS, "\n ", "\n\t", "\r\n "])
     return [('"more"', rng.choice([r'"\x6dore"', r'"\155ore"', r'"mo\u0072e"', f'"more{separator}"'])), ("guard", "=?utf-8?q?guard?="),
             ("guard", r'guard; os_name != "\x70osix"'), ("guard", f"guard{separator}"), (": guard", f":{separator}guard"),
@@ -129,9 +132,9 @@ def write_source_tree(files, directory):
 
 
 def write_release(output_directory, seed):
-    """Writes an sdist and a wheel, tampers with one of them, and describes the changes in changes.txt.
+    """Writes an sdist and a wheel of the test project, randomly tampers with one of the two, and describes the changes in changes.txt.
 
-    If the sdist is tampered, the wheel is built from that sdist where possible. The seed `honest` produces an untampered release.
+    If the sdist is tampered, the wheel is built from that sdist where possible. If `seed` is the string "honest", nothing is tampered.
     """
     rng, release_directory = random.Random(seed), output_directory / str(seed)
     release_directory.mkdir()

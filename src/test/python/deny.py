@@ -11,7 +11,7 @@ import os
 import struct
 import sys
 
-# These opcodes are from classic BPF, the language of seccomp filters.
+# These are opcodes of classic BPF, the bytecode in which seccomp filters are written.
 BPF_LOAD_WORD, BPF_JUMP_IF_EQUAL, BPF_JUMP_IF_ANY_BIT_SET, BPF_RETURN = 0x20, 0x15, 0x45, 0x06
 BPF_INSTRUCTION_BYTES = 8
 # These are byte offsets in the kernel's `struct seccomp_data`, which describes a system call to the filter.

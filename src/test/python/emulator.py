@@ -12,7 +12,7 @@ from typing import Any
 import unicorn
 from unicorn import x86_const as x86
 
-# The addresses of the code, the helper function and the constant data must match those in X86FunctionFixture.java.
+# X86FunctionFixture.java generates machine code for this memory layout, so the following three addresses must match the ones in that file.
 CODE_ADDRESS = 0x7654_0000
 HELPER_ADDRESS = CODE_ADDRESS + 0x2_0000
 CONSTANT_ADDRESSES = range(CODE_ADDRESS + 0x3_0000, CODE_ADDRESS + 0x3_1000)
@@ -43,7 +43,7 @@ RETURN_REGISTERS = get_register_ids("rax rdx xmm0 xmm1")
 def generate_random_words(seed: int) -> list[int]:
     """Returns 251 random 64-bit values for filling registers and memory.
 
-    The seed also selects the distribution: boundary values, small numbers, arbitrary values, a mixture, or two values that repeat.
+    The seed also selects the kind of values: integer boundary values, small numbers, arbitrary values, a mixture, or only two distinct values.
     """
     rng = random.Random(seed)
     value_pools = [BOUNDARY_VALUES, list(range(4)), [rng.getrandbits(64) for _ in range(251)]]
@@ -52,7 +52,10 @@ def generate_random_words(seed: int) -> list[int]:
 
 
 class TracingEmulator:
-    """An emulated CPU. All memory except the code is memory-mapped I/O, so every address is valid and every access can be recorded."""
+    """An emulated x86-64 CPU that records the memory accesses, calls and returns of a function.
+
+    All memory except the code is mapped as I/O with callbacks, so every address is valid and every access can be observed.
+    """
 
     def __init__(self) -> None:
         self.cpu: Any = unicorn.Uc(unicorn.UC_ARCH_X86, unicorn.UC_MODE_64)
@@ -87,9 +90,9 @@ class TracingEmulator:
         return [hex(self.cpu.reg_read(register)) for register in registers]
 
     def on_memory_read(self, _: object, offset: int, size: int, region_start: int) -> int:
-        """Returns the value for a memory read: the bytes last written there, or else pseudo-random bytes.
+        """Returns the value for an emulated memory read: the bytes last written to that address, or else pseudo-random bytes.
 
-        The read is recorded as an event, unless the address is in the constant data or within a page of the stack pointer.
+        The read is added to `self.events`, unless it reads a constant (CONSTANT_ADDRESSES) or is within a page of the stack pointer.
         """
         address = region_start + offset
         if address not in CONSTANT_ADDRESSES and abs(address - self.cpu.reg_read(x86.UC_X86_REG_RSP)) > PAGE_BYTES:
@@ -103,7 +106,7 @@ class TracingEmulator:
         return int.from_bytes(content, "little")
 
     def on_memory_write(self, _: object, offset: int, size: int, value: int, region_start: int) -> None:
-        """Records a memory write as an event, and stores the bytes unless the address is in the constant data."""
+        """Adds an emulated memory write to `self.events`, and saves the bytes for later reads. Writes to the region of constants are not saved."""
         address = region_start + offset
         self.events.append(("store", hex(address), size, hex(value)))
         self.written_bytes.update((address + i, value >> 8 * i & 255) for i in range(size) if address not in CONSTANT_ADDRESSES)
@@ -121,7 +124,7 @@ class TracingEmulator:
         self.cpu.emu_stop()
 
     def simulate_call(self, target: int) -> None:
-        """Simulates a function call that overwrites all memory and every register that the callee may clobber."""
+        """Records a call to the address `target`, and simulates the callee by randomizing all memory and every register that it may clobber."""
         if target == HELPER_ADDRESS:
             input_registers, clobbered_registers = get_register_ids("rdi"), get_register_ids("rax rcx eflags")
         else:
@@ -132,7 +135,10 @@ class TracingEmulator:
         self.randomize_registers(clobbered_registers, self.seed)
 
     def trace_function(self, code: bytes, seed: int) -> tuple[list[Event], bool]:
-        """Runs a function from one initial state. Returns the recorded events, and whether the function finished within the instruction limit."""
+        """Emulates the machine code `code`, starting from the random register values that `seed` selects.
+
+        Returns the function's memory accesses, calls and returns, and whether it finished within the instruction limit.
+        """
         self.cpu.context_restore(self.initial_states[seed])
         self.events, self.written_bytes, self.seed, self.instruction_count = [], {}, seed, 0
         resume_address = CODE_ADDRESS
@@ -143,12 +149,13 @@ class TracingEmulator:
             except unicorn.UcError as error:
                 if error.errno != unicorn.UC_ERR_FETCH_PROT:
                     return [*self.events, ("fault", str(error))], True
-            # Only the code page is executable, so a fetch error means that the function called, jumped or returned to an outside address.
+            # Unicorn failed to fetch an instruction. Only the function's own page is executable, so the function has called, jumped or
+            # returned to an address outside itself. The last opcode tells which of the three happened.
             target = self.cpu.reg_read(x86.UC_X86_REG_RIP)
             opcode = code[self.last_instruction].lstrip(INSTRUCTION_PREFIXES)
             # The opcodes E8 and FF /2 are the direct and the indirect `call`.
             if opcode[0] == 0xE8 or (opcode[0] == 0xFF and opcode[1] >> 3 & 7 == 2):
-                # Ignore the call's push of the return address, which differs between the two functions.
+                # Drop the memory write with which `call` pushed its return address. That address may differ between equivalent functions.
                 self.events[self.instruction_event_index :] = [event for event in self.events[self.instruction_event_index :] if event[0] != "store"]
                 self.simulate_call(target)
                 if self.last_instruction.stop == len(code):
@@ -156,7 +163,7 @@ class TracingEmulator:
                 self.cpu.reg_write(x86.UC_X86_REG_RSP, (self.cpu.reg_read(x86.UC_X86_REG_RSP) + 8) % 2**64)
                 resume_address = CODE_ADDRESS + self.last_instruction.stop
             else:
-                # Any exit other than `ret` (opcode C3) is a tail call.
+                # If the function left by a jump instead of `ret` (opcode C3), treat the jump as a tail call.
                 if opcode[0] != 0xC3:
                     self.simulate_call(target)
                 return [*self.events, ("return", hex(target), self.read_registers_as_hex(RETURN_REGISTERS + CALLEE_SAVED_REGISTERS))], True
@@ -168,7 +175,10 @@ class TracingEmulator:
 
 
 def compare_functions(emulator: TracingEmulator, first_code: bytes, second_code: bytes) -> str:
-    """Returns `same`, or the first difference between two functions. A run that hits the instruction limit is compared only up to that point."""
+    """Emulates two functions on the same random inputs, and returns "same" or a description of the first difference in their behaviour.
+
+    If a function exceeds the instruction limit, only its behaviour up to that limit is compared.
+    """
     first_traces = emulator.trace_from_all_initial_states(first_code)
     second_traces = emulator.trace_from_all_initial_states(second_code)
     for seed, ((first_events, first_finished), (second_events, second_finished)) in enumerate(zip(first_traces, second_traces, strict=True)):

@@ -14,7 +14,8 @@ import sys
 import tarfile
 from pathlib import Path
 
-# Each backend also needs a function `configure_NAME(files, source_root)` that returns the backend's [tool] table for pyproject.toml.
+# This table maps each build backend to its Python module. To add a backend NAME, also define a function `configure_NAME` below,
+# which returns the backend's [tool] table for pyproject.toml.
 BACKEND_MODULES = {
     "setuptools": "setuptools.build_meta",
     "hatchling": "hatchling.build",
@@ -41,7 +42,7 @@ def format_toml_value(value):
 
 
 def pick_options(**all_options):
-    """Returns a random subset of about half of the options, with hyphens instead of underscores in their names."""
+    """Returns a random subset of about half of the keyword arguments, as a dictionary whose keys have hyphens instead of underscores."""
     return {key.replace("_", "-"): value for key, value in all_options.items() if random.random() < 0.5}
 
 
@@ -212,7 +213,10 @@ def build_wheel_from_directory(backend, source_directory, output_directory):
 
 
 def tamper_with_sdist(sdist_directory, project_files):
-    """Tampers with an unpacked sdist: deletes, renames, overwrites or adds a random file. Adding a file also rewrites SOURCES.txt."""
+    """Tampers with an unpacked sdist by deleting, renaming, overwriting or adding a random file.
+
+    After adding a file, it also edits setuptools' file list SOURCES.txt, by appending the new path or by emptying the list.
+    """
     target_file = random.choice(sorted(target_file for target_file in sdist_directory.rglob("*") if target_file.is_file()))
     project_path = random.choice(sorted(project_files))
     change_kind = random.randrange(5)

@@ -1,6 +1,9 @@
-"""A tiny build backend for tampering tests. Its output depends on the source tree's contents, symlinks, modes, directories and stray files."""
+"""A tiny build backend for tests that tamper with sdists and wheels.
 
-# The tests in src/e2e/verify derive other backends by replacing and appending text, so they depend on this file's names and exact code.
+Changing the source tree's file contents, symlinks, modes or directories, or adding a file, can change the wheel that it builds.
+"""
+
+# Edit this file with care: the tests in src/e2e/verify create variants of it by string replacement, so they depend on its exact code.
 
 import base64
 import hashlib
@@ -30,7 +33,10 @@ def write(path, files):
 
 
 def collect(root):
-    """Returns the wheel members for the source tree at `root`: the files in src/, a module per patch file, a config module and metadata."""
+    """Returns the files of the wheel for the source tree at `root`, as {path: (content, Unix mode, ZipInfo.create_system)}.
+
+    The wheel has the files in src/, one module for each *.patch file, a module generated from config.py.in, and the metadata.
+    """
     files = {}
     for path in sorted((root / "src").rglob("*")):
         name = path.relative_to(root / "src").as_posix()
@@ -40,7 +46,7 @@ def collect(root):
             files[name + "/"] = (b"", 0o40755, 3)
     generated_texts = {f"tool/{patch.stem}.py": patch.read_text() for patch in sorted(root.glob("*/*.patch"))}
     generated_texts["tool/config.py"] = (root / "config.py.in").read_text().replace("@DEBUG@", str((root / "debug").is_dir()))
-    # Like hatchling, this backend copies the metadata from PKG-INFO when it builds from an sdist.
+    # Prefer PKG-INFO, which exists only in an sdist, as the source of the metadata. hatchling does the same.
     generated_texts[INFO + "METADATA"] = next(path for path in (root / "PKG-INFO", root / "fields.txt") if path.exists()).read_text()
     generated_texts[INFO + "WHEEL"] = "Wheel-Version: 1.0\nGenerator: steered\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
     generated_texts[INFO + "entry_points.txt"] = "[console_scripts]\ntool3.11 = tool:main\n"

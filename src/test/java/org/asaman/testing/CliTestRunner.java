@@ -20,7 +20,8 @@ import org.asaman.apps.cli.terminal.ExitCode;
 ///   port, so any index request fails.
 public record CliTestRunner(Path folder, Optional<FakeIndex> index, EntryPoint entryPoint) {
 
-  /// The function that starts asaman's command line and returns its exit code. Tests supply it.
+  /// Runs asaman's command line with the given arguments, and returns the exit code. Each test
+  /// passes in an implementation.
   public interface EntryPoint {
     int run(Map<String, String> environment, PrintStream out, PrintStream err, String... arguments);
   }
@@ -40,12 +41,13 @@ public record CliTestRunner(Path folder, Optional<FakeIndex> index, EntryPoint e
     return output.replaceAll("\n +", " ");
   }
 
-  /// Runs a command with the default cache directory, `<folder>/store`.
+  /// Runs an asaman command, using the subfolder `store` of the test's folder as asaman's cache.
   public Result run(String... arguments) {
     return runWithCache("store", arguments);
   }
 
-  /// Runs a command with `<folder>/<cacheName>` as the cache directory.
+  /// Runs an asaman command, using the subfolder `cacheName` of the test's folder as asaman's
+  /// cache.
   public Result runWithCache(String cacheName, String... arguments) {
     PythonProbeCache.populateNewCache(folder.resolve(cacheName), createEnvironment());
     List<String> allArguments = new ArrayList<>(List.of(arguments));
@@ -53,7 +55,8 @@ public record CliTestRunner(Path folder, Optional<FakeIndex> index, EntryPoint e
     return runWithoutCacheOption(allArguments.toArray(String[]::new));
   }
 
-  /// Runs a command without adding the `--store` option, which some commands do not accept.
+  /// Runs an asaman command without appending `--store`, the option that selects the cache
+  /// directory. Use this for commands that do not accept that option.
   public Result runWithoutCacheOption(String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();

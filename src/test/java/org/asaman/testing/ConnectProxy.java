@@ -69,7 +69,7 @@ public final class ConnectProxy implements AutoCloseable {
         responseCopier.join();
       }
     } catch (IOException | InterruptedException _) {
-      // The client detects the failure when its connection is closed.
+      // Ignore the error. The client socket gets closed, which signals the failure to the client.
     }
   }
 
@@ -96,7 +96,7 @@ public final class ConnectProxy implements AutoCloseable {
       source.getInputStream().transferTo(destination.getOutputStream());
       destination.shutdownOutput();
     } catch (IOException _) {
-      // The peer detects the failure when its connection is closed.
+      // Ignore the error. The sockets get closed later, which signals the failure to both ends.
     }
   }
 }

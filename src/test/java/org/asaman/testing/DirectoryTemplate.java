@@ -17,23 +17,25 @@ public final class DirectoryTemplate {
     this.savedCopy = savedCopy;
   }
 
-  /// Saves the current contents of a directory.
+  /// Copies the current contents of `directory` to a temporary folder, and returns that copy as a
+  /// template.
   public static DirectoryTemplate of(Path directory) throws IOException, InterruptedException {
     Path savedCopy = Files.createTempDirectory("asaman-template");
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(
                 () -> ExceptionTranslator.runQuietly(() -> RecursiveDeleter.delete(savedCopy))));
-    copyContents(directory, savedCopy);
+    copyDirectoryContents(directory, savedCopy);
     return new DirectoryTemplate(savedCopy);
   }
 
   public void copyInto(Path directory) throws IOException, InterruptedException {
-    copyContents(savedCopy, directory);
+    copyDirectoryContents(savedCopy, directory);
   }
 
-  /// Uses `cp -a`, because asaman's cache relies on hard links, permissions and file times.
-  private static void copyContents(Path source, Path target)
+  /// Copies a directory's contents with `cp -a`, which preserves hard links, permissions and file
+  /// times. A copy of asaman's cache directory needs all three.
+  private static void copyDirectoryContents(Path source, Path target)
       throws IOException, InterruptedException {
     Process copy =
         new ProcessBuilder("cp", "-a", source + "/.", target.toString())

@@ -34,8 +34,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
 
-/// The in-memory blob storage (CAS) of a [FakeServer]. It verifies the digest of each upload. Tests
-/// inject faults by setting the public fields.
+/// The in-memory content-addressable storage of [FakeServer], a fake remote build server. It
+/// verifies the digest of each upload. Tests inject faults by setting the public fields.
 public final class FakeBlobStorage {
   private static final Pattern UPLOAD_RESOURCE_PATTERN =
       Pattern.compile("(?:.*/)?uploads/[^/]+/(blobs|compressed-blobs/zstd)/([0-9a-f]+/[0-9]+)");
@@ -45,22 +45,26 @@ public final class FakeBlobStorage {
 
   public final Map<Digest, byte[]> blobs = new ConcurrentHashMap<>();
 
-  /// The digests that clients queried with `FindMissingBlobs`, including duplicates.
+  /// Every digest that a client asked about in a `FindMissingBlobs` gRPC call, including
+  /// duplicates.
   public final List<Digest> queriedDigests = new CopyOnWriteArrayList<>();
 
   /// The digests of the blobs that clients uploaded successfully, including duplicates.
   public final List<Digest> uploadedDigests = new CopyOnWriteArrayList<>();
 
-  /// The direction and start offset of each ByteStream call, such as `read 0` or `write 65536`.
+  /// A log of the streamed downloads and uploads, each with the byte offset at which it started,
+  /// such as `read 0` or `write 65536`.
   public final List<String> streamStartOffsets = new CopyOnWriteArrayList<>();
 
-  /// The resource name of each ByteStream upload.
+  /// The resource name, such as `uploads/ID/blobs/HASH/SIZE`, that the client sent with each
+  /// streamed upload.
   public final List<String> uploadResourceNames = new CopyOnWriteArrayList<>();
 
   /// The total size, in bytes, of the blob data in each batch upload or batch download.
   public final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
 
-  /// A function that corrupts blob data before the server sends it. It runs after any compression.
+  /// Tests set this function to corrupt downloads. The server applies it to the blob data just
+  /// before sending, after any compression.
   public volatile UnaryOperator<byte[]> downloadTransform = content -> content;
 
   /// If true, batch downloads are compressed with zstd for clients that accept it.
@@ -72,18 +76,20 @@ public final class FakeBlobStorage {
   /// The number of bytes after which the next streamed download fails, or 0 for no failure.
   public volatile int failDownloadAfterBytes;
 
-  /// If true, [#failDownloadAfterBytes] applies to every download, and not only to the next one.
+  /// If true, every streamed download is cut off after [#failDownloadAfterBytes] bytes. If false,
+  /// only the next download is.
   public volatile boolean failsEveryDownload;
 
-  /// The gRPC status of a download that [#failDownloadAfterBytes] cuts short.
+  /// The gRPC error that the client receives when the server cuts off a download to simulate a
+  /// failure.
   public volatile Status downloadFailureStatus =
       Status.UNAVAILABLE.withDescription("the line broke");
 
   /// If true, streamed uploads and downloads hang instead of completing or failing.
   public volatile boolean stallsStreams;
 
-  /// The committed size that the server reports immediately when a client uploads a blob that is
-  /// already stored. With 0, the server accepts the upload normally.
+  /// If nonzero, the server ends the upload of an already stored blob immediately, and reports this
+  /// value as the number of bytes stored (`committed_size`). If 0, it accepts the upload normally.
   public volatile long committedSizeForExistingBlob;
 
   private final Map<String, ByteArrayOutputStream> uploadBuffersByResource =

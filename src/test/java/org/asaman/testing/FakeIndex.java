@@ -61,7 +61,8 @@ public final class FakeIndex implements AutoCloseable {
     /// The index sends `content` instead of the file whose hash the project page lists.
     record WrongContent(byte[] content) implements Fault {}
 
-    /// The index sends the headers and one byte of the body, and then hangs until it is closed.
+    /// The index sends the headers and one byte of the body, and then hangs until the test closes
+    /// the index.
     record Stall() implements Fault {}
 
     /// The index sends the correct response body after a delay.
@@ -75,20 +76,20 @@ public final class FakeIndex implements AutoCloseable {
     }
   }
 
-  /// The formats of the simple repository API that the index serves. `HTML` simulates an old
-  /// server.
+  /// The page formats of the simple repository API that the index offers. `HTML` simulates an old
+  /// index that has no JSON pages.
   public enum PageFormat {
     JSON_AND_HTML,
     HTML
   }
 
-  /// The ports of closed indexes, which new indexes reuse. A reused port gives the same index URL,
-  /// and therefore the same pip configuration as in an earlier test.
+  /// The ports of indexes that were closed. A new index reuses one of them if it can, so that its
+  /// URL, and with it the pip configuration, is the same as in an earlier test.
   private static final Deque<Integer> REUSABLE_PORTS = new ConcurrentLinkedDeque<>();
 
   private record ProjectFile(byte[] content, Map<String, Object> entry) {}
 
-  /// The files that an index had at one moment.
+  /// A saved copy of the list of projects and files that a [FakeIndex] serves.
   public static final class Snapshot {
     private final Map<String, Map<String, ProjectFile>> filesByProject = new TreeMap<>();
   }
@@ -182,7 +183,8 @@ public final class FakeIndex implements AutoCloseable {
     return this;
   }
 
-  /// Adds a file to a project. The project page lists the file's SHA-256 hash and size.
+  /// Publishes a file, such as a wheel, on this index. The project's page lists the file's SHA-256
+  /// hash and size.
   ///
   /// @param extraFields fields to add to or override in the file's JSON entry; map a field to
   ///   `null` to clear it
@@ -201,7 +203,8 @@ public final class FakeIndex implements AutoCloseable {
     return this;
   }
 
-  /// Returns a snapshot of all files of this index, for [#restore].
+  /// Returns a copy of the projects and files that this index serves. Pass the copy to [#restore]
+  /// to serve the same files again.
   public Snapshot snapshot() {
     Snapshot snapshot = new Snapshot();
     filesByProject.forEach(
@@ -209,13 +212,13 @@ public final class FakeIndex implements AutoCloseable {
     return snapshot;
   }
 
-  /// Adds the files of a snapshot, which may come from another index.
+  /// Makes this index serve the files that [#snapshot] saved from this or another index.
   public void restore(Snapshot snapshot) {
     snapshot.filesByProject.forEach(
         (project, files) -> filesByProject.put(project, new ConcurrentHashMap<>(files)));
   }
 
-  /// Deletes a project with all its files.
+  /// Removes a project and all its files from this index.
   public FakeIndex remove(String project) {
     filesByProject.remove(ProjectName.of(project).value());
     return this;
@@ -232,7 +235,8 @@ public final class FakeIndex implements AutoCloseable {
     return this;
   }
 
-  /// Queues faults for `path`. Each subsequent request for that path consumes one fault.
+  /// Makes the next requests for `path` fail: the first request with the first fault, the second
+  /// with the second, and so on.
   public FakeIndex injectFaults(String path, Fault... faults) {
     faultsByPath.computeIfAbsent(path, _ -> new ConcurrentLinkedQueue<>()).addAll(List.of(faults));
     return this;
@@ -298,7 +302,7 @@ public final class FakeIndex implements AutoCloseable {
     if (fixedPagesByPath.containsKey(path)) {
       FixedPage page = fixedPagesByPath.get(path);
       exchange.getResponseHeaders().set("Content-Type", page.contentType());
-      send(exchange, 200, page.content(), fault);
+      sendBodyOrFault(exchange, 200, page.content(), fault);
     } else if (path.startsWith("/simple/") && path.endsWith("/")) {
       String name = path.substring("/simple/".length(), path.length() - 1);
       if (filesByProject.containsKey(name)) {
@@ -331,7 +335,7 @@ public final class FakeIndex implements AutoCloseable {
       }
       bytes = compressed.toByteArray();
     }
-    send(exchange, 200, bytes, fault);
+    sendBodyOrFault(exchange, 200, bytes, fault);
   }
 
   private List<Map<String, Object>> listFileEntries(String project) {
@@ -360,7 +364,7 @@ public final class FakeIndex implements AutoCloseable {
     exchange.getResponseHeaders().set("ETag", etag);
     String range = exchange.getRequestHeaders().getFirst("Range");
     if (range == null || !etag.equals(exchange.getRequestHeaders().getFirst("If-Range"))) {
-      send(exchange, 200, fileContent, fault);
+      sendBodyOrFault(exchange, 200, fileContent, fault);
       return;
     }
     int startOffset = Integer.parseInt(range.substring("bytes=".length(), range.length() - 1));
@@ -369,15 +373,15 @@ public final class FakeIndex implements AutoCloseable {
         .set(
             "Content-Range",
             "bytes " + startOffset + "-" + (fileContent.length - 1) + "/" + fileContent.length);
-    send(
+    sendBodyOrFault(
         exchange,
         206,
         java.util.Arrays.copyOfRange(fileContent, startOffset, fileContent.length),
         fault);
   }
 
-  private void send(HttpExchange exchange, int status, byte[] content, Optional<Fault> fault)
-      throws IOException {
+  private void sendBodyOrFault(
+      HttpExchange exchange, int status, byte[] content, Optional<Fault> fault) throws IOException {
     byte[] body = content;
     if (fault.isPresent() && fault.get() instanceof Fault.WrongContent(byte[] wrongContent)) {
       body = wrongContent;

@@ -55,18 +55,20 @@ import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.execution.remote.RemoteServerUrl;
 import org.asaman.formats.digest.Digest;
 
-/// An in-memory Remote Execution API server on the loopback interface. It behaves correctly unless
-/// a test injects a fault. Tests decide the result of each action by setting [#actionRunner].
+/// A fake remote build server that speaks Bazel's Remote Execution API on the loopback interface.
+/// It behaves correctly unless a test injects a fault. It runs no real commands: tests decide the
+/// result of each build action by setting [#actionRunner].
 public final class FakeServer implements AutoCloseable {
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
   private static final byte[] INVALID_PROTOBUF = {-1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1, 3};
 
-  /// Simulates running an action on a worker, and returns the action's result.
+  /// Simulates running a remote build action (one command with its input files), and returns the
+  /// result.
   public interface ActionRunner {
     ActionResult run(Digest action) throws Exception;
   }
 
-  /// The server's content-addressable storage, which holds the blobs.
+  /// The server's content-addressable storage (CAS), in which clients store files by their digest.
   public final FakeBlobStorage cas = new FakeBlobStorage();
 
   public final Map<Digest, ActionResult> actionCache = new ConcurrentHashMap<>();
@@ -79,22 +81,25 @@ public final class FakeServer implements AutoCloseable {
 
   public final List<ExecuteRequest> executeRequests = new CopyOnWriteArrayList<>();
 
-  /// The latest state of each running or completed operation, keyed by operation name.
+  /// The latest state of each running or completed remote execution (an `Operation` in the API),
+  /// keyed by operation name.
   public final Map<String, Operation> operations = new ConcurrentHashMap<>();
 
   public final List<String> cancelledOperations = new CopyOnWriteArrayList<>();
 
-  /// The gRPC methods that respond with bytes that are not a valid protobuf message.
+  /// Tests add the name of a gRPC method here to make the server answer it with invalid protobuf.
   public final Set<String> methodsWithCorruptResponse = ConcurrentHashMap.newKeySet();
 
   public volatile ServerCapabilities capabilities = defaultCapabilities();
   public volatile ActionRunner actionRunner = _ -> ActionResult.getDefaultInstance();
 
-  /// Handles `Execute` calls. Tests replace this handler to simulate a faulty or malicious server.
+  /// The handler for the gRPC method `Execute`, which runs a build action. Tests replace the
+  /// handler to simulate a faulty or malicious server.
   public volatile BiConsumer<ExecuteRequest, StreamObserver<Operation>> executeHandler =
       this::executeNormally;
 
-  /// Handles `WaitExecution` calls. By default, it sends the operation's current state.
+  /// The handler for the gRPC method `WaitExecution`, with which a client reconnects to a running
+  /// execution. By default, it sends that execution's current state.
   public volatile BiConsumer<WaitExecutionRequest, StreamObserver<Operation>> waitExecutionHandler =
       this::sendOperationState;
 
@@ -113,11 +118,11 @@ public final class FakeServer implements AutoCloseable {
 
   public FakeServer(ServerCredentials credentials) {
     this.credentials = credentials;
-    this.server = start(0);
+    this.server = startGrpcServer(0);
     this.port = server.getPort();
   }
 
-  private Server start(int requestedPort) {
+  private Server startGrpcServer(int requestedPort) {
     try {
       NettyServerBuilder builder =
           NettyServerBuilder.forAddress(
@@ -197,12 +202,12 @@ public final class FakeServer implements AutoCloseable {
     return calledMethods.stream().filter(method::equals).count();
   }
 
-  /// Restarts the server on the same port. Connections are dropped and operations are lost, but
+  /// Restarts the server on the same port. Connections and running executions are lost, but stored
   /// blobs and cached results are kept.
   public void restart() {
     operations.clear();
     stop();
-    server = start(port);
+    server = startGrpcServer(port);
   }
 
   /// Stops listening and closes all connections.

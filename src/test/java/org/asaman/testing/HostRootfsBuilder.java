@@ -58,7 +58,8 @@ public final class HostRootfsBuilder {
     return folder;
   }
 
-  /// Creates a root file system with only a shell and the basic programs that the sandbox needs.
+  /// Creates a root file system in `folder` with only a shell and the basic programs, such as `tar`
+  /// and `cp`, that asaman's build sandbox runs.
   public static Path createWithoutPython(Path folder) throws IOException {
     HostRootfsBuilder builder = new HostRootfsBuilder(folder);
     for (String name : List.of("bin", "sbin", "lib", "lib64")) {
@@ -83,12 +84,12 @@ public final class HostRootfsBuilder {
             .filter(Files::isExecutable)
             .findFirst()
             .orElseThrow(() -> new IOException("no program " + name));
-    copyIntoRoot(file);
+    copyIntoRootfs(file);
     copySharedLibraries(List.of(file));
   }
 
   private void copyPython() throws IOException {
-    copyIntoRoot(PYTHON);
+    copyIntoRootfs(PYTHON);
     String script =
         "import sysconfig, pip; print(sysconfig.get_path('stdlib')); print(*pip.__path__)";
     String[] packageFolders =
@@ -110,7 +111,7 @@ public final class HostRootfsBuilder {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
                 throws IOException {
-              copyIntoRoot(file);
+              copyIntoRootfs(file);
               if (file.toString().endsWith(".so")) {
                 binaries.add(file);
               }
@@ -118,7 +119,8 @@ public final class HostRootfsBuilder {
             }
           });
     }
-    binaries.add(TestPrerequisites.findUv()); // uv runs inside the root, so it needs its libraries.
+    // uv will run inside the new root file system, so copy the shared libraries of uv as well.
+    binaries.add(TestPrerequisites.findUv());
     copySharedLibraries(binaries);
   }
 
@@ -128,14 +130,15 @@ public final class HostRootfsBuilder {
     for (String line : runAndReadStdout(command).split("\n", -1)) {
       Matcher library = LDD_LIBRARY_PATTERN.matcher(line.strip());
       if (library.matches()) {
-        copyIntoRoot(Path.of(library.group(1)));
+        copyIntoRootfs(Path.of(library.group(1)));
       }
     }
   }
 
-  /// Copies a host file into the root file system. Symlinks are resolved in the parent folder's
-  /// path, and a file that is itself a symlink is copied as a regular file.
-  private void copyIntoRoot(Path file) throws IOException {
+  /// Copies a file of this machine to the same path in the new root file system, after resolving
+  /// any symlinks in its parent folders. If the file itself is a symlink, the copy is a regular
+  /// file with the target's content.
+  private void copyIntoRootfs(Path file) throws IOException {
     Path folder = Objects.requireNonNull(file.getParent()).toRealPath();
     Path targetFolder =
         root.resolve("/".equals(folder.toString()) ? "" : folder.toString().substring(1));

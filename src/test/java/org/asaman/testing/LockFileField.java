@@ -7,11 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A field of asaman's lock file, as listed in `lock-fields.txt`.
+/// A field of asaman's lock file, together with a text edit that tampers with the field. The test
+/// resource `lock-fields.txt` lists all fields.
 ///
-/// @param free true if the lock's author may choose the value, false if the value is derived from
-///   the reviewed files and the free fields
-/// @param hermetic true if the field is tested in a lock for hermetic builds
+/// @param free true if the lock file's author may choose the value, false if asaman can recompute
+///   the value from the project's files and the freely chosen fields
+/// @param hermetic true if testing the field needs a lock file for hermetic builds, which pins
+///   Python and the compilers as well
 /// @param pattern a regular expression that finds the field in a lock file
 /// @param replacement the text that replaces the match, to change the field's value
 public record LockFileField(
@@ -19,11 +21,11 @@ public record LockFileField(
   public static List<LockFileField> readAll() throws IOException {
     return Files.readAllLines(Path.of("src/test/resources/org/asaman/lock-fields.txt")).stream()
         .filter(line -> !line.startsWith("#"))
-        .map(LockFileField::parse)
+        .map(LockFileField::parseFieldLine)
         .toList();
   }
 
-  private static LockFileField parse(String line) {
+  private static LockFileField parseFieldLine(String line) {
     assertThat(line).matches("\\S+ \\| (free|derived) \\| (plain|hermetic|pythons) \\| .+ \\| .+");
     String[] columns = line.split(" \\| ", -1);
     return new LockFileField(

@@ -23,16 +23,16 @@ public final class PostgresTestServer implements AutoCloseable {
   private final int port;
 
   public PostgresTestServer(Path folder) {
-    Optional<Path> installedBinFolder = findBinFolder();
+    Optional<Path> installedBinFolder = findPostgresBinFolder();
     TestPrerequisites.require(installedBinFolder.isPresent(), "PostgreSQL, as Debian has it");
     binFolder = installedBinFolder.orElseThrow();
     dataFolder = folder.resolve("data");
-    if (isRoot()) {
+    if (isRunningAsRoot()) {
       // PostgreSQL refuses to run as root, so an unprivileged user must own the folder.
       runAndAssertSuccess("install", "-d", "-o", UNPRIVILEGED_USER, folder.toString());
     }
     runAndAssertSuccess(
-        unprivilegedCommand(
+        createNonRootCommand(
             "initdb",
             "-D",
             dataFolder.toString(),
@@ -44,7 +44,7 @@ public final class PostgresTestServer implements AutoCloseable {
     port = findFreePort();
     String options = "-p " + port + " -k '' -c listen_addresses=127.0.0.1 -c fsync=off";
     runAndAssertSuccess(
-        unprivilegedCommand(
+        createNonRootCommand(
             "pg_ctl",
             "-D",
             dataFolder.toString(),
@@ -60,7 +60,7 @@ public final class PostgresTestServer implements AutoCloseable {
     return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=asaman";
   }
 
-  private static Optional<Path> findBinFolder() {
+  private static Optional<Path> findPostgresBinFolder() {
     try (Stream<Path> versions = Files.list(Path.of(INSTALLATIONS_FOLDER))) {
       return versions.map(version -> version.resolve("bin")).filter(Files::isDirectory).findFirst();
     } catch (IOException _) {
@@ -68,7 +68,7 @@ public final class PostgresTestServer implements AutoCloseable {
     }
   }
 
-  private static boolean isRoot() {
+  private static boolean isRunningAsRoot() {
     try {
       return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     } catch (IOException e) {
@@ -84,9 +84,9 @@ public final class PostgresTestServer implements AutoCloseable {
     }
   }
 
-  private String[] unprivilegedCommand(String program, String... arguments) {
+  private String[] createNonRootCommand(String program, String... arguments) {
     List<String> command = new ArrayList<>();
-    if (isRoot()) {
+    if (isRunningAsRoot()) {
       command.addAll(List.of("setpriv", "--reuid=" + UNPRIVILEGED_USER, "--clear-groups"));
     }
     command.add(binFolder.resolve(program).toString());
@@ -127,7 +127,7 @@ public final class PostgresTestServer implements AutoCloseable {
   @Override
   public void close() {
     runAndAssertSuccess(
-        unprivilegedCommand(
+        createNonRootCommand(
             "pg_ctl", "-D", dataFolder.toString(), "-w", "-m", "immediate", "stop"));
   }
 }

@@ -15,8 +15,8 @@ import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.plan.PythonDiscoveryTestHelper;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 
-/// Caches the results of probing this machine's Python interpreters, and shares them between tests.
-/// Probing again in every test would take about a third of the tests' run time.
+/// Shares between tests what asaman learns by running (probing) each Python interpreter on this
+/// machine. Probing again in every test would take about a third of the tests' run time.
 public final class PythonProbeCache {
   private static final String ACTION_CACHE_FOLDER = "ac";
   private static final Map<Map<String, String>, Map<Path, byte[]>> CACHE_FILES_BY_ENVIRONMENT =
@@ -24,18 +24,19 @@ public final class PythonProbeCache {
 
   private PythonProbeCache() {}
 
-  /// Creates an asaman cache directory that already contains the probe results. Does nothing if
-  /// `cacheDirectory` exists.
+  /// Creates an asaman cache directory that already describes this machine's Python interpreters,
+  /// so that asaman need not run them to find out. Does nothing if `cacheDirectory` exists.
   public static void populateNewCache(Path cacheDirectory, Map<String, String> environment) {
     if (Files.exists(cacheDirectory)) {
       return;
     }
-    // Each test has a different index URL, which does not affect the probe results.
+    // Leave the index URL out of the cache key. It differs between tests, but does not affect what
+    // asaman finds out about the Python interpreters.
     Map<String, String> environmentWithoutIndex = new HashMap<>(environment);
     environmentWithoutIndex.remove("PIP_INDEX_URL");
     Map<Path, byte[]> files =
         CACHE_FILES_BY_ENVIRONMENT.computeIfAbsent(
-            environmentWithoutIndex, PythonProbeCache::probeInterpreters);
+            environmentWithoutIndex, PythonProbeCache::probePythonInterpreters);
     DiskCacheStore.open(cacheDirectory).close();
     files.forEach((relativePath, content) -> {
       try {
@@ -48,7 +49,7 @@ public final class PythonProbeCache {
     });
   }
 
-  private static Map<Path, byte[]> probeInterpreters(Map<String, String> environment) {
+  private static Map<Path, byte[]> probePythonInterpreters(Map<String, String> environment) {
     try {
       Path folder = Files.createTempDirectory("answers");
       try {

@@ -4,24 +4,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 
-/// The seed of all random tests. Each commit gets different cases, and a failure can be repeated.
+/// Provides the seed for all randomized tests. The seed depends on the git commit, so each commit
+/// tests different cases, but a failure can be reproduced.
 public final class RandomSeed {
   private static final int COMMIT_DIGITS = 7;
 
-  /// The value of `-Dseed=N`, or else the first seven digits of the commit's hash.
-  public static final int VALUE = choose();
+  /// The seed: the system property `seed` if set, or else the first seven hex digits of the current
+  /// git commit.
+  public static final int VALUE = chooseAndPrintSeed();
 
   private RandomSeed() {}
 
-  private static int choose() {
+  private static int chooseAndPrintSeed() {
     Integer requestedSeed = Integer.getInteger("seed");
-    int seed = requestedSeed != null ? requestedSeed : readFromCommit();
+    int seed = requestedSeed != null ? requestedSeed : deriveSeedFromGitCommit();
     System.out.println("to repeat the random tests of this run, pass -Dseed=" + seed);
     return seed;
   }
 
-  /// Returns 1 if there is no commit, as in an unpacked source archive.
-  private static int readFromCommit() {
+  /// Returns a seed derived from the hash of the current git commit, or 1 outside a git repository.
+  private static int deriveSeedFromGitCommit() {
     try {
       Process git = new ProcessBuilder("git", "rev-parse", "HEAD").start();
       String commit = new String(git.getInputStream().readAllBytes(), UTF_8);

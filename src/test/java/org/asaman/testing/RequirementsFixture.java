@@ -9,7 +9,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
 
-/// Parses requirements files for tests, and provides sample environment markers.
+/// Parses requirements files for tests, and provides example values for environment markers.
 public final class RequirementsFixture {
   /// The environment markers of CPython 3.11 on x86-64 Linux.
   public static final Map<String, String> LINUX_MARKERS =

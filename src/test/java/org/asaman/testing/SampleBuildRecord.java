@@ -6,12 +6,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// Creates a sample [BuildRecord] for tests, with one build input of each kind.
+/// Creates an example [BuildRecord] for tests, with one input of each kind. A build record is the
+/// JSON file in which asaman lists all inputs of a wheel's build.
 public final class SampleBuildRecord {
   private SampleBuildRecord() {}
 
-  /// Returns the build record of a wheel that was built with the given C compiler, such as `gcc
-  /// 12`.
+  /// Returns an example description of how a wheel was built. `compiler` is the C compiler to list
+  /// in it, such as `gcc 12`.
   public static BuildRecord withCompiler(String compiler) {
     return new BuildRecord(
         new BuildRecord.WheelFile(

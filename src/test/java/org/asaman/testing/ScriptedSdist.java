@@ -2,10 +2,12 @@ package org.asaman.testing;
 
 import java.nio.file.Path;
 
-/// A test sdist whose build is deterministic, except for any variation that `buildScript` adds.
+/// A test sdist that builds the same wheel every time, unless the Python code in `buildScript`
+/// makes the wheel vary.
 ///
-/// Like flit, the in-tree backend reports a build dependency that is not in normalized form. Its
-/// marker never matches, so the dependency is never installed.
+/// The sdist's build backend requests the build dependency `Other_Name`, spelled in non-normalized
+/// form as flit would. The requirement has an environment marker that is always false, so nothing
+/// is installed.
 ///
 /// @param buildScript Python code that runs during the build. It can add file contents to the dict
 ///   `files` and permissions to the dict `modes`, both keyed by path in the wheel.

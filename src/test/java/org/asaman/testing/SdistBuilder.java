@@ -15,8 +15,9 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /// Builds test sdists with an in-tree build backend, so that building them downloads nothing.
 ///
-/// The backend writes a real wheel with Python's `zipfile`. The wheel is not canonical: its entries
-/// are unsorted and have the current time as their timestamp.
+/// The backend writes a real wheel with Python's `zipfile`. That wheel is not reproducible until
+/// asaman normalizes it, because its entries are unsorted and have the current time as their
+/// timestamp.
 public final class SdistBuilder {
   private static final String BACKEND_TEMPLATE =
       """
@@ -123,7 +124,8 @@ public final class SdistBuilder {
     return new TreeMap<>(files);
   }
 
-  /// Writes the files as an unpacked project, and adds a `build_sdist` hook to the build backend.
+  /// Writes the sdist's files into `projectFolder` as a source tree instead of an archive. Also
+  /// adds a `build_sdist` hook to the build backend, so that an sdist can be built from that tree.
   public Path writeProject(Path projectFolder) throws IOException {
     for (var file : files.entrySet()) {
       Path path = projectFolder.resolve(file.getKey());

@@ -44,7 +44,7 @@ public final class TestPrerequisites {
     assumeTrue(isAvailable, () -> "not there: " + description);
   }
 
-  /// Returns the package indexes that this machine is configured to use.
+  /// Returns the package indexes that pip is configured to use on this machine.
   public static IndexConfiguration readConfiguredIndexes() {
     return PipConfiguration.of("python3", System.getenv())
         .resolve(
