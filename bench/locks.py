@@ -63,7 +63,7 @@ def compare(scratch: Path, projects: list[Path]) -> None:
             tools.at(folder).run("uv venv --no-project --no-config")
             output = tools.at(folder).run(f"{command} {full if everything else default}")
             if lock.name == "Pipfile.lock":
-                output = locktools.run_with_markers(tools, APPLY_MARKERS, output)
+                output = locktools.run_python_with_packaging_markers(tools, APPLY_MARKERS, output)
         except AssertionError as error:
             return " ".join(str(error).split())[-160:]
         return set(locktools.normalize_pins(re.findall(pattern, output, re.M)))

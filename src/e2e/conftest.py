@@ -59,7 +59,7 @@ def pytest_runtest_makereport():
 
 
 def pytest_runtest_setup(item):
-    for name in filter(needs.is_missing, needs.declared_by(item)):
+    for name in filter(needs.is_prerequisite_missing, needs.list_prerequisites_of_test(item)):
         if not item.get_closest_marker(name).kwargs.get("optional"):
             pytest.skip(f"needs {name}")
 

@@ -55,7 +55,7 @@ def normalize_pins(pairs):
     return {re.sub(r"[-_.]+", "-", name).lower() + "==" + version for name, version in pairs}
 
 
-def run_with_markers(project, code, text=""):
+def run_python_with_packaging_markers(project, code, text=""):
     """Runs the Python snippet `code` with `text` on stdin, and returns its output. `json`, `sys` and `packaging.markers.*` are pre-imported."""
     return project.run([project.env["TOOLS"] / "python", "-c", "import json, sys\nfrom packaging.markers import *\n" + code], input=text)
 
@@ -67,7 +67,7 @@ def select_from_locks(shared, project, queries):
     """
     program, helper_class = find_built_program(), "org.asaman.formats.applock.LockSelection"
     class_path = f"{compile_java_helper(shared, helper_class)}:{program.class_path}"
-    markers, lines = json.loads(run_with_markers(project, "print(json.dumps(default_environment()))")), []
+    markers, lines = json.loads(run_python_with_packaging_markers(project, "print(json.dumps(default_environment()))")), []
     for lock, options in queries:
         groups, extras = re.findall(r"--group (\w+)", options), re.findall(r"--extra (\w+)", options)
         lines.append(json.dumps({"lock": str(lock), "markers": markers, "groups": groups, "extras": extras, "all": options == "--all"}))

@@ -36,12 +36,12 @@ MARKERS = {
 NEEDS = REQUIRED_FOR_EVERY_RUN | REQUIRED_FOR_LONGER_RUNS | MARKERS
 
 
-def declared_by(test):
+def list_prerequisites_of_test(test):
     return {marker.name for marker in test.iter_markers()} & set(MARKERS)
 
 
 @functools.cache
-def is_missing(name):
+def is_prerequisite_missing(name):
     return subprocess.run(NEEDS[name][0], shell=True, capture_output=True).returncode != 0
 
 
@@ -55,10 +55,10 @@ def check_prerequisites(tests, install):
         if all(test.get_closest_marker("main") or test.get_closest_marker("fast") for test in tests)
         else REQUIRED_FOR_EVERY_RUN | REQUIRED_FOR_LONGER_RUNS
     )
-    names = sorted(basic.union(*map(declared_by, tests)))
+    names = sorted(basic.union(*map(list_prerequisites_of_test, tests)))
     if install:
         install_missing_prerequisites_with_apt(names)
-    if missing := list(filter(is_missing, names)):
+    if missing := list(filter(is_prerequisite_missing, names)):
         packages = " ".join(NEEDS[name][1] for name in missing).split()
         line = f"this machine lacks {', '.join(missing)}" + (f" (on Debian: apt install {' '.join(packages)})" if packages else "")
         if basic.intersection(missing):
@@ -68,11 +68,11 @@ def check_prerequisites(tests, install):
 
 def install_missing_prerequisites_with_apt(names):
     """Installs the Debian packages for the missing prerequisites among `names`. Does nothing unless run as root on a system with apt."""
-    packages = " ".join(NEEDS[name][1] for name in names if is_missing(name)).strip()
+    packages = " ".join(NEEDS[name][1] for name in names if is_prerequisite_missing(name)).strip()
     if packages and os.geteuid() == 0 and shutil.which("apt-get"):
         apt = f"DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends {packages}"
         print(f"check: installing {packages}", flush=True)
         code, output = subprocess.getstatusoutput(f"exec < /dev/null; {apt} || (apt-get update -qq && {apt})", errors="replace")
         if code:
             pytest.exit(f"apt-get could not install {packages}:\n{output}", pytest.ExitCode.INTERNAL_ERROR)
-        is_missing.cache_clear()
+        is_prerequisite_missing.cache_clear()

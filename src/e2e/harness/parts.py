@@ -78,7 +78,7 @@ def pytest_collection_modifyitems(config, items):
     if config.option.list:
         for file, group in itertools.groupby(sorted(items, key=lambda test: test.path), lambda test: test.path):
             tests = list(group)
-            needed = ", ".join(sorted(set().union(*map(needs.declared_by, tests))))
+            needed = ", ".join(sorted(set().union(*map(needs.list_prerequisites_of_test, tests))))
             tiers = ",".join(name for name in ARGUMENTS_BY_TIER if name in map(get_tier_of_test, tests))
             print(f"{get_topic_from_test_file_name(file):13}{tiers:9}{tests[0].module.__doc__.splitlines()[0]}{needed and f' Needs {needed}.'}")
         items.clear()

@@ -60,12 +60,12 @@ class Shared:
     def portable_wheel(self):
         return next(self.create_once("portable", [CHECKOUT / "package", "--portable", "."]).glob("*.whl"))
 
-    def release_files(self):
+    def build_asaman_distributions(self):
         """Builds asaman's own sdist and wheels with the script ./package, and returns the directory that contains them."""
         return self.create_once("dist", '"$CHECKOUT/package"; cp "$CHECKOUT"/dist/* .')
 
     def wheel_with_java(self):
-        return next(self.release_files().glob("asaman-*linux*.whl"), None) or pytest.skip("needs a JDK whose jlink works")
+        return next(self.build_asaman_distributions().glob("asaman-*linux*.whl"), None) or pytest.skip("needs a JDK whose jlink works")
 
     def install_pinned(self, requirements):
         """Installs the packages of a requirements file, and returns the directory to put on PYTHONPATH."""

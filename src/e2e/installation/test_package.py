@@ -54,7 +54,7 @@ def wheel_with_java(shared):
 @pytest.fixture(scope="module")
 def pure_python_wheel(shared):
     """Returns the path of asaman's py3-none-any wheel, which does not bundle a Java runtime."""
-    return next(shared.release_files().glob("asaman-*-any.whl"))
+    return next(shared.build_asaman_distributions().glob("asaman-*-any.whl"))
 
 
 @pytest.fixture(scope="module")

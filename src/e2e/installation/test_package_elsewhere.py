@@ -13,4 +13,4 @@ def test_asaman_distributions_are_identical_when_built_in_different_environment(
     checkout_copy = copy_checkout(project.at("another pläce"), built=True)
     checkout_copy.at(TZ="Asia/Kathmandu", PATH=f"{project}/bare/bin:{project.env['PATH']}").run("umask 077; ./package")
     for pattern in ("*.tar.gz", "*.whl"):
-        assert file_hashes(checkout_copy / "dist", pattern) == file_hashes(shared.release_files(), pattern)
+        assert file_hashes(checkout_copy / "dist", pattern) == file_hashes(shared.build_asaman_distributions(), pattern)
