@@ -258,6 +258,21 @@ final class HostileBuildTest {
         .containsExactly("full");
   }
 
+  /// A sparse file takes no space, so the limits on memory and disk usage do not stop it.
+  @ParameterizedTest
+  @MethodSource("launchModes")
+  void cannotExceedFileSizeLimit(LaunchMode mode) throws Exception {
+    limits = new SandboxLimits(DEFAULT_LIMITS.memoryBytes(), 10L << 20, 4096, 1, 1);
+    String script =
+        """
+        trap '' XFSZ
+        for size in 9 11; do
+          dd if=/dev/zero of=sparse bs=1M count=1 seek=$size conv=notrunc 2> /dev/null && echo written || echo refused
+        done
+        """;
+    assertThat(runInSandbox(mode, script)).containsExactly("written", "refused");
+  }
+
   @ParameterizedTest
   @MethodSource("launchModes")
   void cannotExceedProcessLimit(LaunchMode mode) throws Exception {
