@@ -3,8 +3,8 @@
     RECORD=1 ./check -k frozen    rewrites the expected files, src/test/frozen/KIND.*
 
 KIND is the build environment: `host`, `image` (a Debian root), `compilers` (pinned compilers) or `hermetic` (all tools pinned).
-The action digest is the hash of all inputs of a build. Only in `hermetic` builds is that digest equal on every machine.
-For the other kinds, `./check all` compares the digest with the one that an earlier asaman version computes on the same machine.
+Each .build.json has an `action` field: the hash of all build inputs. Only `hermetic` builds have the same hash on every machine.
+For the other kinds, `./check all` runs an earlier asaman version on this machine and compares the two hashes.
 """
 
 import json
@@ -33,7 +33,7 @@ def lock_and_build_test_packages(project, kind, options):
 
 
 def strip_machine_specific_fields(kind, records):
-    """Removes the fields that vary between machines or runs from the parsed .build.json files in `records`, and returns `records`."""
+    """Removes machine-specific and run-specific fields from `records` (parsed .build.json files), and returns `records`."""
     for record in records:
         run, inputs = record["run"], record["inputs"]
         del run["program"], run["sandbox"]
@@ -47,7 +47,7 @@ def strip_machine_specific_fields(kind, records):
     return records
 
 
-def build_and_read_input_and_wheel_hashes(project, kind, options):
+def build_test_packages_and_get_hashes(project, kind, options):
     """Builds the test packages. Returns, for each wheel, the hash of all build inputs and the `wheel` section of its .build.json."""
     return [(record["run"]["action"], record["wheel"]) for record in lock_and_build_test_packages(project, kind, options)]
 

@@ -1,4 +1,4 @@
-"""Provides projects for testing hermetic builds, which use pinned conda-forge tools instead of the host's. Each is built once per run."""
+"""Provides shared projects for the `--hermetic` tests. A hermetic build uses pinned conda-forge tools instead of the host's tools."""
 
 from harness.packages import IN_TREE_BACKEND, example_pins, make_sdist
 
@@ -66,7 +66,7 @@ def make_shell_script_sdist(name, script, files):
 
 
 def create_locked_pure_python_project(shared):
-    """Returns a directory, created once per test run, in which the pure Python package six was locked with `--hermetic` and built.
+    """Locks and builds the pure Python package six with `--hermetic`, once per test run. Returns the directory with the results.
 
     `app/` contains requirements.txt and the build lock, and `pure/` contains the wheel.
     The lock stores the `--hermetic` and `--python` options, so later builds can omit them.
@@ -81,7 +81,7 @@ def create_locked_pure_python_project(shared):
 
 
 def build_demo_package_for_publishing(shared):
-    """Returns a directory, created once per test run, in which `asaman build --release --hermetic` built the package asaman-demo.
+    """Builds the package asaman-demo with `--release --hermetic`, once per test run. Returns the directory with the results.
 
     `demo/` contains the source and the build lock, and `dist/` contains the sdist and the wheel.
     """

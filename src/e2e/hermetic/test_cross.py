@@ -96,7 +96,7 @@ def test_failed_cross_compilation_reports_its_cause(project, asaman, setup, caus
 
 
 @pytest.mark.heavy
-def test_hint_after_failed_arm_build_switches_only_arm_to_published_wheel(project, asaman):
+def test_failed_arm_build_suggests_using_published_wheel_for_arm_only(project, asaman):
     setup = "import platform, setuptools, subprocess\nassert 'x86_64' in (platform.machine(), subprocess.getoutput('uname -m'))\n"
     setup += "setuptools.setup(py_modules=['picky'], has_ext_modules=lambda: True)"
     links = project.at("links").write(make_sdist("picky", "1.0", project_files("picky", setup) | {"picky.py": ""}))

@@ -17,17 +17,17 @@ setuptools.setup(distclass=Native, py_modules=["two"])
 
 @pytest.fixture
 def hermetic_build_lock(project, shared):
-    """Copies a project that locked the package six with `--hermetic` into the test directory, and returns the path of its build lock."""
+    """Copies a `--hermetic` project into the test directory, and returns the path of its build lock. The project requires only six."""
     project.run(f"cp -r {create_locked_pure_python_project(shared)}/. .")
     return project / "app/requirements.build.toml"
 
 
-def test_pure_python_package_depends_on_neither_compiler_nor_openssl(hermetic_build_lock, asaman):
+def test_pure_python_package_needs_no_compiler_or_openssl(hermetic_build_lock, asaman):
     assert "gcc_impl" not in hermetic_build_lock.read_text()
     asaman("affected openssl pure")
 
 
-def test_build_rejects_two_projects_if_only_one_is_locked_with_hermetic_option(hermetic_build_lock, project, asaman):
+def test_build_rejects_mix_of_hermetic_and_non_hermetic_projects(hermetic_build_lock, project, asaman):
     project.at("demo").write(DEMO_FILES).commit()
     asaman("build app/requirements.txt demo", "only some", code=2)
 
@@ -47,7 +47,7 @@ def test_build_rejects_locked_toolchain_that_lacks_tar_program(hermetic_build_lo
     asaman("build app/requirements.txt", "the locked toolchain: the program `tar` is missing", code=2)
 
 
-def test_build_rejects_conda_package_locked_with_hash_of_another_cached_package(hermetic_build_lock, asaman):
+def test_build_fails_if_lock_gives_conda_package_the_hash_of_another_package(hermetic_build_lock, asaman):
     size_and_hash = re.search(r'/sed-\S* ([^"]*)', hermetic_build_lock.read_text())[1]
     hermetic_build_lock.write_text(re.sub(r'(/grep-\S*) [^"]*', rf"\1 {size_and_hash}", hermetic_build_lock.read_text()))
     asaman("build app/requirements.txt", re.compile("hash mismatch for .*grep-"), code=1)
@@ -63,7 +63,7 @@ def test_build_rejects_python_version_missing_from_lock(hermetic_build_lock, asa
 
 
 @pytest.mark.heavy
-def test_build_with_hermetic_and_exclude_newer_options_writes_lock_file(project, asaman):
+def test_hermetic_build_writes_lock_file_when_exclude_newer_is_set(project, asaman):
     project.write({"requirements.txt": example_pins("six")})
     asaman(f"build requirements.txt {HERMETIC_OPTIONS} --exclude-newer 2025-01-01")
     assert "python=3.11" in project.read("requirements.build.toml")

@@ -1,4 +1,4 @@
-"""Tests the warnings about compiler flags and about C libraries copied into a wheel, and that their hints fix the wheel."""
+"""Tests asaman's warnings about compiler flags and bundled C libraries, and the fixes that the warnings suggest."""
 
 import hashlib
 import io
@@ -29,8 +29,8 @@ def apply_suggested_setting(project: Project, log: str, key: str) -> None:
     project.write({"asaman.toml": settings.replace("[packages.demo]\n", f"[packages.demo]\n{line}\n")})
 
 
-def evaluate_expression_using_built_c_library(project: Project, expression: str) -> str:
-    """Returns the printed value of `expression` in the system Python, where `library` is the built wheel's C library loaded by ctypes."""
+def evaluate_with_wheel_c_library(project: Project, expression: str) -> str:
+    """Evaluates `expression` in the system Python and returns the result as text. In it, `library` is the C library of the built wheel."""
     installed = project.at("installed").write(read_archive(project.find_one("wheels/demo-*.whl")))
     return installed.run(["/usr/bin/python3", "-c", f"from demo import library; print({expression})"]).strip()
 
@@ -41,17 +41,17 @@ def test_suggested_settings_fix_warnings_about_openssl_and_unoptimized_code(proj
     write_c_library_project(project, code, "-lcrypto", 'libraries = ["openssl"]\nenvironment = { CFLAGS = "-g" }')
 
     log = project.run(SYNC, "demo: OpenSSL ignores your system's crypto policy", "compiled without optimization")
-    assert evaluate_expression_using_built_c_library(project, "hasattr(library, 'optimized')") == "False"
+    assert evaluate_with_wheel_c_library(project, "hasattr(library, 'optimized')") == "False"
     assert "OpenSSL" not in project.run(SYNC, "1 kept")
 
     apply_suggested_setting(project, log, "environment")
     apply_suggested_setting(project, log, "system-libraries")
     assert not re.search("OpenSSL|optimization", project.run(SYNC))
     expression = "hasattr(library, 'optimized'), library.version() == __import__('ssl').OPENSSL_VERSION_NUMBER"
-    assert evaluate_expression_using_built_c_library(project, expression) == "True True"
+    assert evaluate_with_wheel_c_library(project, expression) == "True True"
 
 
-def test_setting_suggested_by_gpl_warning_removes_gpl_library_from_wheel(project: Project) -> None:
+def test_gpl_warning_suggests_setting_that_avoids_gpl_library(project: Project) -> None:
     code = "int archive_version_number(void); int version(void) { return archive_version_number(); }"
     write_c_library_project(project, code, "-larchive", 'libraries = ["libarchive=*=gpl*", "yaml"]\nsystem-libraries = []')
 
@@ -59,11 +59,11 @@ def test_setting_suggested_by_gpl_warning_removes_gpl_library_from_wheel(project
     assert "OpenSSL" not in log, "the empty list chose to bundle it"
     apply_suggested_setting(project, log, "libraries")
     assert "under the GPL" not in project.run(SYNC)
-    assert int(evaluate_expression_using_built_c_library(project, "library.version()")) >= 3_000_000
+    assert int(evaluate_with_wheel_c_library(project, "library.version()")) >= 3_000_000
 
 
 def test_upgrade_replaces_library_withdrawn_from_conda_channel(project: Project) -> None:
-    """A local conda mirror simulates the withdrawal: its repodata.json first omits libyaml, and later lists only a newer version."""
+    """A local mirror simulates conda-forge withdrawing the locked libyaml. The mirror first lists no libyaml, then only a newer one."""
     code = "char *yaml_get_version_string(void); int version(void) { return *yaml_get_version_string(); }"
     write_c_library_project(project, code, "-lyaml", 'libraries = ["yaml"]')
     project.run(f"{SYNC}; asaman bundle requirements.txt -o bundle.tar")
@@ -100,4 +100,4 @@ def test_upgrade_replaces_library_withdrawn_from_conda_channel(project: Project)
     project.write({"mirror/linux-64/yaml-99-0.tar.bz2": package})
     add_to_repodata("linux-64", "yaml-99-0.tar.bz2", "yaml", "99", "0", len(package), hashlib.sha256(package).hexdigest())
     project.run(upgrade_command, re.compile(r"yaml \S+ -> 99"))
-    assert evaluate_expression_using_built_c_library(project, "chr(library.version())") == "9"
+    assert evaluate_with_wheel_c_library(project, "chr(library.version())") == "9"

@@ -1,4 +1,4 @@
-"""Tests that `--hermetic` wheels are identical in every sandbox, on another Debian version and on a build server."""
+"""Tests that other sandboxes, another Debian version and a build server all produce identical `--hermetic` wheels."""
 
 import pytest
 from harness.buildbox import run_build_server
@@ -10,9 +10,9 @@ pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.faketime, pytest
 
 @pytest.fixture(scope="module")
 def locally_built_project(workspace, shared):
-    """Returns a directory in which the native package asaman-demo was added to a project that had locked only six.
+    """Adds the native package asaman-demo to a project that requires six, builds both packages, and returns the directory.
 
-    `here/` contains both wheels, for comparison with builds in other environments. before.toml is the build lock before the addition.
+    `here/` contains both wheels. Tests compare them with wheels from other environments. before.toml is the build lock with only six.
     """
     build_dir = workspace.at("built", XDG_CACHE_HOME=shared.conda_cache)
     build_dir.run(f"cp -r {create_locked_pure_python_project(shared)}/. .;"
@@ -49,7 +49,7 @@ def test_offline_bundle_reproduces_wheels_as_unprivileged_user_on_minimal_debian
 
 
 @pytest.mark.mmdebstrap
-def test_verify_needs_no_installed_compiler_for_project_with_only_binary_packages(project):
+def test_verify_checks_pure_and_prebuilt_wheels_on_system_without_compiler(project):
     published = {"numpy": "2.6.0", "cryptography": "51.0.1", "pydantic-core": "2.50.5"}
     app = project.at("shop").write({"requirements.txt": "six==1.17.0\n" + "".join(f"{name}=={pin}\n" for name, pin in published.items())})
     app.run(["asaman", "sync", "--no-install", "--no-hash", "--python=3.14", *(f"--only-binary={name}" for name in published)])
@@ -64,7 +64,7 @@ def test_build_is_reproducible_on_remote_build_server(project, asaman, shared):
         asaman(f"stress app/requirements.txt --remote {address}")
 
 
-def test_excluding_required_c_library_fails_build_with_hint_about_libraries_setting(project, asaman):
+def test_build_fails_with_hint_if_settings_exclude_required_c_library(project, asaman):
     project.write({"app/asaman.toml": '[packages.asaman-demo]\nlibraries = ["!yaml"]\n'})
     asaman("build app/requirements.txt", "added libraries", code=2)
     asaman("lock app/requirements.txt")

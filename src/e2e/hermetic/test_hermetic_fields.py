@@ -34,9 +34,9 @@ def synced_project(project):
 
 
 def test_verify_accepts_edited_lock_field_only_if_wheel_is_unchanged(project, asaman):
-    """lock-fields.txt classifies each lock field as "derived" from the project's reviewed files, or as "free" to vary.
+    """Edits each lock field in turn. lock-fields.txt marks each field as "derived" (the project's files determine it) or "free".
 
-    An edit to a derived field must always fail verification.
+    An edited derived field must fail verification. An edited free field is allowed to pass only if the wheel is unchanged.
     """
     asaman("verify wheels")
     original_lock = project.read(BUILD_LOCK)
@@ -61,8 +61,8 @@ def test_verify_rejects_conda_packages_that_violate_version_or_date_constraints(
     asaman("verify wheels", wrapped_text("conda-forge packages are newer than `exclude-newer` allows"), wrapped_text("demo 1.0 uses"), code=1)
 
 
-def test_verify_requires_full_python_version_setting_if_marker_tests_patch_version(project, asaman):
-    """Nobody reviews the generated lock, so an attacker could lower its Python patch version to make a marker skip a build dependency."""
+def test_verify_requires_exact_python_pin_if_dependency_has_python_full_version_marker(project, asaman):
+    """An attacker could change Python's patch version in the unreviewed lock. A `python_full_version` marker would then drop a dependency."""
     version = re.search(r'version = "(3\.11\.\d+)"', project.read(BUILD_LOCK))[1]
     project.write(make_sdist_that_detects_old_sqlite([f"packaging; python_full_version > '{version}'"]))
     project.run(SYNC)
@@ -71,7 +71,7 @@ def test_verify_requires_full_python_version_setting_if_marker_tests_patch_versi
     asaman("verify wheels")
 
 
-def test_verify_rejects_only_binary_wheel_if_index_has_better_match_for_one_python(project, asaman, index):
+def test_verify_rejects_prebuilt_wheel_if_index_has_more_specific_wheel(project, asaman, index):
     ((file, content),) = make_wheel("closed", "1.0", {"closed.py": ""}).items()
     project.write({"requirements.txt": index.publish({file: content}), "asaman.toml": 'only-binary = ["closed"]\n'})
     project.run(f"{SYNC} --python 3.11 --python 3.12")

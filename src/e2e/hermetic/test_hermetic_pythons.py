@@ -1,6 +1,6 @@
-"""Tests building a pure wheel with one Python version for use on another, as the `build-python` setting requests.
+"""Tests the `build-python` setting, which builds a pure wheel with a different Python version than the project uses.
 
-The tests also cover projects with several Python versions, where one version builds a pure wheel that all of them use.
+Also tests projects with several Python versions, which all share one build of each pure wheel.
 """
 
 import re
@@ -18,7 +18,7 @@ BUILD_PYTHON_FIELD_EDITS = [settings_entry.split(" | ") for settings_entry in LO
 FAILS_AFTER_3_11 = "import imp\n"  # Python 3.12 removed the module imp.
 
 
-def make_python_detecting_sdist(name, script="", requires=(), **details):
+def make_sdist_that_records_python_version(name, script="", requires=(), **details):
     """Returns an sdist whose wheel has a module with `OLD = True` if Python 3.11 built it, and `OLD = False` if a newer Python did.
 
     The build backend runs the Python code in `script` when it is imported.
@@ -46,8 +46,8 @@ def read_module_from_built_wheel(project, name):
 
 
 def test_first_sync_falls_back_to_older_python_for_legacy_sdist(project, asaman):
-    write_requirements(project, make_python_detecting_sdist("old", FAILS_AFTER_3_11, more_metadata="Requires-Dist: absent\n"),
-                       make_python_detecting_sdist("new"))
+    write_requirements(project, make_sdist_that_records_python_version("old", FAILS_AFTER_3_11, more_metadata="Requires-Dist: absent\n"),
+                       make_sdist_that_records_python_version("new"))
     asaman("sync --no-install --python 3.14", 'build-python = "3.11"', "old 1.0 needs absent, which requirements.txt lacks", "2 wheels")
     assert (read_module_from_built_wheel(project, "old"), read_module_from_built_wheel(project, "new")) == ("OLD = True", "OLD = False")
     asaman("verify wheels --require match", "2 of 2 ")
@@ -55,7 +55,7 @@ def test_first_sync_falls_back_to_older_python_for_legacy_sdist(project, asaman)
 
 @pytest.mark.heavy
 def test_first_sync_falls_back_to_older_python_for_legacy_git_dependency(project, asaman, repository):
-    checkout = repository("old").write(make_python_detecting_sdist("old", FAILS_AFTER_3_11))
+    checkout = repository("old").write(make_sdist_that_records_python_version("old", FAILS_AFTER_3_11))
     checkout.run("tar xf old-1.0.tar.gz --strip-components=1; rm old-1.0.tar.gz")
     project.write({"requirements.txt": f"old @ git+https://code.example/team/old@{checkout.commit()}\n"})
     asaman("sync --no-install --python 3.14", 'build-python = "3.11"')
@@ -64,7 +64,8 @@ def test_first_sync_falls_back_to_older_python_for_legacy_git_dependency(project
 
 @pytest.mark.heavy
 def test_commands_other_than_sync_respect_build_python_setting(project, asaman):
-    write_requirements(project, make_python_detecting_sdist("old", FAILS_AFTER_3_11), tiny("new"), settings=format_build_python_setting("old"))
+    write_requirements(project, make_sdist_that_records_python_version("old", FAILS_AFTER_3_11), tiny("new"),
+                       settings=format_build_python_setting("old"))
     project.run(f"{SYNC} --python 3.14")
     project.commit()
     original_hashes = file_hashes(project / "wheels")
@@ -95,22 +96,22 @@ def test_commands_other_than_sync_respect_build_python_setting(project, asaman):
     ids=["native", "tag", "requires-python"],
 )
 def test_sync_rejects_build_python_setting_unless_wheel_is_pure_and_compatible(project, asaman, details, cause):
-    write_requirements(project, make_python_detecting_sdist("old", **details), settings=format_build_python_setting("old"))
+    write_requirements(project, make_sdist_that_records_python_version("old", **details), settings=format_build_python_setting("old"))
     asaman("sync --no-install --python 3.14", "`build-python` needs a pure wheel", wrapped_text(cause), code=1)
 
 
 @pytest.mark.heavy
-def test_sync_rejects_adding_python_version_that_already_built_wheel_does_not_support(project, asaman):
-    write_requirements(project, make_python_detecting_sdist("old", more_metadata="Requires-Python: <3.13\n"),
+def test_sync_rejects_new_python_version_if_existing_wheel_is_incompatible(project, asaman):
+    write_requirements(project, make_sdist_that_records_python_version("old", more_metadata="Requires-Python: <3.13\n"),
                        settings=format_build_python_setting("old"))
     project.run(f"{SYNC} --python 3.11")
     asaman("sync --no-install --python 3.11 --python 3.14", wrapped_text("the wheel requires Python <3.13"), code=1)
 
 
 @pytest.mark.heavy
-def test_build_python_setting_of_build_dependency_is_required_on_dependent_package_too(project, asaman):
+def test_package_needs_build_python_setting_if_its_build_dependency_has_one(project, asaman):
     write_requirements(
-        project, make_python_detecting_sdist("old", FAILS_AFTER_3_11), make_python_detecting_sdist("new", requires=["old"]),
+        project, make_sdist_that_records_python_version("old", FAILS_AFTER_3_11), make_sdist_that_records_python_version("new", requires=["old"]),
         settings=format_build_python_setting("old")
     )
     asaman("sync --no-install --python 3.14", wrapped_text("set `build-python` for that one too"), code=1)
@@ -121,7 +122,7 @@ def test_build_python_setting_of_build_dependency_is_required_on_dependent_packa
 @pytest.mark.heavy
 @pytest.mark.cold_jvm
 def test_pure_wheel_for_two_python_versions_is_built_with_only_one_version(project, asaman):
-    write_requirements(project, make_python_detecting_sdist("old", FAILS_AFTER_3_11))
+    write_requirements(project, make_sdist_that_records_python_version("old", FAILS_AFTER_3_11))
     project.run(f"{SYNC} --python 3.11")
     original_hashes = file_hashes(project / "wheels")
     asaman("sync --no-install --python 3.11 --python 3.14", "1 wheel for Python 3.11, 3.14: 1 kept")
@@ -144,15 +145,17 @@ def test_pure_wheel_for_two_python_versions_is_built_with_only_one_version(proje
 
 
 @pytest.mark.heavy
-def test_failure_of_other_package_does_not_cause_pure_wheel_to_be_built_per_python(project, asaman):
-    write_requirements(project, make_python_detecting_sdist("old", FAILS_AFTER_3_11), make_python_detecting_sdist("broken", "raise SystemExit(1)\n"))
+def test_unrelated_build_failure_does_not_rebuild_pure_wheel_for_each_python(project, asaman):
+    write_requirements(project, make_sdist_that_records_python_version("old", FAILS_AFTER_3_11),
+                       make_sdist_that_records_python_version("broken", "raise SystemExit(1)\n"))
     output = asaman("sync --no-install --python 3.11 --python 3.14", "cannot build broken", code=1)
     assert "old 1.0" not in output and "build-python" not in project.read("asaman.toml")
 
 
 @pytest.mark.heavy
 def test_sync_resolves_lock_merge_conflict_if_both_branches_use_build_python_setting(project, asaman):
-    write_requirements(project, make_python_detecting_sdist("one", FAILS_AFTER_3_11), make_python_detecting_sdist("two", FAILS_AFTER_3_11),
+    write_requirements(project, make_sdist_that_records_python_version("one", FAILS_AFTER_3_11),
+                       make_sdist_that_records_python_version("two", FAILS_AFTER_3_11),
                        tiny("new"), settings=format_build_python_setting("one") + format_build_python_setting("two"))
     project.run(f"{SYNC} --python 3.14")
     all_requirements, lock = project.read("requirements.txt"), project.read(BUILD_LOCK)
@@ -168,11 +171,12 @@ def test_sync_resolves_lock_merge_conflict_if_both_branches_use_build_python_set
 
 @pytest.mark.slow
 def test_verify_rejects_lock_that_contradicts_build_python_setting(project, asaman):
-    """Editing a generated file, such as the lock, must not change which Python version builds a wheel without `verify` failing.
+    """`verify` must fail if someone edits the lock to build a wheel with a different Python version.
 
     VerifyWheelsPropertyTest checks edits to the other fields of the lock.
     """
-    write_requirements(project, make_python_detecting_sdist("old"), make_python_detecting_sdist("new"), settings=format_build_python_setting("old"))
+    write_requirements(project, make_sdist_that_records_python_version("old"), make_sdist_that_records_python_version("new"),
+                       settings=format_build_python_setting("old"))
     project.run(f"{SYNC} --python 3.14")
     project.commit()
     asaman("verify wheels")

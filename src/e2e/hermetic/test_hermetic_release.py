@@ -41,7 +41,7 @@ def test_verify_reproduces_wheel_from_its_build_json_file(asaman):
     asaman("verify dist --require match")
 
 
-def test_verify_rebuilds_published_wheel_only_with_versions_locked_in_its_sdist(project, asaman):
+def test_verify_rebuilds_published_wheel_using_lock_file_from_sdist(project, asaman):
     asaman("verify published/*.whl --find-links published --require match --strict -v --recipes recipes > report")
     assert wrapped_text("yaml 0.").search(project.read("report"))
     asaman("verify recipes/*.json --find-links published --require match")

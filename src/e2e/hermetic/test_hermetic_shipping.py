@@ -36,7 +36,7 @@ def list_archive_members(archive):
 
 @pytest.fixture(scope="module")
 def partly_failed_build(workspace, shared):
-    """Runs `asaman build` on five packages, of which three fail, and returns the project directory. The file `log` has the command's output."""
+    """Runs `asaman build` on five packages, and returns the project directory. Three builds fail. The file `log` contains the output."""
     build_dir = workspace.at("built", XDG_CACHE_HOME=shared.conda_cache)
     script = "echo 'void _start(void) {}' | cc -static -nostdlib -xc - -o out/good/static\n"
     script += "python -c 'import sysconfig; print(sysconfig.get_config_var(\"CFLAGS\"))' > out/good/flags\n"
@@ -61,7 +61,7 @@ def partly_failed_build(workspace, shared):
         yield build_dir.write({"log": build_dir.run(f"asaman build {HERMETIC_OPTIONS}", code=1)})
 
 
-def test_build_outputs_only_wheels_that_pass_load_check(partly_failed_build):
+def test_build_rejects_wheels_that_fail_to_load(partly_failed_build):
     assert re.fullmatch(r"good_one-1.0-7-py3-none-many\S+ wraps\S+", " ".join(sorted(file_hashes(partly_failed_build / "wheels"))))
     causes = "  cause: the built wheel does not load\n  cause: import borrows does not find the library libssl"
     assert f"error: cannot build borrows 1.0\n{causes}" in partly_failed_build.read("log"), "Python's own OpenSSL counted"
@@ -89,7 +89,7 @@ def test_build_environment_provides_o3_optimization_flag_and_zlib_ng_library(par
 
 
 @pytest.mark.heavy
-def test_build_explains_each_library_that_published_wheel_has_but_built_wheel_lacks(shared, project, asaman):
+def test_build_explains_why_wheel_has_fewer_c_libraries_than_published_wheel(shared, project, asaman):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     code = 'char *openblas_get_config64_(void); int is_wide(void) { return !!__builtin_strstr(openblas_get_config64_(), "USE64BITINT"); }'
     files = {"a.c": code, "out/maths/__init__.py": LOAD_LIBRARY.format("__path__[0] + '/libown.so'") + "; assert library.is_wide()"}
@@ -134,10 +134,10 @@ def test_suggested_setting_adds_missing_shared_library_to_wheel(partly_failed_bu
 
 
 @pytest.mark.heavy
-def test_first_sync_retries_failed_build_with_missing_compiler_flags(shared, project):
+def test_first_sync_adds_missing_compiler_flags_and_retries_build(shared, project):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
-    # This C code is meant to fail until sync adds compiler flags. asaman's header scan misses the libxml2 include, which needs -I.
-    # libxml2 also installs conda's iconv.h, whose functions need -liconv. The undeclared getpid() needs -fpermissive.
+    # This C code builds only after sync adds three flags: -I for libxml2 (asaman's header scan misses this include),
+    # -liconv for conda's iconv.h (installed with libxml2), and -fpermissive for the undeclared getpid().
     code = "#if 1\n#include <libxml/parser.h>\n#endif\n#include <iconv.h>\n"
     code += 'int works(void) { return getpid() && iconv_open("UTF-8", "ASCII") != (iconv_t)-1; }'
     files = {"a.c": code, "out/old/__init__.py": LOAD_LIBRARY.format("__path__[0] + '/libold.so'")}

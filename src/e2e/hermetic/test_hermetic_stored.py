@@ -1,4 +1,4 @@
-"""Tests that `--hermetic` locks from earlier asaman versions still build identical wheels, and that edited ones fail."""
+"""Tests `--hermetic` lock files from earlier asaman versions: they must reproduce their wheels, and fail if edited."""
 
 import re
 
@@ -13,13 +13,13 @@ pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 def lock_from_earlier_asaman(project):
     """Copies a project that an earlier asaman version (commit 58ef1363) locked and built, and returns the path of its build lock.
 
-    The wheel that contains libyaml is not stored. Its hash is in wheels.sha256, and its .build.json file is in `records/`.
+    The copy omits the project's native wheel, but has that wheel's hash in wheels.sha256 and its .build.json file in `records/`.
     """
     project.run(f"cp -r '{RELEASED_DIR}'/58ef1363/hermetic/. .; mv wheels records")
     return project / BUILD_LOCK
 
 
-def test_hermetic_build_writes_lock_and_build_json_equal_to_frozen_snapshots(project):
+def test_hermetic_lock_and_build_metadata_match_frozen_snapshots(project):
     assert_build_output_matches_snapshots(project, "hermetic", HERMETIC_OPTIONS)
 
 
@@ -38,7 +38,7 @@ def test_build_rejects_pinned_package_that_nothing_requires(lock_from_earlier_as
     asaman("build", "no requirement or setting needs conda-forge's perl", code=1)
 
 
-def test_build_rejects_lock_that_enables_build_option_unknown_to_package(lock_from_earlier_asaman, asaman):
+def test_build_rejects_unknown_build_option_in_lock(lock_from_earlier_asaman, asaman):
     lock_from_earlier_asaman.write_text(
         lock_from_earlier_asaman.read_text().replace("\ntoolchain = ", '\nswitches = ["USE_EXTENSIONS"]\ntoolchain = ')
     )

@@ -1,4 +1,4 @@
-"""Tests the three kinds of security fix in docs/guides/patch.md: to Python code, Rust crates and C libraries in wheels."""
+"""Tests the guide docs/guides/patch.md, which fixes vulnerabilities in Python code, Rust crates and C libraries."""
 
 import json
 import random
@@ -112,7 +112,7 @@ def test_verify_rejects_locked_library_version_that_violates_libraries_setting(u
 
 
 def test_verify_rejects_mix_of_files_from_before_and_after_library_upgrade(upgraded_project_clone, pytestconfig):
-    """Reverts random parts of an OpenSSL upgrade. `verify wheels` may pass only if the lock and the wheels are all old or all new.
+    """Reverts random parts of an OpenSSL upgrade. `verify wheels` must fail unless the lock and the wheels are all old or all new.
 
     VerifyWheelsPropertyTest makes similar random edits, but has no partly upgraded lock.
     """

@@ -1,11 +1,11 @@
-"""Tests that `--toolchain`, which pins the compilers, produces identical wheels wherever the build runs or downloads from."""
+"""Tests that pinning the compilers with `--toolchain` produces identical wheels on different systems and mirrors."""
 
 import re
 
 import pytest
 from harness.buildbox import HOST_MOUNT_OPTIONS, run_build_server
 from harness.packages import example_pins, file_hashes, read_archive, sha256
-from hermetic.frozen_samples import assert_build_output_matches_snapshots, build_and_read_input_and_wheel_hashes
+from hermetic.frozen_samples import assert_build_output_matches_snapshots, build_test_packages_and_get_hashes
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.conda]
 SYSTEM_PYTHON_OPTION = "--python /usr/bin/python3"
@@ -70,7 +70,7 @@ def test_pinned_compiler_builds_working_extension_module(pinned_toolchain_build,
 
 
 @pytest.mark.parametrize("option", ["", "--sandbox landlock"])
-def test_verify_finds_pinned_compiler_in_build_json_without_lock_file(pinned_toolchain_build, project, option):
+def test_verify_reads_pinned_compiler_from_build_metadata_if_lock_is_missing(pinned_toolchain_build, project, option):
     project.run(f"cp -r {pinned_toolchain_build}/wheels here; asaman verify here/*.whl --require match {option} {SYSTEM_PYTHON_OPTION}")
 
 
@@ -85,15 +85,15 @@ def build_environment_options(shared, request):
     return kind, f"{options} {SYSTEM_PYTHON_OPTION}"
 
 
-def test_build_writes_lock_and_build_json_equal_to_frozen_snapshots(project, build_environment_options):
+def test_lock_and_build_metadata_match_frozen_snapshots(project, build_environment_options):
     assert_build_output_matches_snapshots(project, *build_environment_options)
 
 
 @pytest.mark.heavy
-def test_build_input_and_wheel_hashes_equal_those_of_earlier_asaman_version(project, shared, build_environment_options):
+def test_input_hashes_and_wheel_hashes_match_earlier_asaman_version(project, shared, build_environment_options):
     release = shared.create_once("release", 'git -C "$CHECKOUT" archive dfaa0efc | tar -x; ./asaman --version')
-    expected = build_and_read_input_and_wheel_hashes(project.at("released", PATH=f"{release}:{project.env['PATH']}"), *build_environment_options)
-    assert len(expected) == 2 and build_and_read_input_and_wheel_hashes(project.at("current"), *build_environment_options) == expected
+    expected = build_test_packages_and_get_hashes(project.at("released", PATH=f"{release}:{project.env['PATH']}"), *build_environment_options)
+    assert len(expected) == 2 and build_test_packages_and_get_hashes(project.at("current"), *build_environment_options) == expected
 
 
 @pytest.mark.heavy

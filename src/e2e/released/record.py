@@ -111,7 +111,7 @@ PATCH_SETTINGS = """[packages.web]
 patches = [{ path = "patches/fix.patch", fixes = ["CVE-2099-0001", "GHSA-2222-3333-4444"] }]
 """
 SECURITY_PATCH = "--- a/web.py\n+++ b/web.py\n@@ -1 +1 @@\n-safe = False\n+safe = True\n"
-# This build script stands in for a slow Rust build: it only lists, in the wheel's module, the crates that Cargo would compile.
+# This build script skips compiling Rust, to save time. It writes the crate list from `cargo tree` into the wheel instead.
 LIST_CRATES = """import subprocess
 MADE = sorted(" ".join(line.split()[:2]) for line in subprocess.check_output("cargo tree --prefix none".split(), text=True).splitlines()[1:])"""
 
@@ -173,7 +173,7 @@ def store_project_synced_for_two_pythons(project, target):
 
 
 def make_pure_and_native_packages():
-    """Returns three packages: `plain` is pure Python, `fast` has a C extension, and `mixed` is pure but publishes an Arm wheel."""
+    """Returns the files of three packages. `plain` is pure Python. `fast` has a C extension. `mixed` has a pure sdist and an Arm wheel."""
     packages, module, tag = {}, "value = 1\n", "py3-none-manylinux_2_17_aarch64"
     for name, code in {"plain": {"plain.py": module}, "fast": {"fast.c": C_EXTENSION}, "mixed": {"mixed.py": module}}.items():
         settings = f'[project]\nname = "{name}"\nversion = "1.0"\n{IN_TREE_BACKEND}'
@@ -199,11 +199,11 @@ def store_project_synced_for_two_platforms(folder, target):
 
 
 def store_project_with_wheel_build_tags(folder, target):
-    """Syncs a project with `build-tag = "auto"`, a free-threaded Python and unsorted settings. Copies it, its index and SBOM to `target`."""
+    """Syncs a project that uses `build-tag = "auto"` and a free-threaded Python. Copies the project, its index and its SBOM to `target`."""
     project = folder.at("project")
     with serve_directory_as_index(folder.at("index").write(make_pure_and_native_packages()).path) as index:
         project.write({"pyproject.toml": TAGGED_PYPROJECT.replace("INDEX", index.url)})
-        # Sync with 3.14t alone first, so that it precedes 3.11 in the saved settings and builds the pure wheel that both versions use.
+        # Sync Python 3.14t first. The saved settings then list 3.14t before 3.11, and 3.14t builds the shared pure wheel.
         project.run("uv lock; asaman sync --no-install --python 3.14t; asaman sync --no-install --python 3.14t --python 3.11")
         project.run("asaman-generate --format pylock; asaman sbom -o ../sbom.cdx.json")
     shutil.copytree(folder, target)
@@ -239,7 +239,7 @@ def store_project_with_security_patch(folder, target, sdists, settings):
         project.write({"requirements.txt": requirements, "uv.toml": f'[[index]]\nurl = "{index.url}"\n'})
         yield project.write({"asaman.toml": PATCH_SETTINGS + settings, "patches/fix.patch": SECURITY_PATCH})
         project.run("asaman sbom -o ../sbom.cdx.json --vex ../vex.json; asaman bundle -o ../full.tar")
-    # Copy full.tar to bundle.tar with conda packages and other third-party files emptied, because they must not be committed to git.
+    # Copy full.tar to bundle.tar, but empty the third-party files (such as conda packages). They must not be committed to git.
     with tarfile.open(folder / "full.tar") as full, tarfile.open(folder / "bundle.tar", "w") as stored:
         for member in full:
             name = Path(member.name).name
@@ -284,7 +284,7 @@ if __name__ == "__main__":
     os.umask(0o022)
     with tempfile.TemporaryDirectory(prefix="asaman-released.") as folder, serve_index_with_tiny_package() as index:
         project = Project(folder, os.environ)
-        project.run([checkout / "asaman", "--version"])  # asaman downloads uv on its first run, which the mock index cannot serve.
+        project.run([checkout / "asaman", "--version"])  # The first run downloads uv, so it cannot use the mock index.
         project.env["PATH"] = f"{checkout}:{next(checkout.glob('.tools/uv-*'))}:{os.environ['PATH']}"
         synced = project.at("application", PIP_FIND_LINKS=None)
         platforms = project.at("team", PIP_FIND_LINKS=None)

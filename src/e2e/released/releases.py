@@ -19,7 +19,7 @@ from harness.project import free_port
 EARLIER_VERSIONS_DIR = CHECKOUT / "src/test/released"
 WHEEL, SDIST = "tiny-1.0-py3-none-any.whl", EARLIER_VERSIONS_DIR / "index/tiny-1.0.tar.gz"
 ASSERT_CLEAN_TREE = 'git diff --exit-code; test -z "$(git status --porcelain)"'
-# In the Cargo.lock patches under src/test/released, this placeholder replaces Cargo's default registry URL, so they name no real registry.
+# The Cargo.lock patches in src/test/released contain this placeholder instead of the URL of Cargo's default registry.
 REGISTRY_PLACEHOLDER = "DEFAULT-REGISTRY"
 
 
@@ -73,7 +73,7 @@ def read_sbom(folder):
     return sbom["components"], sbom["dependencies"]
 
 
-def run_for_json_report(project, arguments, code=0):
+def run_and_read_json_report(project, arguments, code=0):
     project.run(f"rm -f report.json; asaman {arguments} --json report.json", code=code)
     return json.loads(project.read("report.json"))
 
@@ -84,11 +84,11 @@ def collect_comparison_reports(project, legacy_syntax=False):
     If `legacy_syntax` is true, runs the equivalent commands of the oldest asaman version instead.
     """
     return {
-        "diff": run_for_json_report(project, f"diff wheels/{WHEEL} published/{WHEEL}", code=1),
-        "stress": run_for_json_report(
+        "diff": run_and_read_json_report(project, f"diff wheels/{WHEEL} published/{WHEEL}", code=1),
+        "stress": run_and_read_json_report(
             project, (f"verify -s published/{SDIST.name}" if legacy_syntax else "stress requirements.txt") + " --vary cpu-count"
         ),
-        "differs": run_for_json_report(project, f"reproduce changed/{WHEEL} -o unused" if legacy_syntax else f"verify changed/{WHEEL}", code=1),
+        "differs": run_and_read_json_report(project, f"reproduce changed/{WHEEL} -o unused" if legacy_syntax else f"verify changed/{WHEEL}", code=1),
     }
 
 
@@ -98,8 +98,8 @@ def collect_build_and_verify_reports(project, legacy_syntax=False):
     If `legacy_syntax` is true, runs the equivalent commands of the oldest asaman version instead.
     """
     reports = {
-        "build": run_for_json_report(project, "-r requirements.txt -o built"),
-        "verify": run_for_json_report(
+        "build": run_and_read_json_report(project, "-r requirements.txt -o built"),
+        "verify": run_and_read_json_report(
             project, "reproduce tiny==1.0" if legacy_syntax else "verify tiny==1.0 --recipes recipes --sign sample-key.pem"
         ),
     }

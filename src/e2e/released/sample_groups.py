@@ -1,4 +1,4 @@
-"""Groups the earlier asaman versions whose files in src/test/released are identical, so that a test runs once per group."""
+"""Avoids duplicate test runs: if several earlier asaman versions stored identical files, a test runs only once for them."""
 
 import re
 
@@ -13,7 +13,7 @@ def find_files(folder, patterns):
 
 
 def group_directories_with_identical_files(folders, patterns):
-    """Groups the directories in `folders` whose files matching the glob `patterns` are identical, ignoring the mock index's port.
+    """Groups the `folders` that contain identical files. Compares only files that match the glob `patterns`, and ignores port numbers.
 
     A test that reads only those files has the same result for every directory in a group, so it needs to run only once per group.
     """
@@ -32,7 +32,8 @@ def format_test_id(group):
 def for_each_distinct_stored_project(name, *patterns):
     """Returns a decorator that runs a test once for each directory src/test/released/*/`name`, which earlier asaman versions wrote.
 
-    Directories whose files matching the glob `patterns` are identical share one run. The fixture `stored_project_dir` receives the directory.
+    The glob `patterns` select the files that the test reads. If those files are identical in several directories, the test runs only once.
+    The fixture `stored_project_dir` receives the directory.
     """
     groups = group_directories_with_identical_files(EARLIER_VERSIONS_DIR.glob(f"*/{name}"), patterns)
     assert groups, f"no release stored {name}"

@@ -34,7 +34,7 @@ LOCK = "requirements.build.toml"
 
 
 def with_files_from_earlier_asaman(*patterns, only=None):
-    """Returns a decorator that runs a test for each earlier asaman version, with files written by that version copied into the project.
+    """Returns a decorator that runs a test for each earlier asaman version. Each run starts with that version's files in the project.
 
     The glob `patterns` select the files, and versions whose files are identical share one run.
     Versions with no file for the first pattern are skipped. `only` restricts the test to the directory of one version.
@@ -198,7 +198,7 @@ def test_json_reports_keep_every_field_of_earlier_asaman_versions(project, asama
 
 
 @with_files_from_earlier_asaman("accepted.toml")
-def test_verify_allows_wheel_differences_accepted_with_earlier_asaman_version(project):
+def test_verify_honors_accepted_differences_file_from_earlier_asaman_version(project):
     verify_tampered_wheel(project, code=1)
     shutil.copy(project / "accepted.toml", project / "asaman-accepted.toml")
     verify_tampered_wheel(project)

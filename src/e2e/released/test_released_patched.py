@@ -24,7 +24,7 @@ from released.releases import (
 from released.sample_groups import format_test_id, group_directories_with_identical_files
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
-# The expected text of each wheel's only module, by project and package. It shows the patch, Python version or crates that the build used.
+# Maps project and package to the expected Python source in the wheel. That source shows which patch, Python or crates the build used.
 EXPECTED_MODULES = {
     "older-python": {"web": "safe = True\n", "old": "(3, 11)"},
     "crates": {"web": "safe = True\n", "rusty": "['leaf v1.1.0', 'small-vec v1.1.0']", "copied": "['inner v1.0.0']"},
@@ -55,7 +55,7 @@ def serve_stored_rust_crates(project, stored_dir):
 
 @pytest.fixture(autouse=True, params=PROJECTS)
 def stored_project_dir(project, request):
-    """Copies and commits a project that an earlier asaman version synced, pointing it at a mock index. Yields the directory it came from."""
+    """Sets up a project that an earlier asaman version synced, with a mock index. Yields the original directory in src/test/released."""
     stored_dir = request.param
     with serve_directory_as_index(stored_dir / "index") as index, contextlib.ExitStack() as stack:
         project.run(f"cp -r '{stored_dir}'/project/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml wheels/*.json")
@@ -86,8 +86,8 @@ def restore_offline_bundle(project, stored_dir):
         for member in stored:
             if member.size:
                 restored.addfile(member, stored.extractfile(member))
-            # Fill an empty placeholder with the file in current.tar that has the SHA-256 in its path (FOLDER/SHA256/NAME).
-            # If there is no such file, asaman no longer needs it, so the placeholder is dropped.
+            # This member is empty, and its path is FOLDER/SHA256/NAME. Take its content from the file with that SHA-256 in current.tar.
+            # If current.tar has no such file, skip the member, because asaman no longer needs it.
             elif download := next((other for other in current if member.name.split("/")[1] in other.name), None):
                 restored.addfile(download.replace(name=member.name), current.extractfile(download))
 
@@ -114,7 +114,7 @@ def test_sbom_and_vex_documents_match_those_of_earlier_asaman_version(project, a
 
 
 def test_offline_bundle_from_earlier_asaman_version_works_without_network(project, stored_project_dir):
-    """An empty cache and `unshare --net` ensure that every download comes from the `--bundle` archive, not even from the mock index."""
+    """The test uses an empty cache and no network (`unshare --net`), so every file must come from the `--bundle` archive."""
     restore_offline_bundle(project, stored_project_dir)
     offline = "unshare --map-current-user --net asaman {} --bundle ../bundle.tar --cache-dir ../empty"
     count = len(EXPECTED_MODULES[stored_project_dir.name])

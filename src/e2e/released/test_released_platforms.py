@@ -1,4 +1,4 @@
-"""Tests projects that earlier asaman versions synced for x86-64 and Arm, and whose wheels are not committed to git.
+"""Tests projects that earlier asaman versions synced for x86-64 and Arm. These projects do not commit their wheels.
 
 The package `plain` is pure Python and in the dependency group `dev`. The package `fast` has a C extension.
 The package `mixed` is built from source for x86-64, but uses its published wheel on Arm.
@@ -44,7 +44,7 @@ def built_wheels_index():
 
 @pytest.fixture(autouse=True)
 def stored_project_dir(project, built_wheels_index, request):
-    """Copies and commits a project that an earlier asaman version synced, pointing it at mock indexes. Yields the directory it came from."""
+    """Sets up a project that an earlier asaman version synced, with mock indexes. Yields the original directory in src/test/released."""
     with serve_directory_as_index(request.param / "index") as index:
         url_pattern = "http://127.0.0.1:[0-9]+"
         project.run(f"cp -r '{request.param}'/project/. .; sed -Ei 's|{url_pattern}|{index.root}|' *.toml uv.lock")
@@ -146,7 +146,7 @@ def test_sync_reproduces_x86_and_arm_wheels_from_lock_of_earlier_asaman_version(
 
 
 @for_each_stored_project()
-def test_verify_accepts_hashes_from_earlier_asaman_version_without_wheels_directory(project, asaman, stored_project_dir):
+def test_verify_accepts_earlier_asaman_project_when_wheels_directory_is_missing(project, asaman, stored_project_dir):
     assert (MIXED_HASHES_WARNING in asaman("verify wheels", *ALL_WHEELS_MATCH)) == (stored_project_dir == OLDEST_PROJECT)
     project.run(ASSERT_CLEAN_TREE)
 
@@ -159,7 +159,7 @@ def test_verify_accepts_x86_and_arm_wheels_built_by_earlier_asaman_version(proje
 
 @for_each_stored_project("wheels", "pylock.verified.toml")
 def test_regenerating_pylock_file_of_earlier_asaman_version_preserves_every_hash(project, stored_project_dir, wheels_from_earlier_asaman):
-    """Regenerating may add a hash, because asaman version 088a57c9 omitted the published Arm wheel from pylock.verified.toml."""
+    """The new pylock.verified.toml can have an extra hash, because asaman version 088a57c9 omitted the published Arm wheel."""
     shutil.copy(stored_project_dir / "pylock.verified.toml", project)
     project.run("asaman-generate --format pylock")
     old, new = (find_sha256_hashes((folder / "pylock.verified.toml").read_text()) for folder in (stored_project_dir, project))
@@ -168,7 +168,7 @@ def test_regenerating_pylock_file_of_earlier_asaman_version_preserves_every_hash
 
 @pytest.mark.parametrize("stored_project_dir", [OLDEST_PROJECT, LATEST_PROJECT], ids=lambda folder: folder.parent.name, indirect=True)
 def test_verify_rejects_any_change_that_mixes_up_x86_and_arm_wheels(project, asaman, stored_project_dir, wheels_from_earlier_asaman, pytestconfig):
-    """Randomly edits the generated files. `verify wheels` may pass only if each platform still allows exactly its own wheels' hashes.
+    """Randomly edits the generated files. `verify wheels` must fail unless each platform still has exactly the hashes of its own wheels.
 
     VerifyWheelsPropertyTest makes similar edits, but has no project with two platforms.
     The test regenerates the files before editing them, so it runs only on the oldest and the newest stored project.

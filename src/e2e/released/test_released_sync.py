@@ -17,7 +17,7 @@ for_each_stored_project = for_each_distinct_stored_project("synced", "*")
 
 @pytest.fixture(autouse=True)
 def stored_project_dir(project, request):
-    """Copies and commits a project that an earlier asaman version synced, pointing it at a mock index. Yields the directory it came from."""
+    """Sets up a project that an earlier asaman version synced, with a mock index. Yields the original directory in src/test/released."""
     with serve_index_for_synced_projects() as index:
         project.run(f"cp -r '{request.param}'/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml uv.lock wheels/*.json")
         commit_including_ignored_files(project)
@@ -45,7 +45,7 @@ def test_adding_suggested_table_to_pyproject_silences_sync_warning(project, asam
     assert "warning" not in project.run(f"asaman sync --no-install; asaman sync --locked --no-install; {ASSERT_CLEAN_TREE}")
 
 
-# The patterns omit wheels/*.json: the test deletes those files, so projects that differ only in them can share one run.
+# The test deletes wheels/*.json, so the patterns omit those files.
 @for_each_distinct_stored_project("synced", "*.*", "wheels/*.whl")
 def test_lock_from_earlier_asaman_version_reproduces_identical_wheels(project, asaman, stored_project_dir):
     project.run("rm -r wheels; asaman sync --locked --no-install; asaman build --locked -o again")

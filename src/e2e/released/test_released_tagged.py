@@ -18,7 +18,7 @@ ALL_WHEELS_MATCH = "3 of 3 wheels match"
 
 @pytest.fixture(autouse=True)
 def stored_project_dir(project, request):
-    """Copies and commits a project that an earlier asaman version synced, pointing it at a mock index. Yields the directory it came from."""
+    """Sets up a project that an earlier asaman version synced, with a mock index. Yields the original directory in src/test/released."""
     with serve_directory_as_index(request.param / "index") as index:
         project.run(f"cp -r '{request.param}'/project/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml uv.lock wheels/*.json")
         commit_including_ignored_files(project)
