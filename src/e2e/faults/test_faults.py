@@ -68,8 +68,8 @@ def send_truncated_response(request):
     request.close_connection = True
 
 
-def send_wrong_content_type_or_wrong_sdist(request):
-    """Answers a request for an index page with an image content type, and a request for a file with another package's sdist."""
+def send_response_with_wrong_content(request):
+    """Sends index pages with the content type image/png. Answers every file request with the sdist of another package."""
     index = request.server
     request.send(index.render_json_page(request.name) if request.name in index.projects else index.files["files/usual-1.0.tar.gz"], "image/png")
 
@@ -103,7 +103,7 @@ def test_build_retries_transient_index_errors_and_reports_permanent_errors(proje
         "circle": lambda request: request.send(status=302, Location=request.path),
         "elsewhere": lambda request: request.send(status=302, Location=(project / "requirements.txt").as_uri()),
         "unpacked": lambda request: request.send(b"x" * 500, JSON_PAGE, Content_Encoding="gzip"),
-        "other": send_wrong_content_type_or_wrong_sdist,
+        "other": send_response_with_wrong_content,
         "empty": lambda request: request.send(b"", JSON_PAGE),
     }
     page_faults = {
@@ -168,7 +168,7 @@ def test_build_reports_read_only_file_system(tmpfs_project, reference_build):
 
 
 @pytest.mark.parametrize(("limit", "code"), [("-n 60", (1, 2)), ("-f 200", 1)], ids=["open-files", "file-size"])
-def test_build_reports_too_low_ulimit_on_open_files_or_file_size(project, reference_build, limit, code):
+def test_build_reports_error_when_ulimit_is_too_low(project, reference_build, limit, code):
     """asaman exits with 2 if file descriptors run out at startup, and with 1 if they run out later, so the test accepts both."""
     build_and_assert_no_bad_output(project, reference_build, f"ulimit {limit}; asaman", code)
 
@@ -193,12 +193,12 @@ def test_build_succeeds_when_clock_jumps_back_a_week(project, reference_build):
 
 @pytest.fixture(scope="module")
 def uv_binary_in_checkout_copy(workspace):
-    """Copies the asaman checkout, and returns the path of the copy's uv binary, which tests may replace."""
+    """Copies the asaman checkout, and returns the path of uv in that copy. Tests can safely replace this binary."""
     checkout_copy = workspace.at("program")
     checkout_copy.run(f"""cd "$CHECKOUT"
         cp -a --parents asaman pom.xml .mvn src/main src/python tools .tools/current $(sed -n '1,2s|^|.tools/|p' .tools/current) {checkout_copy}""")
-    # The launcher looks for the JVM's class data archive (*.jsa) under a name that depends on the checkout's path.
-    # Rename the copied archive to match, or the launcher would spend time regenerating it in the test that deletes uv.
+    # The JVM's startup cache (*.jsa) has a file name that depends on the checkout's path. Rename that file for the new path.
+    # Otherwise the launcher would spend time regenerating it.
     print_archive_path = "import sys; from asaman import launcher; print(launcher.class_archive(sys.argv[1]), end='')"
     archive = checkout_copy.find_one(".tools/app-*/*.jsa")
     archive.rename(checkout_copy.at("src/python").run(["python3", "-c", print_archive_path, archive.parent]))
@@ -206,8 +206,8 @@ def uv_binary_in_checkout_copy(workspace):
 
 
 @pytest.mark.parametrize(("script", "code"), [("exit 3", 1), ("kill -9 $$", 1), (None, 2)], ids=["ends", "killed", "missing"])
-def test_build_reports_error_when_uv_fails_is_killed_or_is_missing(workspace, project, reference_build, uv_binary_in_checkout_copy, script, code):
-    """The test builds tomlkit, because its build requirements allow a pre-release, and asaman then has to run uv to resolve them."""
+def test_build_reports_error_when_uv_is_broken_or_missing(workspace, project, reference_build, uv_binary_in_checkout_copy, script, code):
+    """The test builds tomlkit to make asaman run uv. asaman needs uv when build requirements allow a pre-release, as tomlkit's do."""
     uv_binary_in_checkout_copy.unlink(missing_ok=True)
     if script:
         uv_binary_in_checkout_copy.write_text(f"#!/bin/sh\n{script}\n")
@@ -232,7 +232,7 @@ def corrupt_cache_files(store, count, rng):
 
 
 def test_corrupted_cache_never_yields_wrong_wheel(project, reference_build):
-    """The test corrupts random cache files. A build may or may not need those files, so it may either succeed or fail."""
+    """The test corrupts random cache files. It accepts both success and failure, because the build does not need every file."""
     rng = random.Random(seed())
     project.run(f"cp -a {reference_build}/store .")
     for _ in range(2):

@@ -1,7 +1,7 @@
 """Tests downloads from a slow or faulty conda channel.
 
-The mock channel's packages contain no programs. So even when every download succeeds, asaman ends with the error that `sh` is missing,
-and the tests treat that error as success.
+The mock channel serves packages that contain no programs, so asaman always ends with an error.
+The error that `sh` is missing shows that all downloads succeeded.
 """
 
 import base64
@@ -105,8 +105,8 @@ def test_sync_prefetches_compiler_for_c_sdist_while_python_is_still_downloading(
     project.run(f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {conda_mirror.root}/", ERROR_AFTER_ALL_DOWNLOADS, code=2)
 
 
-def test_sync_prefetches_only_needed_index_files_while_python_is_downloading(project, conda_mirror):
-    """asaman must not download an sdist ahead of its build if the index gives no hash, because the cache finds files by hash."""
+def test_sync_prefetches_only_needed_packages_during_python_download(project, conda_mirror):
+    """asaman must not prefetch an sdist that has no hash on the index. The cache looks up files by hash, so the download would be wasted."""
     channel_files, tool_requested = make_conda_channel_files(), threading.Event()
     sync_command = f"asaman sync --no-hash --no-install --python 3.12 --toolchain-mirror {conda_mirror.root}/"
     build_requirements = ["for-windows; sys_platform == 'win32'", f"private @ {conda_mirror.root}/private-1-py3-none-any.whl", "public"]
@@ -122,8 +122,8 @@ def test_sync_prefetches_only_needed_index_files_while_python_is_downloading(pro
         if request.name.startswith("python-3"):
             tool_requested.wait(90)
 
-    # asaman installs conda packages with py-rattler, which the mock index used below does not serve.
-    # So run a first sync only to get py-rattler into the cache. That sync fails, because Python is left out of the mock channel.
+    # asaman needs the library py-rattler to install conda packages. This preliminary sync caches it, because the mock index lacks it.
+    # The sync then fails as expected, because the mock conda channel does not serve Python yet.
     conda_mirror.files |= {path: content for path, content in channel_files.items() if "/python-3" not in path}
     project.at("empty").write({"requirements.txt": ""})
     project.at("empty").run(sync_command, MISSING_FILE_ERROR, code=1)

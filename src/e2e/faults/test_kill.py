@@ -15,8 +15,8 @@ import pytest
 from harness import packages, seed
 from harness.project import wait_for
 
-# The cold_jvm marker makes every asaman command start a new JVM instead of reusing a running one.
-# The tests time a normal build to decide when to interrupt another, so both builds must include the JVM's startup.
+# These tests measure a build's duration to choose when to interrupt the next build, so both builds must start the same way.
+# The cold_jvm marker starts a new JVM for every asaman command.
 pytestmark = pytest.mark.cold_jvm
 PACKAGE_NAMES = ("six", "idna", "zipp", "markupsafe")
 PINS = packages.example_pins(*PACKAGE_NAMES)

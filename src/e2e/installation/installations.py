@@ -27,8 +27,8 @@ def command_prefix_hiding_java():
     return shlex.join(["unshare", "-m", "sh", "-ec", mounts + 'exec "$@"', "sh", "env", "-u", "JAVA_HOME"])
 
 
-# This shell command runs the asaman that `uv tool install` installed, while the machine's JDKs are hidden.
-# It drops the first PATH entry, so that the installed asaman cannot use the uv binary of this checkout.
+# This command runs asaman as a user would after `uv tool install`. It hides the machine's JDKs.
+# It also hides the checkout's uv, whose directory is the first PATH entry.
 INSTALLED_ASAMAN = command_prefix_hiding_java() + ' PATH="${PATH#*:}" "$UV_TOOL_BIN_DIR"/asaman'
 
 
@@ -37,7 +37,7 @@ def format_url_with_hash(wheel):
 
 
 def add_packaging_tools_to_path(shared, project):
-    """Returns `project` with PATH set to find asaman (installed from its wheel), pip, build, auditwheel, patchelf and pipx."""
+    """Installs asaman, pip, build, auditwheel, patchelf and pipx. Returns `project` with these programs on its PATH."""
     packages = f"{shlex.quote(str(shared.wheel_with_java()))} pip build auditwheel patchelf pipx"
     folder = shared.create_once("front-ends", f"uv venv -q --python {PYTHON} venv; uv pip install -q --no-cache --python venv {packages}")
     return project.at(PATH=f"{folder}/venv/bin:{project.env['PATH']}", UV_CACHE_DIR=None)

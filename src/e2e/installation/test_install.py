@@ -26,15 +26,15 @@ from installation.installations import (
 )
 
 pytestmark = [pytest.mark.root, pytest.mark.openssl, pytest.mark.slow]
-# Tests that use the fixture named here count as heavy, and CI skips them, because the fixture downloads a JDK and compiles asaman.
-# CI runs the quicker installation tests in test_install_with_java.py instead.
+# The fixture home_with_asaman is slow, because it downloads a JDK and compiles asaman. CI skips the tests that use it.
+# CI runs test_install_with_java.py instead, which is faster.
 HEAVY = {"home_with_asaman"}
 
 NO_JAVA = command_prefix_hiding_java()
 UVX_ASAMAN = f'{NO_JAVA} uv tool run -q --isolated --python {PYTHON} --from "$URL" asaman'
 RUN_MAVEN = f'{NO_JAVA} "$CHECKOUT/tools/mvn" -B -U -Dmaven.repo.local="$PWD/repository" org.apache.maven.plugins:maven-dependency-plugin:3.9.0:help'
-# Maven's local repository is under the home directory in the password database, because Java ignores $HOME.
-# Fall back to $HOME if the current user has no entry in that database.
+# Java ignores $HOME and reads the home directory from /etc/passwd, so look for Maven's local repository there.
+# Fall back to $HOME if /etc/passwd does not list the current user.
 MAVEN_REPOSITORY = Path(next((user.pw_dir for user in pwd.getpwall() if user.pw_uid == os.getuid()), Path.home()), ".m2/repository")
 
 

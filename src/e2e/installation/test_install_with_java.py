@@ -1,4 +1,4 @@
-"""Tests installing asaman with `uv tool install .` when the JDK's jlink can bundle a Java runtime into asaman's wheel."""
+"""Tests `uv tool install .` on a machine that has a JDK. The installation then bundles a Java runtime with asaman."""
 
 import pytest
 from harness.checkouts import copy_checkout
@@ -10,7 +10,7 @@ pytestmark = [pytest.mark.root, pytest.mark.x86_64, pytest.mark.slow, pytest.mar
 
 @pytest.fixture(scope="module")
 def synced_project(workspace):
-    """Installs asaman from source, runs its `sync` command on a small project with the machine's JDKs hidden, and returns that project."""
+    """Installs asaman from source, and returns a small project after running `asaman sync` in it. The sync cannot see the machine's JDKs."""
     installation = workspace.at(UV_TOOL_DIR=workspace / "tools", UV_TOOL_BIN_DIR=workspace / "bin")
     copy_checkout(installation.at("source", UV_CACHE_DIR=workspace / "uv")).run(f"uv tool install --python {PYTHON} .")
     if not (workspace / "tools/asaman/lib/asaman/bin/java").exists():

@@ -15,7 +15,7 @@ MAIN_JAVA = "src/main/java/org/asaman/apps/cli/Main.java"
 
 @pytest.fixture(scope="module")
 def cwd_with_fake_modules(workspace):
-    """Returns a directory with fake Python modules (pip, socket and others) that create the file `imported` if anything imports them.
+    """Returns a directory of fake Python modules, such as pip and socket. Importing any of them creates a marker file named `imported`.
 
     For commands that run in this directory, $COPY is the path of a fresh copy of the asaman checkout.
     """
@@ -40,8 +40,8 @@ def checkout_after_first_run(cwd_with_fake_modules):
 
 
 @pytest.fixture
-def quiet_launch_assertion(checkout_after_first_run, cwd_with_fake_modules, project):
-    """Returns a function that runs a command with --version, and asserts that it prints asaman's version and nothing on stderr."""
+def quiet_startup_checker(checkout_after_first_run, cwd_with_fake_modules, project):
+    """Returns an assertion function. That function runs a command with --version, and expects asaman's version and an empty stderr."""
 
     def assert_prints_only_version(command):
         assert project.at(COPY=checkout_after_first_run).run(f"{command} --version > out") == ""
@@ -88,16 +88,16 @@ LATER_STARTS = {
 
 
 @pytest.mark.parametrize("scenario", LATER_STARTS)
-def test_launcher_prints_nothing_on_stderr_after_first_run(quiet_launch_assertion, scenario):
-    quiet_launch_assertion(LATER_STARTS[scenario])
+def test_launcher_prints_nothing_on_stderr_after_first_run(quiet_startup_checker, scenario):
+    quiet_startup_checker(LATER_STARTS[scenario])
 
 
-def test_launcher_works_without_home_directory_or_package_index_after_first_run(quiet_launch_assertion, index):
-    quiet_launch_assertion('HOME=/nonexistent XDG_CACHE_HOME=/nonexistent JAVA_HOME=/nonexistent PATH=/usr/bin:/bin "$COPY/asaman"')
+def test_launcher_works_without_home_directory_or_package_index_after_first_run(quiet_startup_checker, index):
+    quiet_startup_checker('HOME=/nonexistent XDG_CACHE_HOME=/nonexistent JAVA_HOME=/nonexistent PATH=/usr/bin:/bin "$COPY/asaman"')
     assert not index.request_counts
 
 
-def test_help_of_asaman_generate_command_shows_that_command_name(checkout_after_first_run):
+def test_asaman_generate_script_shows_own_name_in_help(checkout_after_first_run):
     checkout_after_first_run.run("./asaman-generate --help 2> /dev/null", "asaman-generate")
 
 

@@ -1,4 +1,4 @@
-"""Tests that the ./package script builds an identical asaman sdist and wheels in a different directory and environment."""
+"""Tests that asaman's own sdist and wheels are reproducible when ./package runs in another directory and environment."""
 
 import pytest
 from harness.checkouts import copy_checkout

@@ -36,7 +36,7 @@ BACKENDS = {
 FRONT_ENDS = {
     "pip": "umask 077; TZ=Asia/Kathmandu python3 -m pip wheel -q --no-deps --no-cache-dir -w ../out .",
     "build": "umask 022; TZ=UTC python3 -m build --installer uv -o ../out .",
-    # `build -w` builds the wheel without making an sdist first, so asaman.backend has no PKG-INFO to read a dynamic version from.
+    # With -w, `build` skips the sdist. This tests asaman.backend on a source tree that has no PKG-INFO file.
     "build -w": "umask 027; TZ=America/Caracas python3 -m build -w --installer uv -o ../out .",
     "uv": f"umask 002; TZ=Pacific/Honolulu uv build -q --python {PYTHON} -o ../out .",
 }
@@ -60,7 +60,7 @@ def write_demo_project(folder, backend, shared):
 
 @pytest.fixture(scope="module")
 def cached_demo_builder(workspace, shared):
-    """Returns a cached function that builds the demo project with a backend and a front end, and returns the output directory."""
+    """Returns a cached function that builds the demo project. The function takes a backend and a front end, and returns the output directory."""
 
     @functools.cache
     def build_demo_project(backend, front_end):

@@ -13,15 +13,15 @@ from installation.emulation import (
     NETWORK_ENV,
     PACKAGES_FLAGGED_BY_VERIFY,
     WEB_APP_REQUIREMENTS,
-    assert_report_flags_expected_packages,
-    collect_wheels_to_install_asaman,
+    assert_expected_findings_in_verify_report,
+    collect_asaman_and_dependency_wheels,
     extract_debian_packages,
 )
 from installation.installations import EXAMPLE_REQUIREMENTS, EXAMPLE_WHEEL_HASHES
 
 pytestmark = [pytest.mark.mmdebstrap, pytest.mark.micromamba, pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy]
 
-# Wine runs in a Debian container, which needs these files from the host. Wine loads its trusted certificates from the last one.
+# Wine runs in a Debian container, which needs these files from the host. Wine reads its trusted certificates from ca-certificates.crt.
 HOST_FILES = ("/etc/passwd", "/etc/hosts", "/etc/resolv.conf", "/etc/ssl/certs/ca-certificates.crt")
 RUN_IN_DEBIAN = 'bwrap --bind ~/debian / --dev-bind /dev /dev --bind /proc /proc --bind /sys /sys --bind ~ ~ --chdir "$PWD"'
 RUN_IN_DEBIAN += "".join(f" --ro-bind {file} {file}" for file in HOST_FILES)
@@ -53,7 +53,7 @@ def wine_installation(workspace, shared):
     shared.directory.run(f"micromamba create -q -y --no-pyc -p {workspace}/python --platform win-64 -c conda-forge python=3.11")
     # Delete the `lib` directory that micromamba creates for pip, because case-insensitive Wine would confuse it with Python's `Lib`.
     shutil.rmtree(workspace / "python/lib", ignore_errors=True)
-    wheel = collect_wheels_to_install_asaman(shared, workspace, "win_amd64")
+    wheel = collect_asaman_and_dependency_wheels(shared, workspace, "win_amd64")
     uv_members = read_archive(workspace.find_one("wheels/uv-*.whl"))
     workspace.write({"uv.exe": next(uv_members[name] for name in uv_members if name.endswith("/uv.exe"))})
 
@@ -114,11 +114,11 @@ def test_version_option_prints_only_version_on_windows(wine_project):
 def test_verify_flags_same_packages_on_windows_as_on_linux(wine_project, wine_installation):
     folder = create_long_non_ascii_directory(wine_project).write({"web-app.txt": to_crlf(WEB_APP_REQUIREMENTS.read_text())})
     wine_project.run(f"asaman verify --quick {quote_wine_path(folder / 'web-app.txt')} --json {quote_wine_path(folder / 'report.json')}", code=1)
-    assert_report_flags_expected_packages(folder / "report.json", "win_amd64")
+    assert_expected_findings_in_verify_report(folder / "report.json", "win_amd64")
     assert wine_installation.find_one(CONTENT_STORE_GLOB).is_dir()
 
 
-def test_verify_reads_asaman_accepted_toml_with_crlf_line_endings(wine_project):
+def test_verify_reads_file_of_accepted_findings_with_crlf_line_endings(wine_project):
     folder = create_long_non_ascii_directory(wine_project).write(
         {"pins.txt": to_crlf(example_pins(*PACKAGES_FLAGGED_BY_VERIFY, file=WEB_APP_REQUIREMENTS))}
     )
@@ -156,7 +156,7 @@ def test_build_json_file_has_lf_line_endings_on_windows(project_built_on_windows
     assert b"\r" not in project_built_on_windows.find_one("wheels/idna-*.build.json").read_bytes()
 
 
-def test_asaman_generate_command_writes_wheel_hashes_to_requirements_file_on_windows(wine_project, project_built_on_windows):
+def test_generated_requirements_file_contains_wheel_hashes_on_windows(wine_project, project_built_on_windows):
     shutil.copytree(project_built_on_windows / "wheels", wine_project / "wheels")
     wine_project.write({"pure.txt": to_crlf(example_pins("six", "idna"))}).run(f"asaman-generate {quote_wine_path(wine_project / 'pure.txt')}")
     assert EXAMPLE_WHEEL_HASHES[IDNA_WHEEL] in wine_project.read("verified-pure.txt")

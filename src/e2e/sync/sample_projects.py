@@ -1,4 +1,4 @@
-"""Provides fake packages for the `asaman sync` tests, and a project that uses them for each package manager."""
+"""Provides fake packages and sample projects for the `asaman sync` tests. Each package manager has one sample project."""
 
 import json
 import re
@@ -21,8 +21,8 @@ print("\\nINSTALLED", json.dumps([sys.prefix, {f"{name}-{found[name]}": getattr(
 def make_fake_wheel_and_sdist(name, version, requirement):
     """Returns the wheel and the sdist of a fake package, as a dict from file name to content.
 
-    The package's module defines a variable ORIGIN, so that tests can tell which of the two was installed:
-    it is "published" in the wheel, and "ours" in a wheel that is built from the sdist.
+    The package defines the variable ORIGIN, which shows tests how the package was installed.
+    ORIGIN is "published" in the returned wheel, and "ours" in a wheel built from the sdist.
     """
     extra_metadata = f"Requires-Dist: {requirement}\n" if requirement else ""
     filler_files = {f"{name}/v{version}/part{number}.py": "" for number in range(400 if name == "large" else 1)}

@@ -11,7 +11,7 @@ FLIT_BUILD_SYSTEM = '[build-system]\nrequires = ["flit_core"]\nbuild-backend = "
 
 
 def run_asaman_offline(project: Project, command: str, *expected: str, code: int = 0) -> str:
-    """Runs asaman without any network, so that all downloads must come from ../bundle.tar. Even the local mock index is unreachable."""
+    """Runs asaman with no network and an empty cache. asaman must read all inputs from ../bundle.tar, which `asaman bundle` wrote."""
     command_line = f"unshare --map-current-user --net asaman {command} --bundle ../bundle.tar --cache-dir ../empty"
     return project.run(command_line, *map(wrapped_text, expected), code=code)
 
@@ -43,7 +43,7 @@ def test_sync_restores_deleted_wheels_from_offline_bundle_without_network(shared
 
 
 @pytest.mark.heavy
-def test_offline_sync_prints_hints_when_build_dependency_of_project_is_unavailable(shared, project, index, asaman):
+def test_offline_sync_prints_hints_when_build_dependency_is_missing(shared, project, index, asaman):
     app = set_up_project_and_index(shared, project, index, "uv")
     lock_dependencies(app, "uv", ["base==1"])
     tool_wheel = make_wheel("tool", "1", {"tool.py": ""})

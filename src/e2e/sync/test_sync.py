@@ -33,7 +33,7 @@ def test_switching_between_dev_and_production_installs_leaves_lock_files_unchang
     assert installed_package_origins(uv_project) == all_built_from_source("web-2")
 
 
-def test_sync_chooses_venv_groups_and_python_version_the_same_way_as_uv(uv_project, asaman):
+def test_sync_honours_uv_settings_for_venv_path_dev_group_and_python_version(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
     uv_project.run("uv venv --python python3 ../elsewhere; echo ../elsewhere > .venv; UV_NO_DEV=1 asaman sync --group dev")
     uv_project.run("../elsewhere/bin/python -c 'import web'; ! ../elsewhere/bin/python -c 'import lint'")
@@ -41,7 +41,7 @@ def test_sync_chooses_venv_groups_and_python_version_the_same_way_as_uv(uv_proje
 
 
 @pytest.mark.heavy
-def test_sync_with_locked_option_detects_outdated_uv_lock_that_lacks_metadata_tables(uv_project, asaman):
+def test_sync_detects_outdated_uv_lock_file_even_without_metadata_tables(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
     assert "metadata" not in uv_project.run("rm uv.lock; uv --preview lock -q; cat uv.lock")
     assert "warning" not in asaman("sync --no-install")
@@ -66,7 +66,7 @@ def test_uv_workspace_members_with_conflicting_dependencies_share_one_wheel_dire
     asaman("verify wheels", "3 of 3")
 
 
-def test_sync_uninstalls_only_packages_it_installed_itself_when_venv_is_symlink(uv_project, asaman):
+def test_sync_keeps_packages_from_other_installers_in_symlinked_venv(uv_project, asaman):
     lock_dependencies(uv_project, "uv", [], ["lint==2"], 'optional-dependencies = { more = ["web==1"] }')
     uv_project.run("uv venv ../shared; ln -s ../shared .venv; uv pip install --python .venv large==1 lint==1")
     asaman("sync --extra more", UV_NO_SYNC_HINT, "outdated in .venv: lint 1\n")
@@ -74,7 +74,7 @@ def test_sync_uninstalls_only_packages_it_installed_itself_when_venv_is_symlink(
     assert installed_package_origins(uv_project) == all_built_from_source("app-1", "base-1") | {"large-1": "published", "lint-1": "published"}
     uv_project.run("uv sync --inexact")
     assert "outdated" not in asaman("sync")
-    # The package `base` was last installed by `uv sync` and not by asaman, so asaman must not have uninstalled it.
+    # asaman must keep the package `base`, because `uv sync` installed it.
     assert "base-1" in installed_package_origins(uv_project)
 
 
@@ -95,7 +95,7 @@ def test_sync_does_not_uninstall_poetry_or_its_dependencies(shared, project, ind
     assert set(installed_package_origins(app)) == {"web-2", "poetry-1", "large-2", "base-1"}
 
 
-def test_sync_rejects_code_but_tolerates_data_files_that_belong_to_no_installed_package(uv_project, asaman):
+def test_sync_rejects_stray_code_in_venv_but_tolerates_stray_data_files(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==1"])
     uv_project.run("uv venv")
     site = uv_project.at(uv_project.find_one(SITE_PACKAGES_GLOB))
@@ -159,7 +159,7 @@ def test_uv_run_uses_wheels_built_by_asaman_when_uv_stores_venvs_centrally(uv_pr
 
 
 @pytest.mark.heavy
-def test_sync_of_poetry_project_needs_poetry_only_to_install_the_project_itself(shared, project, index, asaman):
+def test_sync_without_poetry_can_install_dependencies_but_not_the_project_itself(shared, project, index, asaman):
     app = set_up_project_and_index(shared, project, index, "poetry")
     app.at("../common").write(make_source_files("common") | {"common.py": ""})
     tables = '[tool.poetry]\nname = "app"\nversion = "1"\n[tool.poetry.dependencies]\npython = "^3.10"\nweb = "2 || 3"\n'
@@ -173,7 +173,7 @@ def test_sync_of_poetry_project_needs_poetry_only_to_install_the_project_itself(
 
 
 @pytest.mark.heavy
-def test_sync_works_when_poetry_is_installed_in_project_venv_and_shares_a_dependency(shared, project, index):
+def test_sync_works_when_poetry_and_project_share_a_venv_and_a_dependency(shared, project, index):
     app = set_up_project_and_index(shared, project, index, "poetry")
     lock_dependencies(app, "poetry", ["web==2"])
     launcher = f'#!/bin/sh\n{app}/.venv/bin/python -c "import web" && exec "$TOOLS/poetry" "$@"\n'

@@ -1,4 +1,4 @@
-"""Tests syncing dependencies that are locked as source archives from a code host such as GitHub.
+"""Tests `asaman sync` on dependencies whose URL points to a source archive, such as a GitHub tarball.
 
 Such an archive has no PKG-INFO, and is named after a tag, a branch, a commit or the repository.
 """
@@ -59,7 +59,7 @@ def lock_url_dependencies(project, index, tool, urls):
 
 
 @pytest.mark.parametrize("tool", [pytest.param(tool, marks=[] if tool == "uv" else pytest.mark.heavy) for tool in LOCK_FILES_AND_COMMANDS])
-def test_sync_builds_git_archive_url_dependencies_from_every_lock_file_format(shared, project, index, tool):
+def test_sync_builds_git_archives_listed_in_any_lock_file_format(shared, project, index, tool):
     if tool in ("poetry", "pdm", "pipenv"):
         project.env = locktools.tool_environment(shared, project, index) | {"VIRTUALENV_NO_SEED": "1"}
     # Leave out the package `nested` for Poetry, which cannot lock a package in a subdirectory of a git archive.
@@ -99,7 +99,7 @@ def test_verify_rejects_lock_file_with_wrong_version_for_source_archive(project,
     project.run("asaman verify wheels", wrapped_text("main.zip has version 1.2.0 of branch, not 1.2 as locked"), code=1)
 
 
-def test_verify_rejects_wrong_locked_version_even_if_archive_name_was_edited_to_match(project, index):
+def test_verify_rejects_lock_file_with_forged_version_and_archive_name(project, index):
     lock_url_dependencies(project, index, "pip", {"nested": serve_git_archive(project, index, "nested", *ARCHIVES["nested"])})
     project.run(f"""{SYNC_NO_INSTALL}; sed -i 's/"1[.]2[.]0"/"1.2"/; s/name = "mono.tar.gz"/name = "nested-1.2.tar.gz"/' requirements.build.toml""")
     project.run("asaman verify wheels", wrapped_text("has version 1.2.0 of nested, not 1.2 as locked"), code=1)

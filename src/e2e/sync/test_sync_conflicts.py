@@ -1,4 +1,4 @@
-"""Tests `asaman sync` with mutually exclusive extras, cpu and gpu, that take a package from different indexes."""
+"""Tests `asaman sync` with the mutually exclusive extras `cpu` and `gpu`. Each extra uses a different package index."""
 
 import contextlib
 import random
@@ -65,7 +65,7 @@ def cpu_gpu_project(shared, project, index, tensor_version_by_extra):
 @pytest.mark.parametrize(
     "tensor_version_by_extra", [LOCAL_VERSIONS, pytest.param(MIXED_VERSIONS, marks=pytest.mark.heavy)], ids=["local", "mixed"], indirect=True
 )
-def test_mutually_exclusive_extras_install_different_versions_from_same_lock_files(cpu_gpu_project, asaman, tensor_version_by_extra):
+def test_each_mutually_exclusive_extra_installs_its_own_package_version(cpu_gpu_project, asaman, tensor_version_by_extra):
     asaman("sync --extra cpu --extra gpu", "--extra cpu and --extra gpu conflict", "asaman sync --locked --extra cpu", code=2)
     assert not (cpu_gpu_project / ".venv").exists()
     cpu_gpu_project.commit()
@@ -82,7 +82,7 @@ def test_mutually_exclusive_extras_install_different_versions_from_same_lock_fil
 
 
 @pytest.mark.parametrize("tensor_version_by_extra", [MIXED_VERSIONS], indirect=True)
-def test_sync_never_installs_local_version_2_plus_cpu_in_place_of_version_2(cpu_gpu_project, asaman):
+def test_sync_distinguishes_versions_that_differ_only_in_local_suffix(cpu_gpu_project, asaman):
     asaman("sync --no-install --extra gpu")
     asaman("sync --locked --extra cpu", "run:\n  asaman sync --no-install --group=dev --extra=cpu --extra=gpu uv.lock\n", code=1)
     for option, origin in {"": "ours", "--only-binary tensor": "published"}.items():
@@ -101,7 +101,7 @@ def test_sync_rejects_package_version_whose_files_differ_between_two_indexes(cpu
     asaman("sync --extra cpu --extra gpu", "from two indexes", "the indexes have different files", code=2)
 
 
-def test_verify_detects_any_tampering_that_changes_what_cpu_or_gpu_extra_installs(cpu_gpu_project, asaman, pytestconfig):
+def test_verify_detects_tampering_in_project_with_mutually_exclusive_extras(cpu_gpu_project, asaman, pytestconfig):
     rng = random.Random(seed())
     cpu_gpu_project.write({"../published.whl": make_fake_wheel_and_sdist("tensor", "2+gpu", "")["tensor-2+gpu-py3-none-any.whl"]})
     asaman("sync --no-install --all-extras" if rng.random() < 0.3 else "sync --no-install --extra cpu --extra gpu")

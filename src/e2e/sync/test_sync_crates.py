@@ -10,7 +10,7 @@ from harness.scripted import scripted_sdist
 
 pytestmark = pytest.mark.cargo
 SYNC_NO_INSTALL = "asaman sync --no-install"
-# The test packages run this script as their build. To save time it compiles nothing, and only records Cargo's crate list in the wheel.
+# This script replaces the build of each Rust test package. It skips the slow compilation, and only records the crate list in the wheel.
 LIST_CRATES_SCRIPT = """import subprocess
 MADE = sorted({" ".join(line.split()[:2]) for line in subprocess.check_output("cargo tree --prefix none".split(), text=True).splitlines()[1:]})"""
 
@@ -77,7 +77,7 @@ def test_repeated_rust_crate_upgrades_each_pick_newest_allowed_version(project, 
     crate_registry.add("small-vec", "1.1.1", "2025-03-01", {"leaf": "1.1"}, yanked=True)
     crate_registry.add("small-vec", "1.2.0", "2025-04-01", {"leaf": "1.2"})
     crate_registry.add("small-vec", "1.3.0", "2025-07-01", {"leaf": "1.2"})
-    # This is the project's first sync, so it also checks that --upgrade works before asaman has locked any version of the crate.
+    # --upgrade must work even on the first sync, when no crate version is locked yet.
     project.run(f"{SYNC_NO_INSTALL} --upgrade small-vec", "the crate small-vec is at 1.1.0, although 1.3.0 exists", "too recent for your cooldown")
     assert list_rust_crates_used_by_wheel(project, "demo") == ["leaf v1.1.0", "small-vec v1.1.0"]
 

@@ -48,7 +48,7 @@ def test_sync_works_in_git_clone_that_lacks_gitignored_build_json_files(synced_g
     assert list_build_json_files(clone) == ["web-1"] and not clone.run("git status --porcelain")
 
 
-def test_sync_does_not_gitignore_build_json_files_in_project_that_commits_such_files(synced_git_project):
+def test_sync_does_not_gitignore_build_json_files_if_git_already_tracks_some(synced_git_project):
     synced_git_project.run("rm wheels/.gitignore")
     synced_git_project.commit()
     lock_dependencies(synced_git_project, "uv", ["web==2"])
@@ -74,7 +74,7 @@ def test_verify_rejects_unverified_wheel_hidden_by_gitignore(synced_git_project)
     synced_git_project.run("asaman verify wheels", "pip or uv could install this unverified file", code=1)
 
 
-def clone_and_install_sync_git_hook(shared, app, repository):
+def clone_project_and_install_git_hook(shared, app, repository):
     hooks = repository("hooks")
     shutil.copy(CHECKOUT / ".pre-commit-hooks.yaml", hooks)
     (hooks / "asaman").symlink_to(CHECKOUT / "asaman")  # Link to this checkout's launcher, so the hook need not compile asaman.
@@ -89,7 +89,7 @@ def clone_and_install_sync_git_hook(shared, app, repository):
 
 @pytest.mark.heavy
 def test_git_hook_updates_venv_after_pull_checkout_or_amend(shared, synced_git_project, repository):
-    clone = clone_and_install_sync_git_hook(shared, synced_git_project, repository)
+    clone = clone_project_and_install_git_hook(shared, synced_git_project, repository)
     lock_dependencies(synced_git_project, "uv", ["web==2"])
     synced_git_project.run("asaman sync --no-install")
     synced_git_project.commit()
@@ -108,20 +108,20 @@ def test_git_hook_skips_sync_with_warning_when_locked_python_is_missing(shared, 
     synced_git_project.write(
         {name: synced_git_project.read(name).replace(f'"{PYTHON_VERSION}', '"3.29') for name in ("asaman.toml", "uv.lock.build.toml")}
     )
-    clone = clone_and_install_sync_git_hook(shared, synced_git_project, repository)
+    clone = clone_project_and_install_git_hook(shared, synced_git_project, repository)
     clone.run("git checkout -qb next", "Passed", "warning: skipped the sync", "Python 3.29")
     assert not (clone / ".venv").exists()
     clone.run("asaman sync --locked", "no matching interpreter", code=2)
 
 
-def test_sync_warns_that_uv_run_ignores_project_venv_when_uv_isolated_variable_is_set(synced_git_project):
+def test_sync_warns_that_isolated_mode_of_uv_bypasses_built_wheels(synced_git_project):
     isolated = synced_git_project.at(UV_ISOLATED="1")
     isolated.run("asaman sync", "warning: `uv run` will not use your wheels")
     isolated.run("uv run python -c 'import web; print(web.ORIGIN)'", "published")
 
 
 @pytest.mark.heavy
-def test_sync_suggests_no_install_project_option_when_build_dependency_is_unavailable(synced_git_project):
+def test_sync_suggests_skipping_project_install_when_build_dependency_is_missing(synced_git_project):
     synced_git_project.write({"pyproject.toml": synced_git_project.read("pyproject.toml").replace("requires = []", 'requires = ["absent"]')})
     synced_git_project.run("asaman sync --locked --no-build", "or pass `--no-install-project`", code=1)
     synced_git_project.run("asaman sync --locked --no-build --no-install-project")

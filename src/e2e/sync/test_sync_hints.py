@@ -22,7 +22,7 @@ def synced_project(shared, project, index):
     return project
 
 
-def test_command_suggested_in_error_builds_wheels_for_newly_requested_dependency_group(synced_project):
+def test_following_hint_builds_wheels_for_new_dependency_group(synced_project):
     synced_project.run("asaman verify .venv --wheels wheels", "base 1", "the `groups` or `extras` setting", code=1)
     synced_project.run(
         extract_commands_from_hints(

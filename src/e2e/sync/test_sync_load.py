@@ -1,4 +1,4 @@
-"""Tests that when `asaman sync` test-imports a built wheel, the wheel can import locked packages it does not declare."""
+"""Tests the import check that `asaman sync` runs after a build. The check must find undeclared but locked packages."""
 
 from harness.packages import IN_TREE_BACKEND, make_sdist, make_wheel
 
@@ -14,7 +14,7 @@ def make_wheel_and_sdist(name, files, more_metadata=""):
     return published | make_sdist(name, "1.0", files | {"pyproject.toml": IN_TREE_BACKEND, "backend.py": backend})
 
 
-def test_import_check_of_built_wheel_can_use_undeclared_dependencies_from_lock_file(project, index):
+def test_import_check_finds_dependencies_that_are_locked_but_undeclared(project, index):
     pins = {
         "first": index.publish(make_wheel_and_sdist("first", {"first.py": "import space.built, fetched"})),
         "middle": index.publish(make_wheel_and_sdist("middle", {"middle.py": "import fetched"})),
@@ -31,6 +31,6 @@ def test_import_check_of_built_wheel_can_use_undeclared_dependencies_from_lock_f
 
     assert UNCONFIRMED_IMPORT_MESSAGE not in sync_with_requirements("first", "fetched", "zone", options="--only-binary fetched")
     assert UNCONFIRMED_IMPORT_MESSAGE not in sync_with_requirements("first", "fetched", "middle", "second", "zone")
-    # `third` imports the module `space` from the package `zone`, which this sync drops from requirements.txt.
-    # The import must fail, even though the wheel of `zone` is still in the output directory.
+    # The package `third` imports the module `space`, which belongs to the package `zone`.
+    # `zone` is no longer required, so the import must fail, although an earlier sync left its wheel on disk.
     assert "does not find the module space" in sync_with_requirements("fetched", "third")

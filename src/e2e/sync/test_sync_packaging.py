@@ -99,7 +99,7 @@ def test_sync_warns_only_when_wheels_directory_breaks_packaging_of_the_project(s
 
 
 @pytest.mark.heavy
-def test_settings_suggested_in_hint_fix_editable_install_broken_by_wheels_directory(project):
+def test_following_hint_stops_wheels_directory_from_breaking_editable_install(project):
     build_system = '[build-system]\nrequires = ["setuptools"]\nbuild-backend = "setuptools.build_meta"\n'
     project.write({"pyproject.toml": f'{build_system}[project]\nname = "app"\nversion = "1"\ndependencies = ["six"]\n', "app.py": ""})
     project.write({"asaman.toml": '[sync."uv.lock"]\nhermetic = false\n'})
@@ -108,7 +108,7 @@ def test_settings_suggested_in_hint_fix_editable_install_broken_by_wheels_direct
     assert "warning" not in project.run("asaman sync; .venv/bin/python -I -c 'import app'")
 
 
-def test_warning_about_packaged_wheels_directory_repeats_only_after_project_changes(shared, project, index):
+def test_sync_repeats_packaging_warning_only_if_project_has_changed(shared, project, index):
     app = set_up_library_project(shared, project, index, "hatchling", "", SRC_LAYOUT | GITIGNORE)
     assert not PACKAGING_WARNING.search(app.run("asaman sync --no-install", "git ignores", 'exclude = ["/wheels"]'))
     app.write({".gitignore": ""}).run("asaman sync --no-install", PACKAGING_WARNING)

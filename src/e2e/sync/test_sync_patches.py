@@ -1,4 +1,4 @@
-"""Tests that `asaman sync` can patch a dependency with commits exported from that dependency's git repository."""
+"""Tests that `asaman sync` applies `git format-patch` output to the sdist of a dependency."""
 
 import pytest
 from harness.packages import read_archive
@@ -11,7 +11,7 @@ VULNERABLE_FILES = {"demo/core.py": "safe = False\n", "demo/test/client.py": "ti
 def make_demo_sdist(files, version="1.0"):
     """Returns an sdist of the package `demo`, whose wheel contains every Python file under demo/.
 
-    The sdist has no src/ directory and no changelog, so its paths differ from those in a patch made from the package's git repository.
+    The layout deliberately differs from the package's git repository: the sdist has no src/ directory and no changelog.
     """
     code = 'import pathlib\nFILES = {str(path): path.read_text() for path in pathlib.Path("demo").rglob("*.py")}'
     return scripted_sdist("demo", code, files, version=version)
@@ -43,7 +43,7 @@ def test_sync_applies_upstream_patch_until_new_package_version_contains_the_fix(
     project.write({"requirements.txt": index.publish(make_demo_sdist(fixed_files, "1.1"))}).run(SYNC_NO_INSTALL, "so the patch can go", code=(1, 2))
 
 
-def test_sync_fails_when_patch_does_not_apply_to_test_file_shipped_in_wheel(project, upstream_repository):
+def test_sync_fails_on_patch_conflict_in_test_module_that_the_wheel_contains(project, upstream_repository):
     upstream_repository.write({"src/demo/test/client.py": "timeout = 2\n"}).commit()
     upstream_repository.write({"src/demo/core.py": "safe = True\n", "src/demo/test/client.py": "timeout = 3\n"}).commit()
     upstream_repository.run(f"git format-patch --stdout -1 > {project}/fix.patch")

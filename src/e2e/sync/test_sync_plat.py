@@ -70,12 +70,12 @@ def test_adding_plat_option_changes_lock_file_only_if_locked_wheel_is_incompatib
     assert list_platform_tags_of_wheels(manylinux_project) == ["manylinux2014_x86_64"]
 
 
-def test_sync_offers_only_published_wheels_compatible_with_plat_option(manylinux_project, index):
+def test_sync_suggests_published_wheel_only_if_it_fits_requested_platform(manylinux_project, index):
     manylinux_project.write(
         {"requirements.txt": manylinux_project.read("requirements.txt") + publish_platform_wheels(index, "newer", "manylinux_2_24_x86_64")}
     )
     output = manylinux_project.run(f"{SYNC_NO_INSTALL} --repair --plat manylinux2014", "newer 1.0 has no compatible published wheel", code=1)
-    # `demo` appears twice, because asaman prints the --only-binary hint both at the start and after the errors.
+    # asaman must suggest --only-binary only for the package `demo`. It prints that hint twice: at the start and after the errors.
     assert re.findall(r"--only-binary (\S+)", output) == ["demo", "demo"]
     for option in ("--dry-run", ""):
         manylinux_project.run(f"{SYNC_NO_INSTALL} --only-binary newer {option}", wrapped_text("that fits manylinux_2_17"), code=1)
@@ -85,7 +85,7 @@ def test_sync_offers_only_published_wheels_compatible_with_plat_option(manylinux
 @pytest.mark.conda
 @pytest.mark.slow
 @pytest.mark.heavy
-def test_toolchain_suggested_in_error_builds_wheel_for_requested_manylinux_tag(project):
+def test_following_toolchain_hint_builds_wheel_with_requested_manylinux_tag(project):
     setup = "from setuptools import *\nsetup(name='fresh', version='1.0', ext_modules=[Extension('fresh', ['fresh.c'])])\n"
     project.write(make_sdist("fresh", "1.0", {"setup.py": setup, "fresh.c": C_MODULE_SOURCE}) | {"requirements.txt": "./fresh-1.0.tar.gz\n"})
     project.run(f"{SYNC_NO_INSTALL} --no-hash --python 3.14 --plat manylinux_2_3", "`asaman sync --plat manylinux_2_28`", code=1)

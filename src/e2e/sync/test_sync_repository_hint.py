@@ -1,4 +1,4 @@
-"""Tests, with each package manager, asaman's hint to depend on a package's git repository when it has no sdist."""
+"""Tests the hint for a package that has no sdist: asaman suggests building it from its git repository."""
 
 import re
 
@@ -11,7 +11,7 @@ PIPFILE = '[[source]]\nname = "local"\nurl = "INDEX"\nverify_ssl = false\n[packa
 
 
 @pytest.mark.parametrize("tool", ["uv", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("poetry", "pdm", "pipenv"))])
-def test_command_suggested_for_package_without_sdist_switches_it_to_git_dependency(shared, project, index, repository, tool):
+def test_following_hint_builds_package_from_git_when_it_has_no_sdist(shared, project, index, repository, tool):
     source_repository = repository("sealed")
     source_repository.write(make_source_files("sealed"))
     source_repository.commit("v1")

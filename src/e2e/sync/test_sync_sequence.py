@@ -1,4 +1,4 @@
-"""Tests that `asaman sync` installs the same packages as uv, Poetry, PDM and Pipenv after random project changes."""
+"""Tests `asaman sync` on randomly changing projects, and compares its results with uv, Poetry, PDM and Pipenv."""
 
 import contextlib
 import random
@@ -78,9 +78,9 @@ class RandomProjectChanger:
         self.app.run(INSTALL_COMMANDS[self.tool][0])
 
     def kill_sync_at_random_moment(self):
-        """Changes the version of the slow-to-install package `large`, starts `asaman sync`, and kills it, usually while it installs.
+        """Starts `asaman sync` and kills it at a random moment.
 
-        Afterwards the lock file may be changed again at random, so that the next sync has a different goal than the killed one.
+        A version change of the big package `large` keeps the sync busy. After the kill, the method sometimes changes the dependencies again.
         """
         self.dependencies["large"] = 3 - self.dependencies.get("large", 2)
         self.write_lock_file()
@@ -106,13 +106,13 @@ class RandomProjectChanger:
         reference.run("git -C ../project archive HEAD | tar x; uv venv -q --clear --no-project; " + INSTALL_COMMANDS[self.tool][no_dev])
         expected_releases = installed_package_origins(reference)
         assert {name: origins.get(name) for name in expected_releases} == dict.fromkeys(expected_releases, "ours")
-        # Extra packages are allowed only in a virtual environment outside the project directory.
-        # There, asaman does not uninstall what the package manager installed (marked "published"), nor the dependencies of those packages.
+        # asaman must remove all surplus packages, unless the virtual environment is outside the project directory.
+        # In that case, asaman keeps the package manager's own installs (labelled "published") and their dependencies.
         assert set(origins) == set(expected_releases) or ("published" in origins.values() and not self.environment.startswith(str(self.app)))
 
 
 class RandomProjectChangerWithUvSettings(RandomProjectChanger):
-    """Runs each `asaman sync` with two random UV_* environment variables, and at most one of two mutually exclusive extras."""
+    """Also randomises the settings of each sync: it sets two UV_* environment variables, and selects the extra `old`, `new` or neither."""
 
     extra_toml, sync_command = CONFLICTING_EXTRAS, "asaman sync --no-install; asaman sync --locked --extra old"
 

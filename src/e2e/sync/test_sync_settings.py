@@ -110,7 +110,7 @@ def test_sync_with_locked_option_fails_after_dependency_is_added_or_removed(shar
         asaman("sync --locked --no-install", manifest, code=1)
 
 
-def test_sync_with_locked_option_fails_when_requirements_txt_mismatches_requirements_in(shared, project, index, asaman):
+def test_sync_with_locked_option_fails_when_compiled_requirements_are_outdated(shared, project, index, asaman):
     app = set_up_project_and_index(shared, project, index, "pip").write({"requirements.in": "web<2\nlarge\n"})
     app.run("uv pip compile --generate-hashes requirements.in -o requirements.txt; asaman sync --no-install; asaman sync --locked --no-install")
     for text, error in {"web>1\nlarge\n": "requires of web", "web<2\n": "contains large, which requirements.in no longer requires"}.items():

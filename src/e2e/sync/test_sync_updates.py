@@ -48,7 +48,7 @@ def test_sync_updates_wheels_and_venv_when_uv_lock_file_changes(application, asa
     assert not list(application.path.glob("wheels/web-*"))
     assert application.read("uv.lock") == original_lock
     assert (site / "tool.py").exists() and not (site / "web.py").exists()
-    application.find_one("wheels/tool-1*").unlink()  # The test put this wheel there, so `asaman sync` must have left it alone.
+    application.find_one("wheels/tool-1*").unlink()  # `asaman sync` must have kept this wheel, which the test added manually.
     asaman("lock", "did not change")
 
     site.run("rm helper-1.dist-info/{METADATA,RECORD}")  # Simulate an interrupted installation.

@@ -14,7 +14,7 @@ SYNC_WITH_EMPTY_CACHE = "asaman sync --locked --cache-dir ../empty"
 
 @pytest.fixture
 def project_without_wheels(shared, project, index):
-    """Returns a project whose wheels were built by `asaman sync` and then moved out to ../place, for a test server to serve."""
+    """Builds a project's wheels and moves them to the directory ../place, where a mock server can serve them. Returns the project."""
     set_up_project_and_index(shared, project, index, "uv")
     lock_dependencies(project, "uv", ["web==1"])
     project.run("asaman sync --no-install; mkdir ../place; mv wheels/*.whl ../place; rm -r wheels")
