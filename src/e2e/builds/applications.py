@@ -3,8 +3,8 @@
 from harness import locktools
 from harness.packages import IN_TREE_BACKEND, make_sdist, make_wheel
 
-# BACKEND is the source code of a build backend. It writes the installed build dependencies and the build settings
-# into the module of each wheel that it builds, so tests can check how the wheel was built.
+# BACKEND is the source code of a build backend. For each wheel, it generates a module that records the installed
+# build dependencies and the build settings. Tests read that module to check how the wheel was built.
 BACKEND = '''
 import base64, hashlib, importlib.metadata, os, subprocess, tarfile, tomllib, zipfile
 
@@ -58,7 +58,7 @@ def make_source_files(name, requires=(), version='version = "1"', more=""):
 def make_published_wheel(name, version):
     """Creates the prebuilt wheel that the test index serves for a package version.
 
-    Tests tell this wheel from one built from source by the module's variable `ORIGIN`, which is 'published' here and 'ours' there.
+    The wheel contains one main module, which sets `ORIGIN = 'published'`. A wheel built from source sets `ORIGIN = 'ours'` instead.
     """
     files = {f"{name}.py": "ORIGIN = 'published'\n"} | ({"web_old.py": ""} if name == "web" else {})
     return make_wheel(name, version, files, "Requires-Dist: member\n" if name == "wrapper" else "")

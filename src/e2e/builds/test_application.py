@@ -1,4 +1,4 @@
-"""Tests building the packages of a uv, Poetry, PDM or pip lock file, installing them, and verifying the environment."""
+"""Tests that asaman builds and verifies the locked dependencies of uv, Poetry, PDM and pip projects."""
 
 import json
 import re
@@ -40,9 +40,9 @@ def extract_install_commands(output):
 
 
 def assert_built_wheels_replace_published(app_project, lock, tool_command):
-    """Asserts that the install commands printed by `asaman build` replace the index's wheels with wheels built from source.
+    """Runs `asaman build` and the install commands that it prints. Asserts that the built wheels replace the published ones.
 
-    Also asserts that the built wheels stay installed after `tool_command`, which is a package manager's command such as `uv run`.
+    Then runs `tool_command`, such as `uv run`, and asserts that the built wheels are still installed.
     """
     original_lock = app_project.read(lock)
     output = app_project.run(f"asaman build {lock} --only-binary closed", "closed 1 is the published wheel", "lacks 1 file")
@@ -88,7 +88,7 @@ def test_pdm_sync_does_not_replace_wheels_built_from_source(app_project):
 
 
 @pytest.mark.heavy
-def test_wheels_built_from_source_install_with_pip_and_with_documented_dockerfile(app_project, asaman):
+def test_pip_and_documented_dockerfile_can_install_source_built_wheels(app_project, asaman):
     app_project.run("uv pip compile - --generate-hashes -o requirements.txt; python3 -m venv .venv", input="web\nclosed\n")
     app_project.env |= {"VIRTUAL_ENV": app_project / ".venv", "PATH": f"{app_project}/.venv/bin:{app_project.env['PATH']}"}
     install_command = "pip --python .venv install -r requirements.txt;"
@@ -149,14 +149,13 @@ def test_git_dependency_is_built_from_locked_commit_for_every_lock_format(app_pr
     assert "cloned" not in app_project.run("uv sync; poetry install --no-root")
 
     app_project.run("uv venv --clear")
-    # Reset pyproject.toml to remove the settings that `asaman sync` saved there. The test needs `asaman build`
-    # to print uv's install commands, which it does only for a project that does not use `asaman sync`.
+    # Remove the settings that `asaman sync` saved in pyproject.toml. Otherwise `asaman build` would not print uv's install commands.
     write_pyproject(app_project, [requirement, "user"], POETRY_SOURCE_TOML + PDM_SETTINGS)
     shutil.rmtree(library)
     app_project.run(extract_install_commands(asaman("build --bundle bundle.tar --cache-dir third", "--no-sync")), "+ cloned==3")
 
 
-def test_build_dependency_on_workspace_member_is_not_taken_from_index(app_project, asaman):
+def test_build_dependency_comes_from_uv_workspace_instead_of_index(app_project, asaman):
     app_project.write({"pyproject.toml": '[tool.uv.workspace]\nmembers = ["libs/**"]\n[tool.uv]\nbuild-constraint-dependencies = ["tool<2"]\n'})
     app_project.at("outer").write(make_source_files("outer", ["cloned<9"], more='[tool.uv.sources]\ncloned = { path = "../inner" }\n'))
     app_project.at("inner").write(make_source_files("cloned"))
@@ -176,12 +175,12 @@ def test_build_dependency_on_workspace_member_is_not_taken_from_index(app_projec
 
 
 @pytest.mark.parametrize(("options", "code"), [("--no-binary web", 0), ("--only-binary web\n--no-binary :all:", 1), ("-c limits.txt", 1)])
-def test_verify_honors_no_binary_option_only_if_every_installer_would_build_the_sdist(app_project, asaman, options, code):
+def test_verify_skips_wheel_only_if_requirements_file_forces_a_source_build(app_project, asaman, options, code):
     app_project.write({"limits.txt": "--no-binary web\n", "requirements.txt": f"{options}\nweb==1\n"})
     asaman("verify --quick", code=code)
 
 
-def test_verify_ignores_uv_no_binary_package_setting_once_it_is_removed_or_config_is_invalid(app_project, asaman):
+def test_verify_skips_wheel_only_while_valid_uv_config_forces_a_source_build(app_project, asaman):
     settings = '[tool.uv]\nno-binary-package = ["web"]\n'
     write_pyproject(app_project, ["web"], settings)
     app_project.run("uv lock")

@@ -1,4 +1,4 @@
-"""Tests locking build dependencies, building them from source, and building offline from an archive of downloads."""
+"""Tests that asaman can lock build dependencies, build them from source, and work offline."""
 
 import os
 import re
@@ -15,13 +15,13 @@ WITHOUT_NETWORK = "unshare -n" if os.geteuid() == 0 else "unshare -rn"
 
 @pytest.fixture(scope="module")
 def project_with_example_wheels(workspace):
-    """Returns a project in which asaman built the packages of examples/requirements.txt without first locking their build dependencies."""
+    """Builds the packages in examples/requirements.txt and returns the project. The build dependencies are not locked."""
     folder = workspace.at("built")
     folder.run('cp "$CHECKOUT/examples/requirements.txt" .; asaman -r requirements.txt')
     return folder
 
 
-def test_pure_python_example_wheels_match_hashes_committed_in_repository(project_with_example_wheels):
+def test_pure_python_example_wheels_have_expected_hashes(project_with_example_wheels):
     assert file_hashes(project_with_example_wheels / "wheels", "*-any.whl") == EXPECTED_WHEEL_HASHES
 
 
@@ -46,9 +46,9 @@ def test_uv_installs_from_generated_pylock_file_only_if_hashes_match(project, pr
 
 
 def test_seed_option_breaks_build_dependency_cycle_with_prebuilt_wheel(project, asaman):
-    """Building the package `six` entirely from source needs two build tools from 2022, and each of those needs the other to build.
+    """The package `six` needs two old build tools, and each tool needs the other to build.
 
-    `--seed wheel` breaks this cycle by taking the package named `wheel` prebuilt from the index.
+    One of the tools is named `wheel`. The option `--seed wheel` downloads it prebuilt, which breaks the cycle.
     """
     project.write({"cycle.txt": example_pins("six")})
     asaman("lock --build-deps=source cycle.txt", "to be built\nhint: to break the cycle with a published wheel", 'seed = ["wheel"]', code=1)

@@ -1,4 +1,4 @@
-"""Tests that asaman selects the same packages from a lock file as uv, pip, Poetry, PDM and Pipenv install."""
+"""Tests that asaman reads lock files the same way as uv, pip, Poetry, PDM and Pipenv."""
 
 import pytest
 from harness import locktools
@@ -98,7 +98,7 @@ LOCK_CASES = {
 
 
 @pytest.mark.parametrize("name", LOCK_CASES)
-def test_asaman_selects_same_packages_from_lock_file_as_package_manager_installs(shared, project, index, name):
+def test_asaman_and_package_manager_select_same_packages_from_lock_file(shared, project, index, name):
     files, lock_command, lock_file, install_commands = LOCK_CASES[name]
     index.html = True
     for release, dependencies in DEPENDENCIES_BY_PACKAGE_VERSION.items():

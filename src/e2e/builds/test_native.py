@@ -33,7 +33,7 @@ def read_pinned_requirements_of_native_examples(*names):
 
 @pytest.fixture(scope="module")
 def small_packages_build_args(workspace, shared):
-    """Returns asaman arguments that build markupsafe and a tiny C extension named `linked`. `--repair` copies libffi into the latter's wheel."""
+    """Returns the asaman arguments for building manylinux wheels of two small packages: markupsafe and a tiny C extension that uses libffi."""
     workspace.write(make_sdist("linked", "1.0", LIBFFI_PROJECT_FILES) | {"small.txt": read_pinned_requirements_of_native_examples("markupsafe")})
     return f"-r {workspace}/small.txt -s {workspace}/linked-1.0.tar.gz --root {shared.debian_root('rust')} --repair"
 
@@ -55,12 +55,12 @@ def test_repair_option_tags_every_compiled_wheel_as_manylinux(manylinux_wheels):
     assert not list(manylinux_wheels.path.glob("*-linux_*.whl"))
 
 
-def test_build_json_lists_debian_package_of_library_copied_into_wheel(manylinux_wheels):
+def test_build_record_lists_debian_package_that_provided_bundled_library(manylinux_wheels):
     assert re.search(r'"grafted" : [^}]*"path" : ".*libffi', manylinux_wheels.read("cffi-*.json"))
     assert '"name" : "libffi8"' in manylinux_wheels.read("cffi-*.json")
 
 
-def test_build_json_lists_rust_crates_with_checksums(manylinux_wheels):
+def test_build_record_lists_rust_crates_with_checksums(manylinux_wheels):
     assert len(re.findall(r"[\w-]+ [\d.]+ sha256:[0-9a-f]{64}", manylinux_wheels.read("bcrypt-*.json"))) >= 10
 
 
@@ -72,11 +72,11 @@ def test_manylinux_wheels_are_identical_across_user_umask_locale_and_time_zone(p
     assert any("libffi" in name for name in read_archive(project.find_one("wheels/linked-*.whl")))
 
 
-def test_stress_command_finds_manylinux_wheels_reproducible(asaman, small_packages_build_args):
+def test_stress_command_confirms_that_manylinux_wheels_are_reproducible(asaman, small_packages_build_args):
     asaman(f"stress {small_packages_build_args}")
 
 
-def test_repair_option_reports_glibc_symbol_too_new_for_requested_manylinux_tag(project, asaman, shared):
+def test_wheel_repair_fails_if_glibc_symbol_is_too_new_for_manylinux_tag(project, asaman, shared):
     project.write({"cffi.txt": read_pinned_requirements_of_native_examples("cffi")})
     expected_error = re.compile("cannot make the wheel portable to manylinux_2_17\n  cause: .* of GLIBC_2.34 from libc.so.6")
     asaman(f"-r cffi.txt --root {shared.debian_root('rust')} --repair --plat manylinux_2_17 -o wheels", expected_error, code=1)

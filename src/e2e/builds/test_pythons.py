@@ -53,12 +53,12 @@ def test_multiprocessing_pool_works_in_landlock_sandbox_with_newest_python(proje
 
 @pytest.mark.micromamba
 @pytest.mark.parametrize("python", ["uv/bin/python3", ".venv/bin/python"])
-def test_builds_c_extension_with_python_behind_symlinks_like_those_uv_creates(project, conda_python_prefix, python):
-    """uv installs a Python in a directory for the patch version (such as 3.14.1), and adds a symlink for the minor version (3.14).
+def test_builds_c_extension_with_uv_style_symlinked_python(project, conda_python_prefix, python):
+    """The test recreates uv's directory layout, where a symlink such as `3.14` points to a Python installation such as `3.14.1`.
 
-    The Python executables and virtual environments that uv creates point through that symlink, so the test recreates this layout.
+    uv's Python executables and virtual environments reach the installation through that symlink.
     """
-    # Move the Python installation, because a Python that uv installs also runs from a different path than it was built for.
+    # Move the Python installation away from its original prefix, because uv's Pythons are relocated too.
     moved_prefix = conda_python_prefix.rename(project.at("uv/python") / "patch")
     try:
         (project / "uv/python/minor").symlink_to(moved_prefix)

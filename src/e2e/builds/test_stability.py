@@ -48,7 +48,7 @@ def baseline_wheel_hashes(workspace, wheel_builder):
 @pytest.mark.parametrize(
     "user, sandbox, umask, jobs, variables",
     [
-        # CI skips the cases marked `heavy`. So the first case changes every parameter at once, compared with the baseline build as root.
+        # CI runs only this first case, so it differs from the baseline build in every parameter.
         ("nobody", "unshare", "077", 4, "TZ=Pacific/Auckland LANG=de_DE.UTF-8"),
         pytest.param("root", "unshare", "077", 4, "TZ=Asia/Kathmandu LANG=tr_TR.UTF-8", marks=pytest.mark.heavy),
         pytest.param("nobody", "bwrap", "077", 1, "TZ=Pacific/Honolulu LC_ALL=C", marks=pytest.mark.heavy),

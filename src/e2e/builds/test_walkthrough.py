@@ -1,10 +1,10 @@
-"""Tests going from unpinned requirements to an environment of source-built wheels, using pip and pip-tools."""
+"""Tests a whole workflow: pip-compile pins the requirements, asaman builds the wheels, and pip installs them."""
 
 import pytest
 
 
 @pytest.mark.heavy
-def test_pip_installs_wheels_built_from_pip_compile_output(project, asaman):
+def test_pip_compile_output_can_be_built_from_source_and_installed(project, asaman):
     project.run('uv venv --python python3 tools; uv pip install --python tools/bin/python pip-tools; cp "$CHECKOUT/examples/bootstrap.in" .')
     project.run("tools/bin/pip-compile -q --generate-hashes --allow-unsafe bootstrap.in -o bootstrap.txt")
     asaman("-r bootstrap.txt")

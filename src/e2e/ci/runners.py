@@ -38,9 +38,9 @@ def read_example_ci_config(shared, name, wheel=None):
 
 
 def with_ci_runner_environment(shared, project):
-    """Returns the project with the environment variables of a fresh CI runner, which has a separate HOME and no asaman on PATH.
+    """Returns the project with the environment variables of a fresh CI runner. HOME is a separate directory, and asaman is not on PATH.
 
-    Most other variables are removed, so that a CI system that runs this test suite cannot influence the simulated runner.
+    Removes most inherited variables, so that a real CI system cannot affect the simulated runner.
     """
     path = project.env["PATH"].replace(f"{shared.directory}/bin:", "")
     clean_project = project.at(**{name: None for name in project.env if not INHERITED_VARIABLES.fullmatch(name)})

@@ -49,7 +49,7 @@ def test_ci_yaml_files_pass_yamllint(shared, project):
 def test_action_never_interpolates_expressions_into_shell_scripts(shared, project):
     steps = Action(shared, project).steps
     assert [step["name"] for step in steps if "${{" in step.get("run", "")] == []
-    # Only the step that runs `asaman verify` may receive the GitHub token.
+    # The GitHub token must reach only the step that runs `asaman verify`.
     assert [step["id"] for step in steps if "inputs.token" in str(step)] == ["verify"]
 
 
@@ -65,7 +65,7 @@ def test_action_outputs_point_to_built_wheels_and_json_report(github_action_afte
     assert re.search(r"(?m)^    idna +3\.10 ", github_action_after_build.summary)
 
 
-def test_action_with_check_input_fails_if_verified_requirements_txt_is_missing(github_action, project):
+def test_action_hash_check_fails_if_verified_requirements_txt_is_missing(github_action, project):
     (project / "verified-requirements.txt").unlink()
     github_action.build("run `asaman-generate", code=1, check="true")
 

@@ -21,7 +21,7 @@ def make_stub_wheel(name, version, requires=""):
 def local_asaman_wheel(project, index):
     """Returns the path of a local stub wheel of asaman 1.0.0.
 
-    Also publishes the stub's dependency on the test index, along with an asaman 9.0 that the GitHub action must never install.
+    Also publishes two packages on the test index: the stub's dependency, and asaman 9.0. The GitHub action must never install asaman 9.0.
     """
     index.publish(make_stub_wheel("asaman", "9.0") | make_stub_wheel("needed", "1"))
     return project.at("links").write(make_stub_wheel("asaman", "1.0.0", "Requires-Dist: needed\n")).find_one("*.whl")
@@ -39,7 +39,7 @@ def test_action_prefers_find_links_wheel_over_newer_asaman_on_index(github_actio
     assert (github_action.bin / "needed").exists()
 
 
-def test_action_runs_asaman_from_its_own_repository_if_that_satisfies_requested_version(github_action):
+def test_action_uses_its_own_copy_of_asaman_if_the_version_matches(github_action):
     github_action.install(version=">=1")
     assert (github_action.bin / "asaman").samefile(CHECKOUT / "asaman")
 
@@ -67,10 +67,10 @@ def test_action_fails_on_unknown_mode_input_or_on_windows(github_action):
 
 
 @pytest.mark.parametrize("command, code", [("python3 -m pip --python ../env wheel .", 1), ("uv build --wheel --no-cache --python ../env", 2)])
-def test_pip_and_uv_check_hash_of_build_dependency_url(project, local_asaman_wheel, command, code):
-    """The build dependency is a stub backend that prints "stand-in" and aborts, so the build fails even when the hash is correct.
+def test_pip_and_uv_reject_build_dependency_with_wrong_hash_in_its_url(project, local_asaman_wheel, command, code):
+    """The build dependency is a stub that prints "stand-in" and aborts, so every build fails.
 
-    The test therefore looks for "stand-in" in the output to tell whether the installer accepted the hash.
+    If the output contains "stand-in", the installer accepted the hash and ran the stub.
     """
     pyproject_template = """[build-system]\nrequires = ["asaman @ {} ; sys_platform == 'linux'"]\nbuild-backend = "asaman"\n"""
     project.run("uv venv -q --python python3 ../env")
@@ -98,7 +98,7 @@ def compute_action_cache_key(github_action, fork="false", ref="branch", mode="ve
     return github_action.run_first_step(mode=mode, **inputs).outputs.get("key")
 
 
-def test_action_skips_cache_by_default_for_fork_or_git_tag_or_build_mode(action_with_uncompiled_asaman):
+def test_action_skips_cache_by_default_for_forks_and_tags_and_when_building_wheels(action_with_uncompiled_asaman):
     for case in ({"fork": "true"}, {"ref": "tag"}, {"mode": "build"}, {"cache": "false"}):
         assert compute_action_cache_key(action_with_uncompiled_asaman, **case) is None, case
     assert compute_action_cache_key(action_with_uncompiled_asaman, mode="build", cache="true")

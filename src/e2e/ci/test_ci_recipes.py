@@ -29,10 +29,10 @@ ADD_PATCH_SCRIPT = r"""printf '[tool.asaman.packages."web==2"]\npatches = ["web.
     printf -- '--- a/backend.py\n+++ b/backend.py\n@@ -1,2 +1,2 @@\n-ORIGIN = "ours"\n+ORIGIN = "patched"\n import http.client\n' > web.patch"""
 
 
-def publish_package_that_reports_its_builds(index, name, version):
+def publish_package_with_build_counter(index, name, version):
     """Publishes a package's wheel and sdist. Building the sdist sends an HTTP request to the test index, so tests can count the builds.
 
-    The package prints `published` if installed from the index's wheel, `ours` if built from the sdist, and `patched` if built with a patch.
+    The package's module prints its origin: `published` (the index's wheel), `ours` (built from source) or `patched` (built with a patch).
     """
     wheels = {origin: make_wheel(name, version, {f"{name}.py": f"print('{origin}')\n"}) for origin in ("published", "ours", "patched")}
     (file,) = wheels["published"]
@@ -52,7 +52,7 @@ class WorkflowSimulator:
         self.workflow = parse_yaml(shared, re.search(r"```yaml\n(.*?)```", (CHECKOUT / "docs/guides/ci.md").read_text(), re.DOTALL)[1])
         self.asaman = Action(shared, project).install(mode="install").bin
         for release in ("base-1", "web-1", "web-2"):
-            publish_package_that_reports_its_builds(index, *release.split("-"))
+            publish_package_with_build_counter(index, *release.split("-"))
         settings = f"""\
             [project]
             name = "app"
@@ -134,8 +134,8 @@ class WorkflowSimulator:
                 path.removeprefix("/built/") for path in self.index.request_counts.elements() if path.startswith("/built/")
             ):
                 builds[name] = built_dependencies
-            # Builds run untrusted code, so a job that builds anything must have no secrets or extra permissions. `built_dependencies`
-            # lists only dependencies. A job that built the project itself is recognized by a build log or a .venv directory.
+            # Builds run untrusted code, so a job that builds anything must have no secrets or extra permissions.
+            # A build log or a .venv directory shows that the job built the project itself.
             if built_dependencies or [*folder.path.glob(f"{name}/cache/asaman/logs/*"), *action.project.path.glob(".venv")]:
                 assert job["steps"][0] == SYSCTL_STEP and "permissions" not in job
                 assert "secrets." not in json.dumps(self.workflow | {"jobs": job})
@@ -157,7 +157,7 @@ class WorkflowSimulator:
             for file in (file for pattern in inputs["path"].split() for file in action.project.path.glob(pattern)):
                 shutil.copy(file, artifacts.at(artifact))
         elif "download-artifact" in uses:
-            # As on GitHub, a missing artifact fails the step (copytree raises) if the step asks for it by `name`, but not if by `pattern`.
+            # GitHub ignores a missing artifact when the step uses `pattern`, but fails when it uses `name`. Here, copytree raises that error.
             if artifact.exists() or "name" in inputs:
                 shutil.copytree(artifact, action.project / inputs["path"], dirs_exist_ok=True)
         elif "pip install uv" in step["run"]:
@@ -185,7 +185,7 @@ class WorkflowSimulator:
         return image.run("pip/bin/python -m web; uv/bin/python -m web").split()
 
 
-def merge_dependency_update_and_assert_which_jobs_build(workflow):
+def merge_dependency_update_and_assert_no_rebuild(workflow):
     assert workflow.push_main_and_run_workflow() == {"complete": ["base-1", "web-1"], "prove": ["base-1", "web-1"]}
     assert workflow.open_pull_request("uv add --no-sync web==2") == {"complete": ["web-2"], "prove": ["web-2"]}
     assert workflow.merge_pull_request() == {}
@@ -195,7 +195,7 @@ def merge_dependency_update_and_assert_which_jobs_build(workflow):
 @pytest.mark.heavy
 def test_workflow_does_not_rebuild_updated_dependency_when_pull_request_is_merged(shared, project, index):
     with run_private_pypiserver(shared, project, index) as private_index:
-        merge_dependency_update_and_assert_which_jobs_build(WorkflowSimulator(shared, project, index, private_index))
+        merge_dependency_update_and_assert_no_rebuild(WorkflowSimulator(shared, project, index, private_index))
 
 
 @pytest.mark.heavy
@@ -217,8 +217,8 @@ def test_workflow_verifies_new_wheels_that_arrive_by_merge_queue_or_by_force_pus
         assert workflow.run_workflow_for_merge_queue() == {"complete": ["web-2"], "prove": ["web-2"]}
         assert workflow.merge_pull_request() == {}
 
-        # Commit a patched wheel to Git. The workflow's build job (named `complete`) then reuses the wheel and builds nothing,
-        # but its verification job (named `prove`) must still rebuild the wheel.
+        # Patch the package `web` and commit its wheel to Git. The build job (`complete`) reuses that wheel,
+        # but the verification job (`prove`) must still rebuild it.
         project.run(f"{ADD_PATCH_SCRIPT}; asaman sync --no-install; git add -A; git add -f wheels; git commit -q --amend -m patch")
         assert workflow.push_main_and_run_workflow() == {"prove": ["web-2"]}
 
@@ -228,7 +228,7 @@ def test_workflow_verifies_new_wheels_that_arrive_by_merge_queue_or_by_force_pus
 def test_workflow_uploads_patched_wheel_to_index_without_replacing_unpatched_wheel(shared, project, index, server):
     with server(shared, project, index) as private_index:
         workflow = WorkflowSimulator(shared, project, index, private_index)
-        merge_dependency_update_and_assert_which_jobs_build(workflow)
+        merge_dependency_update_and_assert_no_rebuild(workflow)
         project.run(
             "asaman sync --locked --no-build --no-install --cache-dir ../empty", f"missing or rejected credentials for {private_index.url}", code=1
         )
@@ -239,7 +239,7 @@ def test_workflow_uploads_patched_wheel_to_index_without_replacing_unpatched_whe
 
 
 @pytest.mark.heavy
-def test_workflow_rebuilds_wheel_from_fork_pull_request_after_merge(shared, project, index):
+def test_workflow_rebuilds_wheel_after_pull_request_from_fork_is_merged(shared, project, index):
     # With `hermetic = true`, asaman downloads its compilers from conda-forge using the library py-rattler.
     # Each workflow job starts with an empty cache and must install py-rattler, so publish that library on the test index.
     rattler_wheels = shared.create_once("rattler", "python3 -m pip download -q --no-deps py-rattler==0.30.0").glob("*.whl")

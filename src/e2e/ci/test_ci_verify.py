@@ -1,4 +1,4 @@
-"""Tests verifying newly added packages with the GitHub action, the GitLab job and the pre-commit hook."""
+"""Tests that the GitHub action, the GitLab job and the pre-commit hook verify a project's new dependencies."""
 
 import json
 import shutil
@@ -69,7 +69,7 @@ def test_action_never_resolves_base_branch_to_tag_with_same_name(github_action, 
 
 
 @pytest.mark.parametrize("token, expected_tokens", [("", "none"), ("secret", "code.example.org=secret")])
-def test_action_restricts_git_token_to_github_server_host(github_action, token, expected_tokens):
+def test_action_allows_git_token_only_for_the_github_host(github_action, token, expected_tokens):
     github_action.replace_asaman_with_script('echo "tokens: ${ASAMAN_GIT_TOKENS-none} ${TOKEN-none} $*"')
     assert github_action.verify(f"tokens: {expected_tokens} none", token=token).log.count("secret") <= 1
 

@@ -24,7 +24,8 @@ SYNC_GUIDES = [f"docs/guides/{name}.md" for name in ("first-sync", "ci", "deploy
 PUBLISHED_WHEEL_GUIDES = [f"docs/guides/{name}.md" for name in ("check-published-wheels", "check-in-ci", "release")]
 ELLIPSIS = "…"
 OUTCOME_PATTERN = re.compile(
-    r"\b(match|matches|matched|repacked|equivalent|compiled|differs?|unknown|traced|unexplained|verified|equal|reproducible|different|unbuildable|failed)"
+    r"\b(match|matches|matched|repacked|equivalent|compiled|differs?|unknown|traced|unexplained|verified|equal"
+    r"|reproducible|different|unbuildable|failed)"
     r"(?![\w-])|^(error|warning): | built(,|$)"
 )
 OUTPUT_MASKS = {
@@ -32,7 +33,7 @@ OUTPUT_MASKS = {
     r"^for Python [\w.+]+": "for Python VERSION",
     r"\b(\d+m)?\d+(\.\d+)?s\b": "TIME",
     r"-> [\d.]+ in ": "-> NEWEST in ",
-    # Mask file names in asaman's tables, because they are truncated by an amount that depends on the width of the other columns.
+    # Mask file names in asaman's tables, because asaman truncates them to fit beside the other columns.
     r"\S+(whl|gz)(?= +[0-9a-f]{12} )": "FILE",
     # The next three patterns hide the difference between "built" and "cached". The tests of the README and of the guides
     # share a cache, so whether a package is built or already cached depends on which test ran first.
@@ -71,10 +72,10 @@ def normalize_output_line(line: str) -> str:
     return " ".join(line.split())
 
 
-def repeats_outcome_shown_in_documentation(line: str, expected_lines: list[str]) -> bool:
-    """Returns true if an output line such as "differs demo 1.0" only repeats an outcome that the documentation page already shows.
+def is_result_already_documented(line: str, expected_lines: list[str]) -> bool:
+    """Returns true if the documentation already shows the result that an output line reports.
 
-    That is the case if the line's first three words (outcome, package and version) all appear in one of the expected lines.
+    A result is three words, such as "differs demo 1.0": the outcome, the package and the version. One expected line must contain all three.
     """
     return bool(OUTCOME_PATTERN.match(line)) and any(set(line.split()[:3]) <= set(expected_line.split()) for expected_line in expected_lines)
 
@@ -90,12 +91,12 @@ def find_output_mismatches(step: DocumentedCommand, output: str, code: int) -> l
         else:
             mismatches.append(f"not printed: {line}")
     if ELLIPSIS in step.expected_lines:
-        # An ellipsis on the page may stand for any line except one that reports an outcome, such as "differs" or "failed".
-        # asaman quotes source code after "| ", so such words do not count in that part of a line.
+        # An ellipsis in the documentation matches any output line, unless the line reports an outcome such as "differs" or "failed".
+        # Ignore the text after "| ", because it is quoted source code.
         unmatched_lines = [
             line
             for line in unmatched_lines
-            if OUTCOME_PATTERN.search(line.partition("| ")[0]) and not repeats_outcome_shown_in_documentation(line, expected_lines)
+            if OUTCOME_PATTERN.search(line.partition("| ")[0]) and not is_result_already_documented(line, expected_lines)
         ]
     return mismatches + [f"not on the page: {line}" for line in unmatched_lines]
 
@@ -154,8 +155,8 @@ def test_documented_commands_print_documented_output_with_pip_installed_asaman(s
 @pytest.mark.skipif(sys.version_info[:2] != (3, 11), reason="the page shows what Python 3.11 locks")
 @pytest.mark.heavy
 def test_offline_guide_commands_print_documented_output(project, subtests):
-    """Runs only on Python 3.11, because the build dependency versions shown in the offline guide depend on the Python version.
+    """Runs only on Python 3.11, because the offline guide shows the versions of build dependencies that asaman picks for that Python.
 
-    The guide's packages predate Python 3.11, so asaman picks the build dependencies that were current when that Python was released.
+    The guide's packages are older than Python 3.11, so asaman picks the versions by that Python's release date.
     """
     run_and_check_documented_commands(["docs/guides/offline.md"], project, project.at("home"), subtests)

@@ -38,7 +38,7 @@ rm /usr/bin/python3
 def published_wheels(workspace, shared):
     """Builds markupsafe four times in a chroot, the way a package's maintainer would before uploading it to PyPI.
 
-    Returns a directory with one subdirectory of wheels per build, named after the path that the build ran in, such as `project` or `io`.
+    Each build runs in a different directory, such as /project or /io. The returned directory has the wheels in `project`, `io` and so on.
     """
     workspace.at("system").run(["tar", "-xf", create_small_rootfs(shared)])
     workspace.run("uv venv -q --seed --python python3 venv")
@@ -58,7 +58,7 @@ def crane_program(shared):
 
 @pytest.fixture(scope="module")
 def container_image_tag(workspace, crane_program, published_wheels):
-    """Pushes the chroot in which the test wheels were built to a local container registry as an image, and yields the image's tag.
+    """Pushes an image to a local container registry, and yields its tag. The image contains the chroot that built the test wheels.
 
     The image has one gzip layer and one zstd layer, so the tests cover both compression formats.
     """
@@ -111,7 +111,7 @@ def test_verify_compares_machine_code_using_compiler_from_container_image(projec
 
 
 def test_verify_suggests_building_from_source_when_c_extension_is_tampered(project, asaman, published_wheels, image_url_with_digest):
-    """The wheel in the directory `marked` is tampered: it was compiled from an altered copy of the C source in the sdist."""
+    """The test uses a tampered wheel from the directory `marked`. That wheel was compiled from C code that differs from the sdist."""
     asaman(
         f"verify {published_wheels}/marked/*.whl --root {image_url_with_digest} --machine-code --json result.json",
         "from source instead, run:\n  asaman sync",

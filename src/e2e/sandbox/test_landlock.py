@@ -88,7 +88,7 @@ def container_command(project, workspace, container_tmp_dir):
 
 @pytest.mark.heavy
 def test_concurrent_landlock_builds_by_two_users_match_bubblewrap_build(project, asaman, container_command):
-    """Every Landlock build uses the directory /tmp/pip-wheel-build, which only one user can own at a time. That must not change the wheels."""
+    """The two users compete for the build directory /tmp/pip-wheel-build, because only one user can own it at a time."""
     project.write(REQUIREMENTS)
     build_arguments = "build requirements.txt --python /usr/bin/python3"
     asaman(build_arguments, umask=0o077)
@@ -111,7 +111,7 @@ def test_landlock_cargo_build_matches_bubblewrap_build(project, asaman, containe
     assert file_hashes(project / "contained") == file_hashes(project / "wheels")
 
 
-def test_symlink_blocking_usual_build_directory_fails_only_builds_that_depend_on_their_path(project, container_command, container_tmp_dir):
+def test_only_path_dependent_builds_fail_when_build_directory_is_a_symlink(project, container_command, container_tmp_dir):
     (container_tmp_dir / "pip-wheel-build").symlink_to(project.at("planted"))
     project.write(scripted_sdist("plain") | scripted_sdist("telling", "import os; MADE = hash(os.getcwd())"))
     project.run(container_command(USER, "build plain-1.0.tar.gz"))
@@ -133,7 +133,7 @@ def test_landlock_build_sees_same_environment_as_bubblewrap_build(project, asama
         assert file_hashes(project / f"of-{user}") == file_hashes(project / "wheels")
 
 
-# Each key is an expected error message. Its value provokes that error: (Python code that the build runs, mount command for the container).
+# Maps each expected error message to its cause: (Python code to run in the build, mount command to run in the container).
 FAILURE_CASES = {
     "/tmp is mounted `noexec`": ("", "mount -o remount,bind,noexec /tmp"),
     "mount /tmp with the options `rw,exec`": ("", "mount -o remount,bind,ro /tmp"),
@@ -167,10 +167,12 @@ def test_bubblewrap_rejects_cache_on_noexec_mount(project):
 
 @pytest.fixture
 def hanging_build_killer(project, container_command, container_tmp_dir):
-    """Yields a function that starts a build that hangs, kills some of asaman's processes, and waits until the build's subprocess has exited.
+    """Yields a function that starts a hanging build and kills some of asaman's processes. It then waits for the build's subprocess to exit.
 
-    The function's `names` argument selects what to kill: `asaman` itself, `supervisor` (the sandbox process that is the build's parent)
-    or `keeper` (the supervisor's parent, which cleans up after a kill). If the user is root, asaman runs without the capability CAP_KILL.
+    The function's `names` argument lists the processes to kill:
+    - `asaman` is the main process. As root, it runs without the capability CAP_KILL.
+    - `supervisor` is the build's parent process.
+    - `keeper` is the supervisor's parent process, which cleans up after a kill.
     """
     project.write(scripted_sdist("stay", UNREADABLE_DIRECTORIES_CODE + HANGING_BUILD_CODE))
     started = container_tmp_dir / "pip-wheel-build/stay-1.0/started"
@@ -238,11 +240,11 @@ def test_landlock_sandbox_rejects_root_file_system_option(project, container_com
 def test_serve_command_verifies_wheel_in_landlock_sandbox(project, container_command):
     port = free_port()
 
-    def server_reports_wheel_matches_source():
+    def has_server_verified_wheel():
         time.sleep(0.5)
         with contextlib.suppress(OSError):
             urlopen(f"http://127.0.0.1:{port}/simple/iniconfig/").close()
             return b">match<" in urlopen(f"http://127.0.0.1:{port}/project/iniconfig").read()
 
     with project.start(container_command(USER, f"serve --port {port}"), port):
-        wait_for(server_reports_wheel_matches_source)
+        wait_for(has_server_verified_wheel)

@@ -1,4 +1,4 @@
-"""Tests remote builds on a cluster with two workers, where asaman uploads the root file system that the builds run in."""
+"""Tests remote builds on a cluster with two workers. asaman uploads a root file system for the builds."""
 
 import re
 import time

@@ -1,4 +1,4 @@
-"""Tests remote execution and remote caching, using a build server that runs this machine's Python and compiler."""
+"""Tests that asaman can build and cache wheels on a build server. The server uses this machine's Python and compiler."""
 
 import contextlib
 import json
@@ -71,7 +71,7 @@ def test_second_client_gets_all_wheels_from_build_server_cache(project, build_se
     assert file_hashes(project / "wheels") == file_hashes(local_build_dir / "wheels")
 
 
-def test_remote_cache_provides_pure_python_wheels_from_earlier_remote_build(project, build_server_url, local_build_dir, remote_build_dir):
+def test_local_build_gets_remotely_built_pure_python_wheels_from_remote_cache(project, build_server_url, local_build_dir, remote_build_dir):
     assert read_status_of_each_package_build(build_wheels(project, f"{FIVE_PACKAGES} --remote-cache {build_server_url}")).count("cached") >= 4
     assert file_hashes(project / "wheels") == file_hashes(local_build_dir / "wheels")
 
@@ -116,7 +116,7 @@ def test_remote_build_succeeds_after_server_is_killed_or_loses_its_data(project,
             wait_for(lambda: build_process.poll() is not None or is_slow_build_running(workspace))
         for _ in range(2):
             with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port):
-                time.sleep(3)  # Leaving this block kills the server, so wait too briefly for the client's build to finish.
+                time.sleep(3)  # The server is killed after this short wait, before the build can finish.
                 assert build_process.poll() is None
         with run_build_server(shared, project.at("server"), *HOST_MOUNT_OPTIONS, port=port):
             assert build_process.wait() == 0

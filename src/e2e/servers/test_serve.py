@@ -69,9 +69,9 @@ def venv_with_pip(workspace):
 
 @pytest.fixture(scope="module")
 def server_url(workspace, venv_with_pip):
-    """Yields the URL of an `asaman serve` instance that was killed while verifying wheels, and finished verifying them after a restart.
+    """Starts `asaman serve`, kills it while it verifies wheels, and restarts it. Yields its URL when verification is complete.
 
-    Also saves a snapshot of the server's data in the directory `copy`, so that tests can start other servers with the same results.
+    Also saves the server's data in the directory `copy`, so that other servers can reuse the results.
     """
     pins = f"six==1.16.0\nidna==3.10\ndocopt==0.6.2\n{MISMATCHED_PIN}\n"
     workspace.run(f"uv pip compile -q --python {venv_with_pip} --no-deps --generate-hashes - -o requirements.txt", input=pins)
@@ -87,7 +87,7 @@ def server_url(workspace, venv_with_pip):
 
 @pytest.fixture
 def copied_server_data(project, workspace, server_url):
-    """Copies the data of a server that has finished verifying wheels into the project, so that a server started there need not verify them."""
+    """Copies a server's verification results into the project, so that the test's own server does not have to verify the wheels again."""
     shutil.copytree(workspace / "copy", project / "data")
 
 
@@ -110,7 +110,7 @@ def test_serve_finishes_verifying_wheels_after_being_killed_and_restarted(worksp
     assert f"pip install -i {server_url}/simple/ -r requirements.txt" in workspace.read("server.log").splitlines()
 
 
-def test_serve_publishes_verification_results_for_verified_package_version(server_url):
+def test_serve_publishes_verification_results(server_url):
     assert http_get(f"{server_url}/evidence/six/1.16.0/")
 
 
@@ -157,9 +157,9 @@ def test_serve_stays_responsive_with_thousands_of_slow_connections(server_url):
         connections = [stack.enter_context(socket.create_connection(("127.0.0.1", urlsplit(server_url).port))) for _ in range(5000)]
         for byte in b"GET / HTTP/1.1\r\nHost":
             for connection in connections:
-                with contextlib.suppress(OSError):  # The server may already have closed this slow connection.
+                with contextlib.suppress(OSError):  # Sending fails if the server has already closed this connection.
                     connection.send(bytes([byte]))
-            # The server must answer while the slow connections are still open, so wait less time than it takes to drop them.
+            # The server must answer while the slow connections are still open, so this timeout is shorter than the server's own.
             urlopen(f"{server_url}/health", timeout=30).close()
 
 
@@ -190,13 +190,13 @@ def test_serve_counts_package_listed_twice_in_requirements_as_one_wheel(project,
     assert f"with packages in {server_url}" not in output
 
 
-def test_serve_with_strict_policy_tells_installers_why_a_wheel_was_rejected(project, pip_runner, copied_server_data):
+def test_strict_server_tells_pip_and_uv_why_it_rejected_a_wheel(project, pip_runner, copied_server_data):
     with run_asaman_server(project, "--policy strict") as server_url:
         pip_runner(server_url, f"download {MISMATCHED_PIN}", "asaman: differs: ", code=1)
         project.run(format_uv_install_command(server_url, MISMATCHED_PIN), "asaman: differs: ", code=2)
 
 
-def test_serve_with_strict_policy_allows_wheel_whose_differences_the_user_accepted(project, pip_runner, copied_server_data):
+def test_strict_server_allows_mismatched_wheel_after_user_accepts_it(project, pip_runner, copied_server_data):
     accepting_project = project.at("decided").write({"pins.txt": MISMATCHED_PIN, "asaman.toml": ""})
     accepting_project.run("asaman verify --quick --accept --reason read pins.txt; mv asaman-accepted.toml ..")
     project.write({"pyproject.toml": '[project]\nname = "application"\nversion = "1"\n'})
@@ -204,7 +204,7 @@ def test_serve_with_strict_policy_allows_wheel_whose_differences_the_user_accept
         pip_runner(server_url, f"download {MISMATCHED_PIN}")
 
 
-def test_serve_with_avoid_policy_offers_unverified_wheel_only_when_version_is_pinned(project, pip_runner, copied_server_data):
+def test_server_can_restrict_unverified_wheels_to_pinned_requirements(project, pip_runner, copied_server_data):
     with run_asaman_server(project, "--policy avoid") as server_url:
         pip_runner(server_url, "download 'requests-toolbelt>=1'", "No matching", code=1)
         pip_runner(server_url, f"download {MISMATCHED_PIN}", "differs: ")
