@@ -76,7 +76,7 @@ def test_markdown_report_formats_all_untrusted_text_as_code(project, run_asaman_
     assert "\x1b" not in stdout and "\n::" not in stdout
 
 
-def test_quick_verify_reports_wheel_file_missing_from_sdist_as_unexplained(project, run_asaman_on_tampered_package):
+def test_quick_verify_reports_extra_file_in_wheel_as_unexplained(project, run_asaman_on_tampered_package):
     stdout, stderr = run_asaman_on_tampered_package(project, "verify --quick --format sarif --cache-dir empty", code=1)
     report = json.loads(run_asaman_on_tampered_package(project, "verify --quick --json - --cache-dir empty", code=1)[0])
     fastjsonschema.validate(VERIFY_SCHEMA, report)

@@ -21,12 +21,12 @@ class ReportTab(Tab):
         self.file = file
 
     def render_and_open_report(self, data):
-        """Converts a JSON report to HTML with docs/report_pages.py, which writes the same page as `--html`, and opens the page."""
+        """Renders a JSON report as HTML and opens the page. The renderer, docs/report_pages.py, writes the same HTML as `--html`."""
         self.file.write_text(render_report_html(json.dumps(data)))
         self.open_file(self.file)
 
     def assert_element_contains(self, selector, expected):
-        """Asserts that the text of the HTML element at `selector` contains `expected`, in which " … " matches any text."""
+        """Asserts that the HTML element at `selector` contains the text `expected`. In `expected`, " … " is a wildcard."""
         remaining_text = self.evaluate(f"$({selector!r}).textContent")
         for part in expected.split(" … "):
             assert part in remaining_text
@@ -51,7 +51,7 @@ def report_tab(browser, project):
 @pytest.fixture(scope="module", params=["stress", "verify"])
 def html_report_from_asaman_run(workspace, request):
     """Runs `asaman stress` or `asaman verify` on real PyPI packages, and returns the path of the HTML report."""
-    # markupsafe publishes no pure-Python wheel, so the `verify` report has two different results to filter by.
+    # markupsafe has no pure-Python wheel, so its result differs from the others. The filter test needs two kinds of result.
     arguments = {"stress": "-r requirements.txt --naked", "verify": "idna==3.10 six==1.16.0 markupsafe==2.0.0 --wheels pure"}
     directory = workspace.at(request.param).write({"requirements.txt": REQUIREMENTS})
     directory.run(f"asaman {request.param} {arguments[request.param]} --html page.html --quiet")
@@ -70,7 +70,7 @@ def verify_report_data():
 
 @pytest.fixture(scope="module")
 def diff_report_data(workspace):
-    """Returns the parsed JSON report of `asaman diff` for two wheels whose .build.json files list different gcc versions."""
+    """Returns the parsed JSON report of `asaman diff` for two wheels. Their build records list different gcc versions."""
     directory = workspace.at("comparison").write(packages.tiny("demo"))
     directory.run("asaman build --no-hash demo-1.0.tar.gz -o wheels")
     record = json.loads(directory.read("wheels/*.build.json"))
@@ -189,7 +189,7 @@ def test_html_report_never_rounds_percentage_to_0_or_100(report_tab, verify_repo
     assert len(set(report_tab.evaluate("VERIFIED.results.map(result => RESULTS[result][0])"))) == 5
 
 
-def test_html_report_highlights_wheel_file_missing_from_sdist(report_tab, verify_report_data):
+def test_html_report_highlights_extra_file_in_wheel(report_tab, verify_report_data):
     report_tab.render_and_open_report(verify_report_data)
     report_tab.assert_element_contains("title", f"4 of 200 wheels need a look · {verify_report_data['title']}")
     report_tab.assert_element_contains(
@@ -209,7 +209,7 @@ def test_html_report_highlights_wheel_file_missing_from_sdist(report_tab, verify
     assert report_tab.evaluate("$$('.finding').map(finding => finding.matches('.grave'))") == [True, False, False]
 
 
-def test_html_report_says_no_wheel_adds_code_if_all_wheels_match_their_rebuilds(report_tab, verify_report_data):
+def test_html_report_shows_no_findings_if_all_wheels_match_their_rebuilds(report_tab, verify_report_data):
     report_tab.render_and_open_report(
         make_report_data_without_failures(verify_report_data, [wheel for wheel in verify_report_data["wheels"] if wheel["result"] == "match"])
     )
@@ -250,14 +250,14 @@ def test_html_report_of_quick_verify_lists_failing_wheels_first(report_tab, quic
     report_tab.assert_page_fits_all_window_widths()
 
 
-def test_html_report_of_quick_verify_shows_sdist_origin_of_each_wheel_file(report_tab, quick_verify_report_json):
+def test_html_report_of_quick_verify_shows_where_each_file_in_wheel_came_from(report_tab, quick_verify_report_json):
     report_tab.render_and_open_report(json.loads(quick_verify_report_json))
     report_tab.assert_package_page_contains("six-1.16.0", "→ traced … Nothing was rebuilt … copied from the source")
     report_tab.evaluate("$$('.package details').forEach(each => { each.open = true; })")
     report_tab.wait_until_truthy("/six.py ← .*six.py/.test(main.textContent)")
 
 
-def test_html_report_shows_every_quoted_line_of_wheel_file_missing_from_sdist(report_tab, quick_verify_report_json):
+def test_html_report_shows_complete_excerpt_of_extra_file_in_wheel(report_tab, quick_verify_report_json):
     data = json.loads(quick_verify_report_json)
     excerpt = next(wheel for wheel in data["wheels"] if wheel["name"] == "wcwidth")["contents"]["members"][0]["excerpt"]
     excerpt["lines"].append(" " * 5000 + "hidden('<b>')")
@@ -277,7 +277,7 @@ def test_html_report_shows_weakened_verify_settings_even_if_no_wheel_changed(rep
     report_tab.assert_element_contains("#overview", "No new wheels … since main … Settings to review … require … match → unknown in asaman.toml")
 
 
-def test_html_report_flags_wheel_with_line_missing_from_git_repository(report_tab, project, asaman):
+def test_html_report_flags_wheel_that_differs_from_its_git_repository(report_tab, project, asaman):
     project.write({"requirements.txt": "six==1.16.0\n", "asaman.toml": '[verify.repositories]\nsix = "six"\n'})
     project.run("uv venv -q --python python3 env; uv pip install -q --python env six==1.16.0")
     module = project.read("env/lib/*/site-packages/six.py").replace("import functools\n", "")

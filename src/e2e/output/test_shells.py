@@ -1,4 +1,4 @@
-"""Tests what is generated from asaman's option definitions: shell tab completion and docs/reference/commands.md."""
+"""Tests shell tab completion and docs/reference/commands.md. Both are generated from asaman's option definitions."""
 
 import pytest
 from harness import CHECKOUT
@@ -19,7 +19,7 @@ EXPECTED_COMPLETIONS = {
     "asaman-generate --format p": "ylock",
     "asaman-generate re": "quirements.txt",
 }
-# These shell snippets let a test read what Tab completed: pressing Ctrl-T appends the command line to the file `answers` and clears the line.
+# These snippets bind Ctrl-T to append the command line to the file `answers` and then clear it. The test reads completions from that file.
 BASH_SETUP = r"""answer() { echo "${READLINE_LINE% }" >> answers; READLINE_LINE=; }; bind -x '"\C-t": answer'"""
 ZSH_SETUP = 'autoload -Uz compinit; compinit -D -u; answer() { print -r -- "${BUFFER% }" >> answers; BUFFER=; }; zle -N answer; bindkey "^T" answer'
 

@@ -42,7 +42,7 @@ MODULE_CODE = "value = 1\n"
 ALTERED_MODULE_CODE = "value = 2\n"
 NON_HERMETIC_SETTINGS = '[sync."requirements.txt"]\nhermetic = false\n'
 ALPHA_WHEEL = "alpha-1.0-py3-none-any.whl"
-# The check of line lengths ignores text that matches this pattern, because a line break would corrupt it: commands, paths, URLs and hashes.
+# This pattern matches commands, paths, URLs and hashes. They cannot be wrapped, so the line-length test ignores them.
 UNWRAPPABLE_TEXT = re.compile(r"^(\$ | +(asaman|asaman-generate|pip|uv) ).*|\S*(/|\.whl|\.tar\.gz|[0-9a-f]{40})\S*")
 
 
@@ -126,7 +126,7 @@ def test_sync_output_matches_snapshots_in_project_with_uv_lock(project, index, s
     snapshot("sync/uv-lock-outdated", "asaman sync --locked", code=1)
 
 
-def test_output_of_commands_that_inspect_synced_wheels_matches_snapshots(project, index, snapshot):
+def test_snapshots_of_commands_that_inspect_locally_built_wheels(project, index, snapshot):
     project.write({"asaman.toml": NON_HERMETIC_SETTINGS, "requirements.txt": index.publish(make_sdist_and_wheel("alpha"))})
     snapshot("sync/no-install", "asaman sync --no-install")
     snapshot("verify-wheels/good", "asaman verify wheels")
@@ -141,7 +141,7 @@ def test_output_of_commands_that_inspect_synced_wheels_matches_snapshots(project
     snapshot("verify-wheels/altered-hash-without-wheel", "asaman verify wheels", code=1)
 
 
-def test_output_of_commands_that_check_published_wheels_matches_snapshots(project, index, snapshot):
+def test_snapshots_of_commands_that_verify_published_wheels(project, index, snapshot):
     index.publish(make_sdist_and_wheel("altered", published_code=ALTERED_MODULE_CODE))
     project.write({"requirements.txt": index.publish(make_sdist_and_wheel("alpha"))})
     snapshot("verify/good", "asaman verify")
@@ -149,21 +149,21 @@ def test_output_of_commands_that_check_published_wheels_matches_snapshots(projec
     snapshot("evidence/good", "asaman evidence -o evidence.zip")
 
 
-def test_output_of_build_commands_other_than_sync_matches_snapshots(project, index, snapshot):
+def test_snapshots_of_build_lock_and_bundle_commands(project, index, snapshot):
     project.write({"requirements.txt": index.publish(make_sdist_and_wheel("alpha"))})
     snapshot("build/old-form", "asaman -r requirements.txt")
     snapshot("generate/first", "asaman-generate")
     snapshot("lock/first", "asaman lock")
     snapshot("bundle/first", "asaman bundle")
     snapshot("build/from-bundle", "asaman build --bundle bundle.tar -o offline --cache-dir ../empty")
-    # `asaman stress` prints a table that shortens the wheel's name to fit next to the elapsed time. The time varies, so the name is masked.
+    # `asaman stress` truncates the wheel's name to make room for the elapsed time. The time varies, so the snapshot masks the name.
     snapshot("stress/reproducible", "asaman stress requirements.txt --vary caller", masks={r"\.\.\.\S*(?=-none-any)": "[...]", "WHEEL +": "WHEEL  "})
     snapshot("cache/size", "asaman cache", masks={r"(^ +|(?<=takes ))[\d.]+ (bytes|kB|MB)": "[SIZE]"})
     project.write({"requirements.txt": index.publish(make_sdist_and_wheel("beta"))})
     snapshot("generate/outdated", "asaman-generate --check", code=1)
 
 
-def test_output_of_commands_that_need_no_project_matches_snapshots(project, snapshot):
+def test_snapshots_of_commands_that_need_no_project(project, snapshot):
     snapshot("usage/help", "asaman --help")
     snapshot("usage/unknown-option", "asaman sync --lockd", code=2)
     snapshot("completion/unknown-shell", "asaman completion csh", code=2)

@@ -40,7 +40,7 @@ class Grype:
         self.program = shared.install_program("grype", "0.110.0", go_package=None)
         folder = project.at("../grype")
         self.project = project.at(GRYPE_DB_CACHE_DIR=folder.path, **GRYPE_OFFLINE_ENV)
-        # Grype creates all missing tables when it imports a database, so importing this nearly empty one saves writing out Grype's schema.
+        # This database needs only the metadata table, because `grype db import` creates the other tables.
         with contextlib.closing(sqlite3.connect(folder / "empty.db")) as database, database:
             database.execute("CREATE TABLE `db_metadata` (`build_timestamp` datetime, `model` integer, `revision` integer, `addition` integer)")
             insert_row(database, "db_metadata", build_timestamp="2026-01-01 00:00:00+00:00", model=6, revision=1, addition=4)
@@ -90,7 +90,7 @@ def insert_grype_advisory(database: sqlite3.Connection, advisory: Advisory) -> N
 class Trivy:
     """Runs Trivy with a database that contains only the given advisories.
 
-    Advisories that identify a product by CPE name, and not as a PyPI or Cargo package, are skipped because Trivy cannot match them.
+    Trivy cannot match CPE names, so the database omits advisories whose ecosystem is "cpe".
     """
 
     def __init__(self, shared: Shared, project: Project, advisories: list[Advisory]) -> None:
@@ -111,7 +111,7 @@ class Trivy:
 
 
 def encode_bbolt_database(buckets: dict) -> bytes:
-    """Encodes nested dictionaries as a file of bbolt, the key-value store that Trivy uses. Each dictionary must fit into one 4 KiB page."""
+    """Encodes nested dictionaries in bbolt format, which Trivy uses for its database. Each dictionary must fit into one 4 KiB page."""
     page_size, leaf, meta, free_list = 4096, 2, 4, 16
     pages = [(meta, 0, b""), (meta, 0, b""), (free_list, 0, b"")]
 

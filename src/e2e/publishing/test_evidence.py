@@ -1,7 +1,7 @@
-"""Tests the signed attestations in which a builder states what wheel it built from a source.
+"""Tests signed build attestations, which record the wheel that a builder produced from a source.
 
-Three builders each build and sign the same packages, and one of them, "thief", is compromised. A user downloads the attestations and
-trusts a wheel without rebuilding it if two builders agree. cosign and the in-toto and CycloneDX libraries must accept asaman's files too.
+Three builders build and sign the same packages. The builder "thief" is compromised. If two builders agree on a wheel, asaman trusts
+that wheel without a rebuild. The tests also validate asaman's files with cosign, in-toto and CycloneDX.
 """
 
 import base64
@@ -22,7 +22,7 @@ from harness.project import as_user
 pytestmark = [pytest.mark.slow]
 VALIDATOR_DIRECTORY = Path(__file__).with_name("judge")
 BUILDER_USER_IDS = {"lab": 60001, "firm": 60002, "thief": 60003}
-# Each builder runs as a separate Unix user, who may lack permission to run a Python that is installed in the developer's home directory.
+# The builders run as other Unix users, so they might not have access to a Python in the developer's home directory.
 PYTHON_OPTION = "--python /usr/bin/python3"
 WHEEL = "six-1.16.0-py2.py3-none-any.whl"
 STATEMENTS_DIRECTORY = f"lab/evidence/six/1.16.0/{WHEEL}"
@@ -52,8 +52,7 @@ def workspace_with_signed_builds(workspace):
     The builder "thief" injects a line into six. The other two builders have also verified the wheels on PyPI and signed those results.
     """
     if workspace.run(f'{as_user()} test -r "$CHECKOUT/.tools/current"', code=(0, 1)).code:
-        # The builders run as other Unix users, who cannot read this asaman checkout, so they get a copy.
-        # A copy is only the fallback, because asaman starts more slowly from it.
+        # The builders run as other Unix users and cannot read this checkout, so they get a copy. asaman starts more slowly from a copy.
         copy_checkout(workspace.at("program"), built=True).run("chmod -R a+rX .")
     else:
         workspace.run('ln -s "$CHECKOUT" program')
@@ -71,10 +70,10 @@ def workspace_with_signed_builds(workspace):
 
 
 @pytest.fixture
-def require_agreeing_builders(workspace_with_signed_builds, project):
-    """Yields a function that configures how many of the three trusted builders must have signed a wheel for asaman to accept it.
+def set_required_number_of_builders(workspace_with_signed_builds, project):
+    """Yields a function that sets the quorum: the number of trusted builders that must sign a wheel.
 
-    The project gets a copy of one builder's wheels, but an empty cache, so asaman has only the signatures to go by.
+    The project starts with one builder's wheels and an empty cache, so asaman must rely on the signatures.
     """
     shutil.copytree(workspace_with_signed_builds / "lab/wheels", project / "wheels")
     project.env |= {"HOME": project.at("../home"), "XDG_CACHE_HOME": None}
@@ -105,28 +104,28 @@ def test_two_builders_sign_identical_provenance_for_identical_builds(workspace_w
     assert len(lab) == 2 and lab == firm
 
 
-def test_verify_needs_no_rebuild_if_enough_trusted_builders_signed_result(require_agreeing_builders, asaman):
-    shutil.rmtree(require_agreeing_builders(2) / "wheels")
+def test_verify_skips_rebuild_if_enough_trusted_builders_vouch_for_wheel(set_required_number_of_builders, asaman):
+    shutil.rmtree(set_required_number_of_builders(2) / "wheels")
     assert "2 of them not rebuilt here: firm, lab signed the result" in asaman(
         f"verify six==1.16.0 idna==3.10 {PYTHON_OPTION} --no-rebuild"
     ).splitlines()
 
 
-def test_two_agreeing_builders_outvote_compromised_builder(require_agreeing_builders, asaman):
-    require_agreeing_builders(2)
+def test_two_agreeing_builders_outvote_compromised_builder(set_required_number_of_builders, asaman):
+    set_required_number_of_builders(2)
     outvoted_message = "outvoted: builder thief (built a different wheel from the same source) on six 1.16.0"
     assert outvoted_message in asaman(f"verify wheels {PYTHON_OPTION} --no-rebuild").splitlines()
 
 
-def test_verify_fails_if_too_few_trusted_builders_built_same_wheel(require_agreeing_builders, asaman):
-    require_agreeing_builders(3)
+def test_verify_fails_if_too_few_trusted_builders_built_same_wheel(set_required_number_of_builders, asaman):
+    set_required_number_of_builders(3)
     asaman(f"verify wheels {PYTHON_OPTION} --no-rebuild", INJECTED_LINE, code=1)
 
 
-def test_asaman_generate_writes_wheel_hashes_only_if_enough_builders_agree(require_agreeing_builders, project):
-    # No builder signed six 1.15.0, but that must not matter, because the marker excludes it. uv exports such pins from multi-Python locks.
+def test_asaman_generate_writes_wheel_hashes_only_if_enough_builders_agree(set_required_number_of_builders, project):
+    # The environment marker excludes six 1.15.0, so that version needs no signature. `uv export` writes pins like this one.
     pin_for_other_python = f"six==1.15.0 ; python_version < '3' --hash=sha256:{'0' * 64}\n"
-    require_agreeing_builders(3).write({"requirements.txt": example_pins("six", "idna") + pin_for_other_python})
+    set_required_number_of_builders(3).write({"requirements.txt": example_pins("six", "idna") + pin_for_other_python})
     project.run("asaman-generate requirements.txt --quorum 2")
     (project / "verified-requirements.txt").unlink()
     project.run("asaman-generate requirements.txt --quorum 3", re.compile("too few .* six.*\n  cause: confirmed by 2 of 3 builders"), code=1)
@@ -134,7 +133,7 @@ def test_asaman_generate_writes_wheel_hashes_only_if_enough_builders_agree(requi
 
 
 @pytest.mark.heavy
-def test_affected_command_lists_wheels_built_with_given_build_dependency(workspace_with_signed_builds):
+def test_asaman_affected_lists_wheels_that_used_given_build_dependency(workspace_with_signed_builds):
     workspace_with_signed_builds.run("asaman affected 'setuptools>1' lab/evidence", re.compile("(?m)^six-1.16.0-.* built with setuptools "), code=1)
 
 
@@ -161,7 +160,7 @@ def directory_with_signed_statements(shared, workspace_with_signed_builds):
 
 
 @pytest.mark.heavy
-def test_cosign_commands_shown_on_html_page_of_signed_results_succeed(directory_with_signed_statements):
+def test_html_page_of_attestations_shows_working_cosign_commands(directory_with_signed_statements):
     commands = re.findall("<pre>(cosign .*?)</pre>", directory_with_signed_statements.read("index.html"), re.DOTALL)
     assert len(commands) == 3
     for command in commands:
@@ -193,5 +192,5 @@ def test_signed_statements_and_sbom_pass_third_party_validators(directory_with_s
 
 
 @pytest.mark.heavy
-def test_zip_written_by_evidence_command_matches_its_sha256sums_file(directory_with_signed_statements):
+def test_evidence_zip_contains_correct_sha256sums_file(directory_with_signed_statements):
     directory_with_signed_statements.at("archive").run("sha256sum -c --quiet SHA256SUMS")

@@ -19,9 +19,9 @@ CHECKOUT_COMMANDS = {
 
 @pytest.fixture(scope="module")
 def built_project_in_git_subdirectory(workspace):
-    """Returns a project in a subdirectory of a git repository, after `asaman build --release` wrote its wheel and sdist to dist/.
+    """Builds a project in a subdirectory of a git repository, and returns the project. The wheel and the sdist are in dist/.
 
-    The build must take the version from the git tag v1.3, and ignore the stale egg-info directory that a build of v1.2 left behind.
+    An earlier build of v1.2 leaves a stale egg-info directory. asaman must ignore it and take the version from the git tag v1.3.
     """
     repository_root = workspace.at("main").write({"LICENSE": "Use it.\n", ".gitignore": "*.egg-info\n_version.py\n"})
     folder = write_demo_project(repository_root.at("lib"), "scm")
@@ -64,7 +64,7 @@ def test_sdist_excludes_output_of_earlier_build(project, asaman, kind):
     assert sha256(project / "out" / SDIST) == first_hash
 
 
-def test_build_without_git_skips_symlinks_that_leave_project_except_license(project, asaman):
+def test_build_without_git_skips_external_symlinks_but_keeps_license(project, asaman):
     write_demo_project(project, "setuptools").write({"../LICENSE": "Use it.\n", "../secret": "hidden\n"})
     project.run("ln -s ../LICENSE .; ln -s ../../secret demo/leak.py")
     asaman("build .", "the symlink demo/leak.py\n  cause: it links to")
@@ -93,7 +93,7 @@ def test_build_with_release_option_warns_about_uncommitted_files(project, asaman
 
 
 @pytest.mark.heavy
-def test_build_dependency_lock_is_outdated_by_changed_requires_but_not_by_version_bump(project, asaman):
+def test_lock_file_becomes_outdated_only_when_build_requirements_change(project, asaman):
     pyproject = write_demo_project(project, "flit") / "pyproject.toml"
     asaman("build . --locked", "to create it, run:\n  asaman lock .", code=2)
     asaman("lock . --exclude-newer 2024-06-01")

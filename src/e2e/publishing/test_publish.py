@@ -18,8 +18,8 @@ from publishing.maintainer import (
 )
 
 pytestmark = [pytest.mark.slow]
-# The setuptools-scm of this date writes a different _version.py than today's, and a wheel does not record which version was used.
-# Building some projects with tools of this date therefore tests that `asaman verify` still reproduces such wheels.
+# Some projects use the build tools of this date, when setuptools-scm wrote a different _version.py.
+# A wheel does not record its setuptools-scm version, but `asaman verify` must still reproduce the wheel.
 OLD_BUILD_TOOLS_DATE = "2025-04-01T00:00:00Z"
 BUILD_TOOL_DATES = dict.fromkeys(BACKENDS, COMMIT_TIME) | {"scm": OLD_BUILD_TOOLS_DATE, "hatch": OLD_BUILD_TOOLS_DATE}
 
@@ -46,7 +46,7 @@ def built_project_for_backend(workspace):
 
 @pytest.fixture(scope="module")
 def built_projects_of_all_backends(workspace, built_project_for_backend):
-    """Returns one built project per build backend, plus one whose wheel was built by uv and then normalized by `asaman canonicalize`."""
+    """Returns one built project per build backend. One extra project uses `uv build` and `asaman canonicalize` instead of `asaman build`."""
     canonicalized = write_demo_project(workspace.at("asaman_sample_rewritten"), "setuptools", "asaman_sample_rewritten")
     commit_at_fixed_time(canonicalized, "v1.3")
     canonicalized.run("uv build --python python3; asaman canonicalize dist/*.whl")
@@ -76,7 +76,7 @@ def dist_directory_with_tampered_wheel(project, built_project_for_backend):
         wheel.writestr("extra.py", "print()\n")
 
 
-def git_clone_with_owner_only_permissions(folder, project):
+def clone_repository_with_umask_077(folder, project):
     clone = project.at("a clone")
     clone.run(f"git clone -q --depth=1 {folder.path.as_uri()} .", umask=0o077)
     clone.path.chmod(0o700)
@@ -98,7 +98,7 @@ def test_build_dependencies_are_resolved_as_of_commit_date_or_locked_date(worksp
 @pytest.mark.heavy
 @pytest.mark.parametrize("kind", BACKENDS)
 def test_distributions_built_from_another_git_clone_are_byte_identical(workspace, project, built_project_for_backend, kind):
-    clone = git_clone_with_owner_only_permissions(built_project_for_backend(kind), project)
+    clone = clone_repository_with_umask_077(built_project_for_backend(kind), project)
     clone.run(f"TZ=Asia/Tokyo asaman build --release --cache-dir '{workspace}/other cache'", umask=0o077)
     assert len(hash_non_hidden_files(clone / "dist")) == 2
     assert hash_non_hidden_files(clone / "dist") == hash_non_hidden_files(built_project_for_backend(kind) / "dist")
@@ -106,8 +106,8 @@ def test_distributions_built_from_another_git_clone_are_byte_identical(workspace
 
 @pytest.mark.heavy
 @pytest.mark.parametrize("kind", BACKENDS)
-def test_distributions_contain_same_file_names_as_those_from_uv_build(project, built_project_for_backend, kind):
-    clone = git_clone_with_owner_only_permissions(built_project_for_backend(kind), project)
+def test_asaman_and_uv_put_same_file_names_in_wheel_and_sdist(project, built_project_for_backend, kind):
+    clone = clone_repository_with_umask_077(built_project_for_backend(kind), project)
     # Without --force-pep517, uv would use its built-in copy of uv_build and ignore --exclude-newer.
     clone.run(f"uv build --python python3 --force-pep517 --exclude-newer {BUILD_TOOL_DATES[kind]}")
     assert list_archive_members_in_dist(clone) == list_archive_members_in_dist(built_project_for_backend(kind))
@@ -131,7 +131,7 @@ def test_verify_does_not_trust_sdist_next_to_downloaded_wheel(project, built_pro
 
 @pytest.mark.heavy
 @pytest.mark.parametrize("line", ["dist/", "dist/ --quick"])
-def test_verify_detects_wheel_file_missing_from_sdist(dist_directory_with_tampered_wheel, run_verify_with_local_git_host, line):
+def test_verify_detects_extra_file_in_wheel(dist_directory_with_tampered_wheel, run_verify_with_local_git_host, line):
     run_verify_with_local_git_host(line, "extra.py", code=1)
 
 

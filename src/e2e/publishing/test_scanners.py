@@ -1,4 +1,4 @@
-"""Tests that Grype and Trivy, given asaman's SBOM and VEX files, report a vulnerability only until it is fixed."""
+"""Tests asaman's SBOM and VEX files with Grype and Trivy: each vulnerability alert must disappear after the fix."""
 
 import difflib
 import hashlib
@@ -113,7 +113,7 @@ def test_patching_cargo_lock_clears_vulnerability_alert_for_crate(shared: Shared
         new_lock, old_lock = (
             upstream.run(f"cargo {command} -q 2> log; cat Cargo.lock") for command in ("generate-lockfile", "update helper --precise 1.0.0")
         )
-        # asaman downloads crates only for a package whose build requires a Rust tool such as maturin. An empty stand-in for maturin is enough.
+        # asaman downloads crates only if the build requires a Rust tool such as maturin. An empty maturin package is enough.
         index.publish(make_wheel("maturin", "1.0", {"maturin.py": ""}), uploaded="2023-01-01T00:00:00Z")
         pins = index.publish(make_shell_script_sdist("tool", "cargo build --locked", files | {"Cargo.lock": old_lock}, requires='["maturin"]'))
         project.write({
@@ -148,7 +148,7 @@ def test_upgrading_shared_library_in_wheel_clears_vulnerability_alert(shared: Sh
     assert grype.scan_for_vulnerabilities("sbom.json") == set()
 
 
-def test_scanners_skip_components_that_sbom_inside_wheel_marks_as_excluded(shared: Shared, project: Project, index: Index) -> None:
+def test_scanners_skip_excluded_components_of_embedded_sbom(shared: Shared, project: Project, index: Index) -> None:
     components = [
         {"name": "openssl-libs", "version": "1.1.1k-14.el8_6", "purl": "pkg:rpm/almalinux/openssl-libs@1.1.1k-14.el8_6"},
         {"name": "cc", "version": "1.0.0", "purl": "pkg:cargo/cc@1.0.0", "scope": "excluded"},
@@ -161,7 +161,7 @@ def test_scanners_skip_components_that_sbom_inside_wheel_marks_as_excluded(share
     assert Trivy(shared, project, advisories).scan_for_vulnerabilities("sbom.json") == set()
 
 
-def test_vex_document_omits_patched_wheels_that_sbom_options_filter_out(shared: Shared, project: Project) -> None:
+def test_sbom_filter_options_also_apply_to_vex_document(shared: Shared, project: Project) -> None:
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     for name, version in (("web", "1.0"), ("web", "2.0"), ("lint", "1.0")):
         project_table = f'[project]\nname = "{name}"\nversion = "{version}"\n'

@@ -1,4 +1,4 @@
-"""Tests `asaman verify --accept`, which asks the user to approve reported problems, and the expiry of cached index pages."""
+"""Tests how `asaman verify --accept` prompts the user about problems, and when cached index pages expire."""
 
 import json
 import pty
@@ -20,7 +20,7 @@ def run_verify_accept_in_terminal(project, keystrokes, *expected, code=0):
         return project.run(f"{QUICK_VERIFY} --accept", *expected, code=code, stdin=stdin)
 
 
-def verify_command_with_clock_ahead(offset):
+def make_verify_command_with_future_clock(offset):
     """Returns a command that runs `asaman verify --quick` with the clock advanced by `offset`, such as "1d"."""
     return f"FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1 PIP_RETRIES=0 faketime -m -f +{offset} {QUICK_VERIFY}"
 
@@ -35,7 +35,7 @@ def test_verify_accept_requires_reason_option_if_stdin_is_not_a_terminal(project
     assert not (project / ACCEPTED_FINDINGS_FILE).exists()
 
 
-def test_file_pattern_accepted_at_verify_prompt_covers_next_package_version(project, index):
+def test_verify_applies_accepted_file_pattern_to_next_package_version(project, index):
     starter_pin = index.publish(make_sdist_and_wheel("starter", extra_wheel_files={"start.pth": "import starter\n"}))
     project.write({"requirements.txt": index.publish(make_sdist_and_wheel("bundle", "1.0", {"bundle/static/a1.js": "one()\n"})) + starter_pin})
     first_prompt, second_prompt, *_ = run_verify_accept_in_terminal(
@@ -64,22 +64,22 @@ def test_verify_accept_can_apply_one_typed_reason_to_all_similar_problems(projec
 def test_verify_detects_yanked_or_quarantined_package_after_cache_expires(project, index):
     project.write({"requirements.txt": index.publish(make_sdist_and_wheel("plain"))}).run(QUICK_VERIFY)
     index.statuses.clear()
-    project.run(verify_command_with_clock_ahead("1d"))
+    project.run(make_verify_command_with_future_clock("1d"))
     assert index.statuses == [304], "one conditional request confirms the release"
     index.answer = respond_with_bad_gateway
-    project.run(verify_command_with_clock_ahead("4d"), "3 days old")
+    project.run(make_verify_command_with_future_clock("4d"), "3 days old")
     index.answer = lambda request: request.send_with_etag(index.render_json_page("plain", yanked="broken import"), JSON_PAGE)
-    project.run(verify_command_with_clock_ahead("5d"), "yanked: plain-1.0-py3-none-any.whl (broken import)")
+    project.run(make_verify_command_with_future_clock("5d"), "yanked: plain-1.0-py3-none-any.whl (broken import)")
 
     # The index now quarantines the package as malware. Verification must fail even with --accept, and keep failing when the index goes down.
     quarantined = {"files": [], "project-status": {"status": "quarantined", "reason": "malware"}}
     index.answer = lambda request: request.send_with_etag(json.dumps(quarantined).encode(), JSON_PAGE)
     project.run(
-        verify_command_with_clock_ahead("6d") + " --accept --reason x", wrapped_text("quarantined by the index as unsafe (malware)"), code=1
+        make_verify_command_with_future_clock("6d") + " --accept --reason x", wrapped_text("quarantined by the index as unsafe (malware)"), code=1
     )
     assert not (project / ACCEPTED_FINDINGS_FILE).exists()
     index.answer = respond_with_bad_gateway
-    project.run(verify_command_with_clock_ahead("7d"), code=1)
+    project.run(make_verify_command_with_future_clock("7d"), code=1)
 
 
 @pytest.mark.faketime
@@ -101,4 +101,4 @@ def test_cached_index_page_expires_within_minutes_if_requirement_has_no_hash(pro
     index.request_counts.clear()
     project.run(QUICK_VERIFY)
     assert not index.request_counts
-    project.run(verify_command_with_clock_ahead("14m"), "marker.py", code=1)
+    project.run(make_verify_command_with_future_clock("14m"), "marker.py", code=1)

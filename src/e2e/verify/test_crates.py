@@ -1,4 +1,4 @@
-"""Tests which Rust crate versions asaman builds with: those in Cargo.lock, or else the newest when the wheel was uploaded."""
+"""Tests how asaman selects Rust crate versions: from Cargo.lock if there is one, or else by the wheel's upload date."""
 
 import pytest
 from harness import CHECKOUT
@@ -49,9 +49,9 @@ def write_sdist_and_cargo_built_wheel(project, source):
 
 @pytest.fixture(scope="module")
 def workspace(workspace, shared):
-    """Extends the `workspace` fixture with a local Cargo registry. Its crates of version 1.0.0 date from January 2025, 1.0.1 from February, etc."""
+    """Adds a local Cargo registry to `workspace`. Each crate's version 1.0.0 dates from January 2025, 1.0.1 from February, and so on."""
     with Registry() as registry:
-        # Version 1.0.3 of the crate `other` is a trap: it requires an old `helper`, but is published after the wheels, so asaman must ignore it.
+        # The crate `other` 1.0.3 would force an old version of the crate `helper`. It is newer than the wheels, so asaman must ignore it.
         for name, patch, dependencies in [*(("helper", patch, {}) for patch in range(4)), ("other", 0, {}), ("other", 3, {"helper": "=1.0.0"})]:
             registry.add(name, f"1.0.{patch}", f"2025-0{patch + 1}-01", dependencies, HELPER_CRATE_TEMPLATE % patch)
         config = "net.git-fetch-with-cli = true\n" + registry.cargo_config
@@ -83,7 +83,7 @@ def test_crate_from_git_is_built_at_commit_pinned_in_cargo_lock(project, asaman,
     "version, code, text",
     [("1.0.2", 0, "Cargo chose helper-1.0.2"), ("1.0.1", 0, "Cargo chose helper-1.0.1"), ("1.0.0", 1, "at upload time: helper 1.0.0")],
 )
-def test_verify_without_cargo_lock_accepts_only_crates_that_were_newest_around_upload(project, asaman, version, code, text):
+def test_verify_rejects_outdated_crate_version_if_sdist_has_no_cargo_lock(project, asaman, version, code, text):
     source = make_rust_source_files('helper = "1"\nother = "1"')
     publisher = project.at("publisher").write(source)
     publisher.run(f"cargo generate-lockfile -q; cargo update -q other --precise 1.0.0; cargo update -q helper --precise {version}")

@@ -1,4 +1,4 @@
-"""Tests that `asaman verify .venv` passes virtual environments made by real installers, and detects tampering in them."""
+"""Tests that `asaman verify .venv` accepts clean virtual environments from real installers and detects tampering."""
 
 import importlib.util
 import json
@@ -21,8 +21,8 @@ BUILD_BACKENDS = {
 INJECTED_CODE = "print('marker')\n"  # Tests add this harmless line to files to simulate tampering.
 PYTHON_NAME = f"python3.{sys.version_info.minor}"
 SITE_TO_VENV = "../../../"  # The relative path from site-packages to the root of the virtual environment.
-# This decorator runs a test in a directory with spaces in its name. There, installers start scripts with a /bin/sh wrapper
-# instead of a plain shebang, and asaman must recognize that form too.
+# This decorator puts spaces in the project's path. Installers then write a /bin/sh wrapper into each script instead of a
+# plain shebang. asaman must recognize that wrapper.
 IN_A_PATH_WITH_SPACES = pytest.mark.parametrize("app_project", ["with some spaces"], indirect=True)
 
 
@@ -77,7 +77,7 @@ scripts = {{ {name} = "{name}:main" }}
         self.append_to_file(self.site_packages / f"{package}-1.dist-info/RECORD", f"{path},,\n")
 
     def verify_venv(self, *expected, code=0, options="--wheels wheels"):
-        """Runs `asaman verify .venv`, and returns the installed files that it rejects, each mapped to a rule ID such as "installed-stray"."""
+        """Runs `asaman verify .venv`. Returns a dictionary that maps each rejected file to a rule ID, such as "installed-stray"."""
         output = " ".join(self.run(f"asaman verify .venv {options} -v --json report.json", code=code).split())
         for text in expected:
             assert text in output
@@ -164,7 +164,7 @@ def test_verify_rejects_non_editable_install_that_differs_from_project_source(ap
     app_project.assert_verify_reports_exactly_these_files({"own-file": ["by_flit/__init__.py", "flat/more.py"]}, "marker")
 
 
-def test_verify_rejects_installed_local_package_that_project_does_not_declare(app_project):
+def test_verify_rejects_undeclared_local_package_in_virtual_environment(app_project):
     app_project.write_package_source("flit_core")
     app_project.write_package_source("flit_core", "sample", "examples/sample")
     app_project.write_package_source("flit_core", "beside", "../beside")
@@ -287,15 +287,15 @@ def test_verify_rejects_tampered_pyvenv_cfg_or_python_symlink(app_project):
     app_project.verify_venv("set `include-system-site-packages = false`", code=1, options="--quick")
     config.write_text("HOME = /other\n" + original_config)
     app_project.verify_venv("a duplicate key", code=1)
-    # `home` in pyvenv.cfg may point to a directory with a symlink to the real Python. But Python looks for its standard library
-    # in `home`/../lib, so verification must fail once an os.py is planted there.
+    # asaman accepts a pyvenv.cfg whose `home` directory contains a symlink to the real Python. But Python searches `home`/../lib
+    # for its standard library, so verification must fail after the test adds an os.py there.
     app_project.run("mkdir -p other/bin; ln -s $UV_PYTHON other/bin/python3")
     config.write_text(re.sub("home = .*", f"home = {app_project}/wheels/../other/bin", original_config))
     app_project.verify_venv()
     app_project.append_to_file(f"other/lib/{PYTHON_NAME}/os.py", INJECTED_CODE)
     app_project.verify_venv("sets `home` to an unknown Python", code=1)
-    # Make bin/python a symlink that reaches the real Python through "share/way/..". Python collapses ".." without following symlinks,
-    # so it would believe that it is installed in .venv/share. Verification must reject such a symlink.
+    # Point bin/python at the real Python through a path that contains a symlink followed by "..". Python removes ".." without
+    # resolving the symlink, and so mistakes .venv/share for its installation directory. Verification must fail.
     config.write_text(original_config)
     real_python = (app_project.venv / "bin/python").resolve()
     app_project.run(

@@ -20,9 +20,9 @@ def verify_native_wheel(project, options, *expected, code=0):
 
 @pytest.fixture(scope="module")
 def directory_with_signed_machine_code_result(workspace):
-    """Returns a directory in which `asaman verify --machine-code` has passed a native wheel from PyPI.
+    """Runs `asaman verify --machine-code` on a native wheel from PyPI, and returns the working directory.
 
-    The signed result is in evidence/, and the JSON file that describes how to repeat the rebuild is in recipes/.
+    evidence/ contains the signed result. recipes/ contains a JSON file with the settings of the rebuild.
     """
     builder = workspace.at("builder", ASAMAN_KEY_PASSPHRASE="correct horse")
     builder.run("asaman key new builder.pem")
@@ -31,17 +31,17 @@ def directory_with_signed_machine_code_result(workspace):
     return builder
 
 
-def test_verify_ignores_cached_machine_code_equivalence_without_machine_code_option(directory_with_signed_machine_code_result, project):
+def test_verify_ignores_cached_machine_code_result_by_default(directory_with_signed_machine_code_result, project):
     assert verify_native_wheel(project, f"{NATIVE_PACKAGE_PIN} --quick --require equivalent", code=1)["result"] == "unknown"
     assert verify_native_wheel(project, NATIVE_PACKAGE_PIN)["result"] == "compiled"
 
 
-def test_rebuild_from_recipe_file_proves_equivalence_only_with_machine_code_option(directory_with_signed_machine_code_result, project):
+def test_verifying_saved_rebuild_recipe_compares_machine_code_only_on_request(directory_with_signed_machine_code_result, project):
     assert verify_native_wheel(project, f"{directory_with_signed_machine_code_result}/recipes/*.json --machine-code")["result"] == "equivalent"
     assert verify_native_wheel(project, f"{directory_with_signed_machine_code_result}/recipes/*.json")["result"] == "compiled"
 
 
-def test_verify_ignores_signed_machine_code_equivalence_without_machine_code_option(directory_with_signed_machine_code_result, project):
+def test_verify_ignores_signed_machine_code_result_by_default(directory_with_signed_machine_code_result, project):
     key = "".join(line for line in directory_with_signed_machine_code_result.read("evidence/keys/*.pem").splitlines() if "-----" not in line)
     trust_settings = f'[tool.asaman.trust]\nquorum = 1\n[[tool.asaman.trust.builder]]\nname = "lab"\nkey = "{key}"\nevidence = "evidence"\n'
     project.write({"pyproject.toml": trust_settings}).run(f"cp -r {directory_with_signed_machine_code_result}/evidence .")

@@ -14,8 +14,8 @@ STATUS_BY_MODE = {"redirect": 302, "anonymous": 400, "form": 200, "empty": 200, 
 def respond_as_private_index(request, download_mode):
     """Answers an HTTP request like a package index that requires a password.
 
-    The first segment of the URL path selects the server's behaviour: for example, /403/simple answers bad credentials with status 403.
-    Package downloads are all under /files, so `download_mode` selects the behaviour for them.
+    The first segment of the URL path selects the behaviour. For example, /403/simple rejects bad credentials with status 403.
+    For downloads under /files, `download_mode` selects the behaviour instead.
     """
     mode, authorization = request.path.split("/")[1].replace("files", download_mode), request.headers["Authorization"]
     if request.command == "HEAD":
@@ -29,9 +29,9 @@ def respond_as_private_index(request, download_mode):
 
 
 def assert_same_index_access_as_uv(project, mode, *, can_read, password=None, setting="", download_mode="open", earlier_index=""):
-    """Asserts that uv and asaman can both read the index, or that both fail.
+    """Asserts that both uv and asaman can read the index if `can_read` is true, and that both fail otherwise.
 
-    `earlier_index` is the uv.toml entry of an index with a higher priority.
+    `earlier_index` is uv.toml text that declares a second index with a higher priority.
     """
     project = project.at(XDG_DATA_HOME=project, UV_CACHE_DIR="uv", NETRC="netrc", PIP_KEYRING_PROVIDER="disabled")
     project.env |= dict.fromkeys(["PIP_INDEX_URL", "UV_DEFAULT_INDEX"])
@@ -52,20 +52,20 @@ def test_rejected_index_request_is_retried_with_credentials_from_uv_auth_login(p
     assert_same_index_access_as_uv(project, status, password="secret", download_mode=status, can_read=True)
 
 
-def test_uv_setting_authenticate_always_sends_credentials_with_first_request(project):
+def test_first_request_has_credentials_if_authenticate_is_set_to_always(project):
     assert_same_index_access_as_uv(project, "empty", password="secret", setting='authenticate = "always"', can_read=True)
 
 
-def test_uv_setting_authenticate_always_fails_without_credentials(project):
+def test_missing_credentials_are_an_error_if_authenticate_is_set_to_always(project):
     assert_same_index_access_as_uv(project, "open", setting='authenticate = "always"', can_read=False)
 
 
-def test_uv_setting_authenticate_never_sends_no_credentials(project):
+def test_no_credentials_are_sent_if_authenticate_is_set_to_never(project):
     project.write({"netrc": "default login other password wrong"})
     assert_same_index_access_as_uv(project, "anonymous", password="secret", setting='authenticate = "never"', can_read=True)
 
 
-def test_uv_setting_ignore_error_codes_falls_back_to_next_index(project):
+def test_verify_tries_next_index_if_uv_config_ignores_http_error_code(project):
     assert_same_index_access_as_uv(project, "open", earlier_index='[[index]]\nurl = "ROOT/401/simple"\nignore-error-codes = [401]\n', can_read=True)
 
 
@@ -78,5 +78,5 @@ def test_reports_expired_credentials_as_error(project, refusal):
     assert_same_index_access_as_uv(project, refusal, password="expired", can_read=False)
 
 
-def test_reports_download_redirected_to_sign_in_page_as_error(project):
+def test_verify_fails_if_download_redirects_to_login_page(project):
     assert_same_index_access_as_uv(project, "open", download_mode="redirect", can_read=False)

@@ -1,4 +1,4 @@
-"""Tests that `asaman verify` passes a mypyc-compiled wheel only if it was compiled from the package's unmodified modules."""
+"""Tests that `asaman verify` accepts a mypyc wheel only if its machine code comes from the unmodified source."""
 
 import re
 
@@ -15,7 +15,7 @@ MODULES = {
     "asaman_typed/__init__.py": "",
     "asaman_typed/mod.py": 'from asaman_typed import words\ndef who() -> str:\n    return "honest" + words.WORD\n',
     "asaman_typed/words.py": 'WORD = "plain"\n',
-    # This stub contradicts words.py on purpose. mypyc would inline the stub's constant, so asaman's rebuild must ignore the stub, as Python does.
+    # This stub gives WORD a different value than words.py does. mypyc would inline that value, so asaman's rebuild must ignore the stub.
     "asaman_typed/words.pyi": 'from typing import Final\nWORD: Final = "stub"\n',
 }
 # This malicious setup.py changes a string in mod.py, compiles the module with mypyc, and then restores the file.
@@ -31,7 +31,7 @@ stub.rename("asaman_typed/words.pyi")
 module.write_text(text)
 setuptools.setup(ext_modules=compiled)
 """
-# This setup.py imitates that of the mypy project: it compiles only if an environment variable is set, and fails if mypyc is already imported.
+# Like mypy's own setup.py, this script runs mypyc only if an environment variable is set. It fails if mypyc is already imported.
 OPTIONAL_MYPYC_SETUP_PY = """import os, sys, setuptools
 compiled = []
 if os.environ.get("TYPED_USE_MYPYC"):
@@ -46,7 +46,7 @@ def make_mypyc_test_sdist(pyproject, script):
     return make_sdist("asaman_typed", "1.0", MODULES | {"pyproject.toml": pyproject, "setup.py": script})
 
 
-def build_mypyc_wheel_with_injected_word(word, publisher):
+def build_mypyc_wheel_with_string_constant(word, publisher):
     publisher.write(make_mypyc_test_sdist(SETUPTOOLS, INJECTING_SETUP_PY.replace("marker", word))).run("asaman build *.tar.gz --toolchain gcc=14.2")
     wheel = publisher.find_one("wheels/*.whl")
     return {wheel.name: wheel.read_bytes()}
@@ -62,7 +62,7 @@ def publish_files_and_get_verify_result(project, published, options="", code=0):
 
 @pytest.fixture(scope="module")
 def untampered_wheel(workspace):
-    return build_mypyc_wheel_with_injected_word("honest", workspace.at("publisher"))
+    return build_mypyc_wheel_with_string_constant("honest", workspace.at("publisher"))
 
 
 def test_verify_accepts_machine_code_of_untampered_mypyc_wheel(project, untampered_wheel):
@@ -71,21 +71,21 @@ def test_verify_accepts_machine_code_of_untampered_mypyc_wheel(project, untamper
     ) == "equivalent"
 
 
-def test_verify_rejects_mypyc_wheel_altered_by_setup_py_that_backend_never_runs(project):
-    tampered_wheel = build_mypyc_wheel_with_injected_word("marker", project.at("publisher"))
+def test_verify_rejects_mypyc_wheel_with_code_injected_by_setup_py(project):
+    tampered_wheel = build_mypyc_wheel_with_string_constant("marker", project.at("publisher"))
     assert publish_files_and_get_verify_result(
         project, make_mypyc_test_sdist(HATCHLING, INJECTING_SETUP_PY) | tampered_wheel, "--machine-code", code=1
     ) == "differs"
 
 
-def test_verify_runs_mypyc_only_once_if_setup_py_enables_it_by_environment_variable(project, untampered_wheel):
+def test_verify_rebuilds_wheel_whose_setup_py_enables_mypyc_by_environment_variable(project, untampered_wheel):
     assert publish_files_and_get_verify_result(project, make_mypyc_test_sdist(SETUPTOOLS, OPTIONAL_MYPYC_SETUP_PY) | untampered_wheel) == "compiled"
 
 
 def test_verify_rejects_mypyc_wheel_that_only_partly_matches_its_rebuild(asaman):
-    """tomli's sdist builds plain Python files, so its mypyc-compiled wheel may pass only if the machine code fully matches a rebuild.
+    """tomli's sdist builds a pure-Python wheel, so asaman accepts the mypyc wheel only if all its machine code matches a rebuild.
 
-    Here all functions match, but the wheel still fails, because mypyc writes the elements of a Python set in random order.
+    All functions match, but verification still fails, because mypyc writes the elements of a Python set in random order.
     """
     functions = wrapped_text("321 of 321 functions are equal")
     asaman("verify tomli==2.2.1 --wheels native --machine-code -v", functions, re.compile("(?m)^differs +tomli"), code=1)

@@ -55,7 +55,7 @@ class PublishedPackage:
         self.assert_verify_passes(options, *expected, code=1)
 
 
-def test_verify_rejects_sdist_that_omits_patch_file_present_in_git_commit(project):
+def test_verify_rejects_sdist_that_omits_committed_patch_file(project):
     package = PublishedPackage(project, sdist={PATCH_PATH: None})
     package.assert_verify_fails("--repository", "not-built-from-commit", "CHECK = False")
     package.delete_published_file("*.whl").assert_verify_fails("--repository", "not-built-from-commit")
@@ -71,7 +71,7 @@ def test_package_with_only_sdist_or_only_wheel_passes_if_it_matches_git_commit(p
     PublishedPackage(project).delete_published_file(missing).assert_verify_passes("--repository --strict")
 
 
-def test_verify_rejects_wheel_without_sdist_if_it_lacks_patch_from_git_commit(project):
+def test_verify_rejects_wheel_only_release_that_differs_from_git_commit(project):
     PublishedPackage(project, wheel=UNPATCHED_MODULE).delete_published_file("*.gz").assert_verify_fails("--repository")
 
 
@@ -173,7 +173,7 @@ def test_signed_verify_result_mentions_tolerated_difference_in_generated_file(pr
     assert annotations["result"] == "differs" and "tool/config.py" in annotations["notes"][0] and annotations["rules"] >= 8
 
 
-def test_user_accepted_file_difference_stays_accepted_in_next_version_if_unchanged(project):
+def test_verify_allows_previously_accepted_difference_in_next_package_version(project):
     wheel = {"tool/strict.py": "CHECK = bool(1)\n"}
     PublishedPackage(project.at("old"), wheel=wheel, version="0.9").assert_verify_passes("--accept --reason read", "added 1 accepted finding")
     accepted_findings = {"asaman-accepted.toml": project.read("old/asaman-accepted.toml")}
@@ -198,13 +198,13 @@ def build_wheel(*arguments, build=build_wheel):
     package.assert_verify_fails("--strict", "tool/config.py differs from what pip or uv would build")
 
 
-def test_rebuild_ignores_backend_version_named_in_wheel_if_pyproject_excludes_it(project):
+def test_rebuild_takes_backend_version_from_pyproject_if_wheel_metadata_conflicts(project):
     project.at("files").write(packages.make_wheel("hatchling", "1", {}) | packages.make_wheel("hatchling", "2", {}))
     commit = {"pyproject.toml": PYPROJECT.replace("[]", '["hatchling>=2"]'), "backend.py": BACKEND_POSING_AS_HATCHLING}
     PublishedPackage(project, commit).assert_verify_passes("--json -", "hatchling-2-py3-none-any.whl")
 
 
-def test_rebuild_does_not_install_backend_named_in_wheel_but_not_in_pyproject(project):
+def test_wheel_metadata_cannot_make_rebuild_install_undeclared_build_backend(project):
     project.at("files").write(packages.make_wheel("hatchling", "1", {}))
     hatchling_absence_check = "import sys\nassert not any(pathlib.Path(one, 'hatchling-1.dist-info').exists() for one in sys.path)\n"
     PublishedPackage(project, {"backend.py": BACKEND_POSING_AS_HATCHLING + hatchling_absence_check}).assert_verify_passes("--repository --strict")

@@ -10,12 +10,12 @@ from harness.checkouts import copy_checkout
 from harness.packages import pack_wheel, read_archive
 from harness.project import as_user, wrapped_text
 
-# One test runs asaman as another Unix user, who may lack permission to run a Python that is installed in the developer's home directory.
+# One test runs asaman as another Unix user. That user might not have access to a Python in the developer's home directory.
 SYSTEM_PYTHON = "/usr/bin/python3"
 SIX_WHEEL = "six-1.16.0-py2.py3-none-any.whl"
 PINS = "idna==3.10\nsix==1.16.0\n"
-# These PyPI packages were chosen for the variety in how their wheels were built: with flit, hatchling, poetry-core or setuptools,
-# with an old version of `wheel`, on Windows, or without the package's optional extension module.
+# These PyPI wheels cover flit, hatchling, poetry-core and setuptools. Some were built on Windows, with an old version of `wheel`,
+# or without an optional extension module.
 REPRODUCIBLE_PINS = [
     "idna==3.10", "click==8.2.1", "attrs==25.3.0", "tomlkit==0.13.3", "six==1.16.0", "boto3==1.39.0", "msal==1.32.3", "frozenlist==1.7.0",
 ]
