@@ -1,6 +1,6 @@
 """Defines the fixtures that all end-to-end tests can use.
 
-The commands that a test runs find `asaman` and `uv` from this git checkout on PATH. $CHECKOUT is the root directory of the checkout.
+The fixtures put this git checkout's `asaman` and `uv` on PATH, and set $CHECKOUT to the checkout's root directory.
 """
 
 import os
@@ -21,7 +21,7 @@ from harness.shared import Shared
 
 pytest_plugins = ["harness.parts", "harness.progress", "harness.browser", "harness.resident_jvm"]
 pytest.register_assert_rewrite("installation.installations", "installation.emulation", "hermetic.frozen_samples")
-# If you set E2E_FOLDER to a directory, the tests work there and delete nothing, so the next run can reuse the slow shared files.
+# Set E2E_FOLDER to choose the tests' working directory. The tests then delete nothing, so the next run can reuse their files.
 RUN_FOLDER_VARIABLE = "E2E_FOLDER"
 
 
@@ -65,9 +65,9 @@ def pytest_runtest_setup(item):
 
 
 def copy_downloaded_jdk_for_other_users(shared):
-    """If the Maven wrapper tools/mvn has downloaded a JDK, copies it to a world-readable directory and points JAVA_HOME there.
+    """Copies the JDK to a world-readable directory and updates JAVA_HOME, if tools/mvn had to download the JDK.
 
-    The download is in the current user's cache directory, and some tests run asaman as other users, who cannot read that directory.
+    Some tests run asaman as other users, who cannot read the download in the current user's cache directory.
     """
     version = shared.create_once("maven", '"$CHECKOUT/tools/mvn" -B --version > version') / "version"
     if downloaded := re.search(r"runtime: (.*/asaman-tools/.*)/lib/jvm", version.read_text()):
@@ -85,8 +85,8 @@ def install_asaman_and_uv_commands(folder):
 
 @pytest.fixture(scope="session")
 def shared():
-    """Builds asaman if necessary, and returns the Shared object, which creates slow files once for all tests."""
-    # Unset the variables that were set for pytest itself, so that the commands of the tests do not inherit them.
+    """Builds asaman if necessary, and returns a `Shared` object. Tests use it to share files that take long to create."""
+    # These variables are meant for pytest only. Unset them so that subprocesses do not inherit them.
     for name in ("PYTHONPATH", "VIRTUAL_ENV", "COLUMNS", "LINES"):
         os.environ.pop(name, None)
     env = os.environ | AUTHOR | {"CHECKOUT": str(CHECKOUT), "UV_PYTHON_DOWNLOADS": "never"}
@@ -112,7 +112,7 @@ def workspace(shared, resident_jvm, request):
 
 @pytest.fixture
 def project(workspace, request):
-    """Provides an empty project directory. The test may also use its parent directory, which no other test shares."""
+    """Provides an empty project directory. Each test also gets a private parent directory, where it can put other files."""
     resident_jvm = None if request.node.get_closest_marker("cold_jvm") else workspace.resident_jvm
     return Project(create_world_readable_temp_folder("test", workspace) / "project", workspace.env, resident_jvm)
 
@@ -136,7 +136,7 @@ def index(project):
 
 @pytest.fixture
 def repository(project):
-    """Provides a function that takes a NAME and returns a local directory for a git repository.
+    """Provides a function `repository(NAME)`, which returns a directory in which the test can create a git repository.
 
     git is configured to redirect the URL https://code.example/team/NAME to that directory, so tests can clone it without a network.
     """

@@ -27,7 +27,7 @@ def checkout(shared, workspace):
 
 
 def has_suffix_or_shebang(file, suffix, interpreter):
-    """Returns true if the file has this suffix, or has no suffix and a shebang line that matches the regex `interpreter`."""
+    """Checks the file's suffix. If the file has no suffix, matches its shebang line against the regex `interpreter`."""
     return file.suffix == suffix if file.suffix else re.match(interpreter, file.read_bytes())
 
 
@@ -92,6 +92,6 @@ def test_workflows_pass_actionlint(shared, project, workflows_directory):
     inputs, steps = re.search(r"(?ms)^inputs:(.*?)^outputs:.*?^  steps:\n(.*)", project.read("action.yml")).groups()
     declared = "".join(f"      {name}: {{type: string}}\n" for name in re.findall(r"(?m)^  ([a-z-]+):$", inputs))
     workflows_directory.write({"action-steps.yml": f"on:\n  workflow_call:\n    inputs:\n{declared}{JOB}{steps}"})
-    # Point the examples at the local action.yml, because actionlint checks the inputs of an action only if it can read the action.
+    # actionlint must read action.yml to check the action's inputs, so replace `uses: OWNER/asaman` with `uses: ./` in the workflows.
     workflows_directory.run("sed -i 's#uses: OWNER/asaman@.*#uses: ./#' *")
     project.run([shared.install_program("actionlint", "1.7.12", "github.com/rhysd/actionlint/cmd/actionlint")])

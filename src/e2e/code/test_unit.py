@@ -1,6 +1,6 @@
 """Runs the Java tests, Error Prone and the format check.
 
-These tests share one file so that they run one after another, and Maven compiles the code only for the first of them.
+These tests are in one file so that they run sequentially. The first test compiles the code, and later tests reuse the classes.
 """
 
 import pytest
@@ -27,39 +27,39 @@ def checkout(shared):
 
 @pytest.mark.main
 def test_quick_java_tests_pass(checkout, subtests):
-    maven.run_tests(checkout, subtests, "target", "test", maven.select_tests(java_tests.list_quick_classes()))
+    maven.run_tests(checkout, subtests, "target", "test", maven.format_test_filter_option(java_tests.list_quick_classes()))
 
 
 @mark_optional_prerequisites
-def test_maven_verify_passes_with_the_slower_java_tests(checkout, subtests):
+def test_slow_java_tests_and_maven_checks_pass(checkout, subtests):
     quick_classes = [f"!{name}" for name in java_tests.list_quick_classes()]
-    maven.run_tests(checkout, subtests, "target", "verify", maven.select_tests(["**/*Test", *quick_classes]))
+    maven.run_tests(checkout, subtests, "target", "verify", maven.format_test_filter_option(["**/*Test", *quick_classes]))
 
 
 @pytest.mark.fast(only=True)
-def test_java_packages_changed_since_last_commit_pass_their_tests(checkout, subtests):
-    """This test compiles into target/fast, because it runs the Error Prone linter on changed packages only, unlike the build in target/."""
+def test_java_packages_with_uncommitted_changes_pass_unit_tests(checkout, subtests):
+    """This build needs its own directory, target/fast, because it skips the Error Prone linter for unchanged packages."""
     changed_files = checkout.run("git diff --name-only HEAD; git ls-files --others --exclude-standard").splitlines()
     changed_packages = java_tests.find_packages(changed_files)
     unchanged_packages = java_tests.list_main_packages() - changed_packages
-    classes = {*java_tests.list_quick_classes(), *java_tests.list_classes_that_test(changed_packages)}
+    classes = {*java_tests.list_quick_classes(), *java_tests.list_test_classes_for_packages(changed_packages)}
     unchanged_pattern = f"-Dunchanged=.*/({'|'.join(sorted(unchanged_packages))})/[^/]*"
-    maven.run_tests(checkout, subtests, "target/fast", "spotless:check", unchanged_pattern, "test", maven.select_tests(sorted(classes)))
+    maven.run_tests(checkout, subtests, "target/fast", "spotless:check", unchanged_pattern, "test", maven.format_test_filter_option(sorted(classes)))
 
 
 @pytest.mark.fast
-def test_every_java_package_has_at_least_one_test_class_assigned():
-    assert [package for package in sorted(java_tests.list_main_packages()) if not java_tests.list_classes_that_test([package])] == []
+def test_every_java_package_is_covered_by_a_test_class():
+    assert [package for package in sorted(java_tests.list_main_packages()) if not java_tests.list_test_classes_for_packages([package])] == []
 
 
 @pytest.mark.fast
 def test_java_package_to_test_mapping_has_no_stale_entries():
-    for package, patterns in java_tests.read_package_tests().items():
+    for package, patterns in java_tests.read_package_to_test_mapping().items():
         assert package in java_tests.list_main_packages()
         assert [pattern for pattern in patterns if not java_tests.list_classes(pattern)] == [], package
 
 
 @pytest.mark.fast
-def test_editing_verifier_source_selects_wheel_verification_tests():
+def test_java_test_selection_includes_tests_that_cover_a_changed_file():
     packages = java_tests.find_packages(["src/main/java/org/asaman/sync/verify/ProjectVerifier.java", "README.md"])
-    assert "org/asaman/apps/cli/VerifyWheelsPropertyTest" in java_tests.list_classes_that_test(packages)
+    assert "org/asaman/apps/cli/VerifyWheelsPropertyTest" in java_tests.list_test_classes_for_packages(packages)

@@ -1,4 +1,4 @@
-"""Runs buildbox-casd, a build server for Bazel's Remote Execution API, with storage, an action cache and a worker in one process."""
+"""Runs buildbox-casd, a remote build server that implements Bazel's Remote Execution API. One process stores files and runs builds."""
 
 import contextlib
 

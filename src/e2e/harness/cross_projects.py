@@ -1,4 +1,4 @@
-"""Provides a test project whose wheels `asaman sync` has built for both x86-64 and Arm, for the tests of cross-compilation."""
+"""Creates a project for the cross-compilation tests, and builds its wheels for x86-64 and Arm."""
 
 import hashlib
 
@@ -49,7 +49,7 @@ def format_requirements(archives, marker=""):
 
 
 def cross_built_project(shared):
-    """Returns the directory of a project in which `asaman sync` has built wheels for x86-64 and Arm. The output is in first-sync.log.
+    """Creates a project, runs `asaman sync` for x86-64 and Arm, and returns the directory. Saves asaman's output in first-sync.log.
 
     The project requires three packages: `fast` has a C extension that links libyaml, `plain` is pure Python, and `armonly` is only for Arm.
     """

@@ -49,7 +49,7 @@ class Request(http.server.BaseHTTPRequestHandler):
     def send(self, body=b"", kind="application/octet-stream", status=200, **headers):
         """Sends an HTTP response. Extra keyword arguments become headers, so Retry_After=1 sends `Retry-After: 1`.
 
-        Always returns True, which is how a test's request callback (Index.answer) signals that it has handled the request.
+        Returns True, so that a test's `answer` callback can end with `return request.send(...)` to mark the request as handled.
         """
         self.server.statuses.append(status)
         self.send_response(status)
@@ -65,7 +65,7 @@ class Request(http.server.BaseHTTPRequestHandler):
 
 
 class Index(http.server.ThreadingHTTPServer):
-    """A package index on a loopback port. It serves the published packages, else the {path: bytes} in `files`, else the files in `folder`.
+    """A package index on a loopback port. It looks up each path in the published packages, then in `files`, then in `folder`.
 
     A test can pass the callback `answer` to intercept requests. If the callback returns True, the index sends no response of its own.
     """

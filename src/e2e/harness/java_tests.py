@@ -1,6 +1,6 @@
 """Selects which Java test classes the test runner ./check runs.
 
-This module writes Java packages and classes with slashes instead of dots, such as org/asaman/ArchitectureTest.
+In this module, Java package and class names use slashes instead of dots, as in org/asaman/ArchitectureTest.
 """
 
 import re
@@ -38,13 +38,13 @@ def list_main_packages():
     return find_packages(str(file.relative_to(CHECKOUT)) for file in files)
 
 
-def read_package_tests():
-    """Parses tools/package-tests.txt, and returns {Java package: glob patterns of the additional test classes that cover it}."""
+def read_package_to_test_mapping():
+    """Parses tools/package-tests.txt, which assigns extra test classes to Java packages. Returns {package: glob patterns of classes}."""
     rows = [[ROOT_PACKAGE + word for word in line.split()] for line in read_lines_without_comments("tools/package-tests.txt")]
     return {package: patterns for package, *patterns in rows}
 
 
-def list_classes_that_test(packages):
+def list_test_classes_for_packages(packages):
     """Returns the test classes that cover these Java packages: the tests inside each package, plus those listed in tools/package-tests.txt."""
-    listed_patterns = read_package_tests()
+    listed_patterns = read_package_to_test_mapping()
     return {name for package in packages for pattern in [f"{package}/*Test", *listed_patterns.get(package, [])] for name in list_classes(pattern)}

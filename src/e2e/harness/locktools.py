@@ -12,7 +12,7 @@ from pathlib import Path
 from harness.checkouts import compile_java_helper, find_built_program
 
 PYTHON = Path(sys.executable).resolve()
-# hishel, a dependency of PDM, is pinned to version 1 because the PDM version below does not work with hishel 2.
+# Pin PDM's dependency hishel, because this PDM version does not work with hishel 2.
 PINS = ["poetry==2.5.3", "pdm==2.29.4", "hishel==1.4.0", "pipenv==2026.14.2", "pip==26.3.1"]
 
 
@@ -61,7 +61,7 @@ def run_python_with_packaging_markers(project, code, text=""):
 
 
 def select_from_locks(shared, project, queries):
-    """Returns, for each query, the packages that asaman would select for installation from a lock file.
+    """Returns the packages that asaman would install from a lock file. The result has one entry per query.
 
     A query is a pair of the lock file's path and a string of options, such as "--group dev" or "--all".
     """

@@ -13,12 +13,12 @@ from harness import seed
 MAX_ERROR_LINES = 60
 # Enlarge the heap and the code cache of Maven's JVM. With the defaults, the Error Prone linter wastes much time on GC and JIT recompilation.
 JVM_OPTIONS = "-Xms2g -XX:ReservedCodeCacheSize=256m"
-# -Dconcat selects how javac compiles string concatenation. SystemPathsTest scans class files for paths, and needs `indyWithConstants` for that.
-# Every Maven run passes the option, because the runs reuse each other's compiled classes.
+# -Dconcat makes javac store concatenated strings in a form that SystemPathsTest can find in class files.
+# All Maven runs need the option, because they share the compiled classes.
 COMMON_OPTIONS = ["-B", "-ntp", "-Dstyle.color=never", "-Dconcat=indyWithConstants"]
 
 
-def select_tests(patterns):
+def format_test_filter_option(patterns):
     """Returns the Maven option that runs only the test classes that match these patterns."""
     return f"-Dtest={','.join(patterns)}"
 

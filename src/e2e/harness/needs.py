@@ -15,7 +15,7 @@ REQUIRED_FOR_EVERY_RUN = {
     "gcc": ("command -v gcc", "gcc"),
     "git": ("command -v git", "git"),
 }
-# These prerequisites are required unless the run has only the quick tests, which `./check` without arguments and `./check fast` select.
+# Every run needs these prerequisites, except for the two quick runs, `./check` and `./check fast`.
 REQUIRED_FOR_LONGER_RUNS = {
     "bubblewrap": ("command -v bwrap", "bubblewrap"),
     "venv": ("/usr/bin/python3 -c 'import ensurepip'", "python3-venv"),

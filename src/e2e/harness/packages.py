@@ -55,7 +55,7 @@ def make_wheel(name, version, files, more_metadata="", tag="py3-none-any"):
 
 
 def tiny(*names):
-    """Returns {file name: bytes} with one minimal sdist, of version 1.0 and without build dependencies, for each package name."""
+    """Creates a minimal sdist for each package name, and returns {file name: bytes}. Each has version 1.0 and no build dependencies."""
     sdists = {}
     for name in names:
         ((file, content),) = make_wheel(name, "1.0", {f"{name}.py": "value = 1\n"}).items()

@@ -10,8 +10,8 @@ import pytest
 
 from harness import needs
 
-# Each test is in one tier: "main" tests run by default, "ci" tests also run in CI, and "all" tests run only in a full run.
-# This table maps each tier to the arguments of the test runner ./check that select the tier.
+# Tests have three tiers: "main" runs by default, "ci" runs in CI, and "all" runs in a full run.
+# For each tier, this table lists the arguments of the test runner ./check that select its tests.
 ARGUMENTS_BY_TIER = {"main": {"main", "all"}, "ci": {"ci", "rest", "all"}, "all": {"heavy", "rest", "all"}}
 
 
@@ -20,18 +20,18 @@ def get_topic_from_test_file_name(file):
 
 
 def get_tier_of_test(test):
-    """Returns the smallest ./check run that includes this test: "main" (the default run), "ci" (run in CI) or "all" (the full run).
+    """Returns when this test runs: "main" (by default), "ci" (in CI) or "all" (in a full run).
 
-    Only the full run includes a test that has the marker `heavy`, or that uses a fixture listed in its module's HEAVY variable.
+    The result is "all" if the test has the marker `heavy`, or if its module lists one of its fixtures in the variable HEAVY.
     """
     heavy = test.get_closest_marker("heavy") or set(test.fixturenames) & getattr(test.module, "HEAVY", set())
     return "all" if heavy else "main" if test.get_closest_marker("main") else "ci"
 
 
 def list_arguments_that_select_test(test):
-    """Returns every ARGUMENT for which `./check ARGUMENT` runs this test.
+    """Returns the arguments of the test runner ./check that select this test.
 
-    A file test_NAME.py is normally selected by NAME. test_ci.py is the exception, because `./check ci` means the tests that run in CI.
+    `./check NAME` selects test_NAME.py. However, `./check ci` selects the tests that run in CI, and not test_ci.py.
     """
     if any(marker.kwargs.get("only") for marker in test.iter_markers("fast")):
         return {"fast"}

@@ -55,7 +55,7 @@ class Progress:
 
     @pytest.hookimpl(wrapper=True)
     def pytest_runtestloop(self):
-        heartbeat = threading.Thread(target=self.print_running_tests_after_silence, daemon=True)
+        heartbeat = threading.Thread(target=self.print_running_tests_when_output_stalls, daemon=True)
         heartbeat.start()
         try:
             return (yield)
@@ -69,7 +69,7 @@ class Progress:
         if not self.end_of_run.is_set():
             # Return an empty status letter, so that pytest counts the result but does not print its usual progress dot.
             return category, "", ""
-        # Label every skipped test plainly as SKIPPED. pytest's summary reuses the first skip's label for all skips, and it may name a subtest.
+        # Always use the label SKIPPED. pytest's summary applies the first label to all skipped tests, even if it contains a subtest's name.
         return category, letter, "SKIPPED" if category == "skipped" else word
 
     def pytest_runtest_logstart(self, nodeid):
@@ -95,7 +95,7 @@ class Progress:
             counts = ", ".join(f"{count} {category}" for category, count in sorted(result.outcomes.items()))
             self.print_progress_line(f"{file}  {counts} in {format_elapsed_time(result.start)}")
 
-    def print_running_tests_after_silence(self):
+    def print_running_tests_when_output_stalls(self):
         """Lists the running tests after a long silence, so that a slow test does not look like a hang."""
         interval = self.config.getini("progress_interval")
         while not self.end_of_run.wait(interval / 10):

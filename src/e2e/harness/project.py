@@ -106,7 +106,7 @@ class Project:
 
 
 def wrapped_text(text):
-    """Returns a regex that matches `text` with any whitespace between its words, for output that asaman wraps across lines."""
+    """Returns a regex that matches `text` even if asaman has wrapped it across lines."""
     return re.compile(r"\s+".join(map(re.escape, text.split())))
 
 
@@ -126,8 +126,8 @@ def wait_for(condition, seconds=300, pause=0.1):
 def free_port():
     """Returns an unused TCP port, and reserves it for as long as this process runs.
 
-    To reserve the port, it keeps a UDP socket with the same number open. Other pytest workers then fail to bind that UDP port and move on,
-    even if the test has not started its TCP server yet.
+    The reservation is an open UDP socket with the same port number. Other pytest workers cannot bind that UDP port, so they pick
+    another number. The TCP port stays free for the test's server.
     """
     for port in PORTS:
         with contextlib.suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as claim, socket.socket() as probe:

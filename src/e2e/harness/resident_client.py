@@ -23,16 +23,16 @@ INHERITED_STATUS = re.compile(r"(?m)^(?:Umask|Uid|Gid|Groups|Cap...|NoNewPrivs|S
 
 
 def read_process_state(pid):
-    """Returns the settings of a process that its children inherit: user, privileges, umask, CPU affinity, resource limits and namespaces."""
+    """Returns a process's inheritable settings: user, privileges, umask, CPU affinity, resource limits and namespaces."""
     with open(f"/proc/{pid}/status") as status, open(f"/proc/{pid}/limits") as limits:
         namespaces = [os.readlink(f"/proc/{pid}/ns/{name}") for name in ("mnt", "net", "pid", "user")]
         return [*INHERITED_STATUS.findall(status.read()), limits.read(), *namespaces, os.readlink(f"/proc/{pid}/root")]
 
 
 def read_startup_state():
-    """Returns the settings of this process that are fixed once a JVM has started, such as the user, the limits and JAVA_HOME.
+    """Returns this process's user, resource limits, JAVA_HOME and other settings that cannot change after a JVM has started.
 
-    A command may run in the shared, already running JVM only if these settings equal those with which that JVM was started.
+    Tests reuse a running JVM only if it was started with the same settings.
     """
     return [*read_process_state("self"), *map(os.environ.get, JVM_STARTUP_VARIABLES)]
 
@@ -44,9 +44,9 @@ def can_reopen_descriptor_through_proc(descriptor):
 
 
 def try_connect_to_running_jvm(server_folder, arguments):
-    """Returns a socket to the shared, already running JVM, or None if the command must run in a new JVM instead."""
-    # Some commands cannot use the shared JVM: `asaman serve` would occupy it forever, and a path such as /dev/stdout would
-    # refer to the shared JVM's own stream instead of this process's.
+    """Connects to the JVM that the tests share, and returns the socket. Returns None if the command needs a new JVM."""
+    # These commands need a new JVM. `asaman serve` never exits, so it would block the shared JVM.
+    # A path such as /dev/stdout would refer to the shared JVM's output instead of this process's output.
     if "serve" in arguments or any("/dev/" in argument or not argument.isascii() for argument in arguments):
         return None
     try:
@@ -66,7 +66,7 @@ def try_connect_to_running_jvm(server_folder, arguments):
 
 
 def run_command_in_running_jvm(server, server_folder, program, arguments):
-    """Sends the command over the socket `server` to the shared, already running JVM, and returns the command's exit code."""
+    """Runs the command in the JVM that the tests share, and returns the exit code. `server` is the socket to that JVM."""
     sys.path.insert(0, f"{CHECKOUT}/src/python")
     from asaman import launcher
 
@@ -96,7 +96,7 @@ def main(program, *arguments):
     server = server_folder and try_connect_to_running_jvm(server_folder, arguments)
     if server:
         sys.exit(run_command_in_running_jvm(server, server_folder, program, arguments))
-    # Restore the default handling of the signals that Python ignores at startup, or asaman would inherit the ignoring through exec.
+    # Python ignores these signals, and asaman would inherit that setting through exec. Restore the default handlers first.
     for number in (signal.SIGPIPE, signal.SIGXFSZ):
         signal.signal(number, signal.SIG_DFL)
     os.execv(f"{CHECKOUT}/{program}", [program, *arguments])

@@ -23,7 +23,7 @@ sys.path.append(str(CHECKOUT / "src/python"))
 from asaman import launcher  # noqa: E402
 
 SERVER_CLASS = "org.asaman.apps.cli.ResidentJvmServer"
-# These JVM options open JDK internals, which ResidentJvmServer.java needs to change its working directory and PATH for each command.
+# These JVM options give ResidentJvmServer.java access to JDK internals, so it can set the working directory and PATH per command.
 OPENED_PACKAGES = [f"--add-opens=java.base/{package}=ALL-UNNAMED" for package in ("java.io", "java.lang", "sun.nio.fs")]
 
 
@@ -39,7 +39,7 @@ class ResidentJvm:
         self.process = self.initial_state = None
 
     def prepare_command(self):
-        """Starts or restarts the shared JVM if necessary, and returns the environment variable that tells resident_client.py where to connect."""
+        """Makes sure that a usable JVM is running. Returns an environment variable that tells resident_client.py how to reach it."""
         if not self.is_jvm_reusable():
             self.stop()
             self.start()
@@ -48,8 +48,8 @@ class ResidentJvm:
     def is_jvm_reusable(self):
         """Returns true if the running JVM can safely execute another command.
 
-        It cannot if it has exited, if the previous command was killed midway (the file `busy` remains), or if its process settings
-        have changed, as when asaman applies a seccomp filter to itself for a build.
+        Returns false if the JVM has exited, if the previous command was killed (and left the file `busy` behind), or if the JVM's
+        process settings have changed. For example, asaman can apply a seccomp filter to its own process during a build.
         """
         if not self.process or self.process.poll() is not None or (self.folder / "busy").exists():
             return False

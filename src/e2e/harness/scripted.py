@@ -18,8 +18,8 @@ def build_wheel(folder, *_, **__):
 def scripted_sdist(name, code="", files=(), requires=(), version="1.0"):
     """Returns {file name: bytes} for an sdist whose build backend runs the Python snippet `code` and then writes a wheel.
 
-    The snippet can assign {path: content} to the global FILES to choose the wheel's files. Otherwise the wheel has a single module,
-    which contains the repr() of whatever the snippet assigns to the global MADE.
+    If the snippet sets the global FILES to {path: content}, the wheel contains those files.
+    Otherwise the wheel contains one module with the text `repr(MADE)`. The snippet can set the global MADE to any value.
     """
     backend_files = {
         "pyproject.toml": f'[project]\nname = "{name}"\nversion = "{version}"\n' + packages.IN_TREE_BACKEND.replace("[]", str(list(requires))),

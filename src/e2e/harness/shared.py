@@ -1,4 +1,4 @@
-"""Creates slow test files, such as root file systems and installed tools, once per pytest run and shares them between all tests.
+"""Lets tests share files that take long to create, such as root file systems and installed tools.
 
 The first test that needs a file creates it, and concurrent tests wait for it.
 """
@@ -20,7 +20,7 @@ DEBIAN_PACKAGES_BY_KIND = {
 
 
 class Shared:
-    """Creates files on demand that all tests share. Tests must not modify these files, except for the cache directory `conda_cache`."""
+    """Creates shared test files on first use. Tests must not modify these files, except for the cache directory `conda_cache`."""
 
     def __init__(self, directory):
         self.directory = directory
@@ -34,7 +34,7 @@ class Shared:
             yield
 
     def create_once(self, name, make, cache_key=None):
-        """Returns the shared directory `name`, and calls `make` to fill it if no test has done so yet in this pytest run.
+        """Returns the shared directory `name`. The first call in a pytest run uses `make` to fill the directory.
 
         `make` is a command to run in the directory, or a function that receives the directory as a Project.
         With `cache_key`, the directory is stored in the checkout's .tools directory, and later runs reuse it until the key changes.
@@ -73,7 +73,7 @@ class Shared:
         return self.create_once(f"pinned-{file.stem}", [CHECKOUT / "tools/install-pinned.sh", file, "."], sys.version + file.read_text())
 
     def install_python(self, version):
-        """Installs a Python version from conda-forge, and returns a directory to put on PATH. It contains one executable, such as python3.14t."""
+        """Installs a Python version from conda-forge, and returns a directory that contains only its executable, such as python3.14t."""
         package = f"python-freethreading={version[:-1]}" if version.endswith("t") else f"python={version}"
         make = f'micromamba create -q -y -p "$PWD/env" -c conda-forge {package}; mkdir bin; ln -s "$PWD/env/bin/python{version}" bin'
         return self.create_once(f"python{version}", make) / "bin"

@@ -1,4 +1,4 @@
-"""Creates a Debian root file system with a C compiler, stripped to half its size to speed up tests that copy, compress or upload it."""
+"""Creates a small Debian root file system with a C compiler. Removing unused files halves its size, which speeds up the tests."""
 
 UNUSED_FILES = [
     *("./usr/share/doc", "./usr/share/info", "./usr/share/locale", "./usr/share/man", "./var/cache/*"),

@@ -12,7 +12,7 @@ from harness import CHECKOUT
 
 FOLDER = CHECKOUT / "src/e2e/output/snapshots"
 UPDATE_COMMAND = "RECORD=1 ./check snapshots"
-# Some output, such as ports and durations, varies between runs. Each regex here is replaced before the output is compared with its snapshot.
+# Some output, such as ports and durations, varies between runs. These {regex: replacement} rules normalize it before the comparison.
 MASKS = {
     # Drop the `running ...` progress lines. asaman prints one per minute, so they appear only when the machine is slow.
     r"^running .*\n": "",
@@ -37,7 +37,7 @@ class Snapshots:
     def __call__(self, name, command, code=0, masks=None):
         """Runs a command, and compares its output with the snapshot file `name`.txt.
 
-        The exit code must equal `code` even while snapshots are being rewritten (RECORD=1), so a new failure is never saved as expected output.
+        Checks the exit code even when RECORD=1 rewrites the snapshots, so that an unexpected failure never becomes a snapshot.
         """
         with tempfile.TemporaryFile() as stdout:
             stderr = self.project.run(command, code=code, stdout=stdout)

@@ -1,4 +1,4 @@
-"""Generates a test project, and pairs of an sdist and a wheel of that project in which one of the two is randomly tampered.
+"""Generates tampered releases of a test project. Each release has an sdist and a wheel, and one of the two has random changes.
 
 Usage: changed_releases.py OUTPUT_DIRECTORY FIRST_SEED COUNT
 
@@ -50,7 +50,7 @@ ENVIRONMENT_MARKERS = [
 
 
 def make_obfuscated_metadata_edits(rng):
-    """Returns (old text, new text) replacements for a METADATA file that different parsers may read differently.
+    """Returns (old text, new text) replacements that make a METADATA file ambiguous, so that parsers might disagree about it.
 
     The replacements use escapes, unusual whitespace, control characters and folded header lines.
     """

@@ -40,7 +40,7 @@ RETURN_REGISTERS = get_register_ids("rax rdx xmm0 xmm1")
 
 
 @functools.cache
-def generate_random_words(seed: int) -> list[int]:
+def generate_random_64_bit_values(seed: int) -> list[int]:
     """Returns 251 random 64-bit values for filling registers and memory.
 
     The seed also selects the kind of values: integer boundary values, small numbers, arbitrary values, a mixture, or only two distinct values.
@@ -79,7 +79,7 @@ class TracingEmulator:
         self.last_instruction = slice(0)
 
     def randomize_registers(self, registers: list[int], seed: int) -> None:
-        words = iter(generate_random_words(seed))
+        words = iter(generate_random_64_bit_values(seed))
         for register in registers:
             if register == x86.UC_X86_REG_EFLAGS:
                 self.cpu.reg_write(register, random.Random(seed).getrandbits(12) & 0x8D5)
@@ -92,12 +92,12 @@ class TracingEmulator:
     def on_memory_read(self, _: object, offset: int, size: int, region_start: int) -> int:
         """Returns the value for an emulated memory read: the bytes last written to that address, or else pseudo-random bytes.
 
-        The read is added to `self.events`, unless it reads a constant (CONSTANT_ADDRESSES) or is within a page of the stack pointer.
+        Also records the read in `self.events`, except for reads of constants and reads within one page of the stack pointer.
         """
         address = region_start + offset
         if address not in CONSTANT_ADDRESSES and abs(address - self.cpu.reg_read(x86.UC_X86_REG_RSP)) > PAGE_BYTES:
             self.events.append(("read", hex(address), size))
-        initial_words = generate_random_words(0 if address in CONSTANT_ADDRESSES else self.seed)
+        initial_words = generate_random_64_bit_values(0 if address in CONSTANT_ADDRESSES else self.seed)
         byte_addresses = range(address, address + size)
         content = [
             self.written_bytes.get(byte_address, initial_words[byte_address // 8 % len(initial_words)] >> byte_address % 8 * 8 & 255)
@@ -124,7 +124,7 @@ class TracingEmulator:
         self.cpu.emu_stop()
 
     def simulate_call(self, target: int) -> None:
-        """Records a call to the address `target`, and simulates the callee by randomizing all memory and every register that it may clobber."""
+        """Records a call to the address `target`. Then simulates the callee by randomizing all memory and the clobbered registers."""
         if target == HELPER_ADDRESS:
             input_registers, clobbered_registers = get_register_ids("rdi"), get_register_ids("rax rcx eflags")
         else:
@@ -155,7 +155,7 @@ class TracingEmulator:
             opcode = code[self.last_instruction].lstrip(INSTRUCTION_PREFIXES)
             # The opcodes E8 and FF /2 are the direct and the indirect `call`.
             if opcode[0] == 0xE8 or (opcode[0] == 0xFF and opcode[1] >> 3 & 7 == 2):
-                # Drop the memory write with which `call` pushed its return address. That address may differ between equivalent functions.
+                # Drop the memory write with which `call` pushed its return address. That address can differ between equivalent functions.
                 self.events[self.instruction_event_index :] = [event for event in self.events[self.instruction_event_index :] if event[0] != "store"]
                 self.simulate_call(target)
                 if self.last_instruction.stop == len(code):

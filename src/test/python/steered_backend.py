@@ -1,6 +1,6 @@
 """A tiny build backend for tests that tamper with sdists and wheels.
 
-Changing the source tree's file contents, symlinks, modes or directories, or adding a file, can change the wheel that it builds.
+The built wheel depends on many details of the source tree: file contents, extra files, symlinks, modes and directories.
 """
 
 # Edit this file with care: the tests in src/e2e/verify create variants of it by string replacement, so they depend on its exact code.
@@ -33,7 +33,7 @@ def write(path, files):
 
 
 def collect(root):
-    """Returns the files of the wheel for the source tree at `root`, as {path: (content, Unix mode, ZipInfo.create_system)}.
+    """Reads the source tree at `root`, and returns the wheel's files as {path: (content, Unix mode, ZipInfo.create_system)}.
 
     The wheel has the files in src/, one module for each *.patch file, a module generated from config.py.in, and the metadata.
     """
@@ -46,7 +46,7 @@ def collect(root):
             files[name + "/"] = (b"", 0o40755, 3)
     generated_texts = {f"tool/{patch.stem}.py": patch.read_text() for patch in sorted(root.glob("*/*.patch"))}
     generated_texts["tool/config.py"] = (root / "config.py.in").read_text().replace("@DEBUG@", str((root / "debug").is_dir()))
-    # Prefer PKG-INFO, which exists only in an sdist, as the source of the metadata. hatchling does the same.
+    # Like hatchling, copy the metadata from PKG-INFO if that file exists. Only an sdist has it.
     generated_texts[INFO + "METADATA"] = next(path for path in (root / "PKG-INFO", root / "fields.txt") if path.exists()).read_text()
     generated_texts[INFO + "WHEEL"] = "Wheel-Version: 1.0\nGenerator: steered\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
     generated_texts[INFO + "entry_points.txt"] = "[console_scripts]\ntool3.11 = tool:main\n"

@@ -1,4 +1,4 @@
-"""Runs pip in a forked process for each line of standard input, so that pip is imported only once.
+"""Runs many pip commands quickly: imports pip once, and then forks a process for each line of standard input.
 
 The script's argument is the directory that contains the pip package.
 Each input line has the path of a log file and pip's arguments, separated by tabs. The script prints pip's exit code for each line.

@@ -20,8 +20,7 @@ import org.asaman.apps.cli.terminal.ExitCode;
 ///   port, so any index request fails.
 public record CliTestRunner(Path folder, Optional<FakeIndex> index, EntryPoint entryPoint) {
 
-  /// Runs asaman's command line with the given arguments, and returns the exit code. Each test
-  /// passes in an implementation.
+  /// The function that runs an asaman command and returns its exit code. The test supplies it.
   public interface EntryPoint {
     int run(Map<String, String> environment, PrintStream out, PrintStream err, String... arguments);
   }

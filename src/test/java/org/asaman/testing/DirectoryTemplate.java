@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// A saved copy of a directory that was slow to prepare, from which other tests can start. The copy
-/// is deleted when the JVM exits.
+/// A saved copy of a test directory. Tests copy the template instead of repeating a slow setup. The
+/// template is deleted when the JVM exits.
 public final class DirectoryTemplate {
   private final Path savedCopy;
 

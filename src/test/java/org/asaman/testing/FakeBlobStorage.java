@@ -52,8 +52,8 @@ public final class FakeBlobStorage {
   /// The digests of the blobs that clients uploaded successfully, including duplicates.
   public final List<Digest> uploadedDigests = new CopyOnWriteArrayList<>();
 
-  /// A log of the streamed downloads and uploads, each with the byte offset at which it started,
-  /// such as `read 0` or `write 65536`.
+  /// The direction and starting byte offset of each streamed transfer, such as `read 0` or
+  /// `write 65536`.
   public final List<String> streamStartOffsets = new CopyOnWriteArrayList<>();
 
   /// The resource name, such as `uploads/ID/blobs/HASH/SIZE`, that the client sent with each
@@ -88,8 +88,9 @@ public final class FakeBlobStorage {
   /// If true, streamed uploads and downloads hang instead of completing or failing.
   public volatile boolean stallsStreams;
 
-  /// If nonzero, the server ends the upload of an already stored blob immediately, and reports this
-  /// value as the number of bytes stored (`committed_size`). If 0, it accepts the upload normally.
+  /// Controls what happens when a client uploads a blob that the server already has. If 0, the
+  /// upload proceeds normally. Otherwise the server ends it at once, and reports this value as
+  /// `committed_size`.
   public volatile long committedSizeForExistingBlob;
 
   private final Map<String, ByteArrayOutputStream> uploadBuffersByResource =

@@ -83,8 +83,8 @@ public final class FakeIndex implements AutoCloseable {
     HTML
   }
 
-  /// The ports of indexes that were closed. A new index reuses one of them if it can, so that its
-  /// URL, and with it the pip configuration, is the same as in an earlier test.
+  /// The ports of closed indexes. A new index tries to reuse one, so that the index URL in pip's
+  /// configuration stays the same between tests.
   private static final Deque<Integer> REUSABLE_PORTS = new ConcurrentLinkedDeque<>();
 
   private record ProjectFile(byte[] content, Map<String, Object> entry) {}
@@ -235,8 +235,7 @@ public final class FakeIndex implements AutoCloseable {
     return this;
   }
 
-  /// Makes the next requests for `path` fail: the first request with the first fault, the second
-  /// with the second, and so on.
+  /// Queues faults for `path`. Each later request for that path consumes one fault, in order.
   public FakeIndex injectFaults(String path, Fault... faults) {
     faultsByPath.computeIfAbsent(path, _ -> new ConcurrentLinkedQueue<>()).addAll(List.of(faults));
     return this;

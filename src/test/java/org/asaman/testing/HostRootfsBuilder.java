@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.process.ChildProcess;
 
-/// Builds a minimal root file system from this machine's files. It contains a shell, the programs
-/// that the sandbox needs to run commands, and optionally Python with pip.
+/// Builds a minimal root file system from this machine's files. It contains a shell, basic programs
+/// for asaman's build sandbox, and optionally Python with pip.
 public final class HostRootfsBuilder {
   private static final Path PYTHON = Path.of("/usr/bin/python3");
 
@@ -58,8 +58,8 @@ public final class HostRootfsBuilder {
     return folder;
   }
 
-  /// Creates a root file system in `folder` with only a shell and the basic programs, such as `tar`
-  /// and `cp`, that asaman's build sandbox runs.
+  /// Creates a root file system in `folder`. It contains only a shell and basic programs, such as
+  /// `tar` and `cp`.
   public static Path createWithoutPython(Path folder) throws IOException {
     HostRootfsBuilder builder = new HostRootfsBuilder(folder);
     for (String name : List.of("bin", "sbin", "lib", "lib64")) {

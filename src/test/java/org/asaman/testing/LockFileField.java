@@ -10,10 +10,10 @@ import java.util.List;
 /// A field of asaman's lock file, together with a text edit that tampers with the field. The test
 /// resource `lock-fields.txt` lists all fields.
 ///
-/// @param free true if the lock file's author may choose the value, false if asaman can recompute
-///   the value from the project's files and the freely chosen fields
-/// @param hermetic true if testing the field needs a lock file for hermetic builds, which pins
-///   Python and the compilers as well
+/// @param free true if the lock file's author is free to choose the value, false if asaman can
+///   recompute it from the project's files and the free fields
+/// @param hermetic true if the test needs a hermetic lock file, which also pins Python and the
+///   compilers
 /// @param pattern a regular expression that finds the field in a lock file
 /// @param replacement the text that replaces the match, to change the field's value
 public record LockFileField(

@@ -15,8 +15,9 @@ import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.plan.PythonDiscoveryTestHelper;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 
-/// Shares between tests what asaman learns by running (probing) each Python interpreter on this
-/// machine. Probing again in every test would take about a third of the tests' run time.
+/// Caches the descriptions of this machine's Python interpreters for all tests. asaman gets each
+/// description by running (probing) the interpreter. Probing in every test would take about a third
+/// of the tests' run time.
 public final class PythonProbeCache {
   private static final String ACTION_CACHE_FOLDER = "ac";
   private static final Map<Map<String, String>, Map<Path, byte[]>> CACHE_FILES_BY_ENVIRONMENT =
@@ -24,8 +25,8 @@ public final class PythonProbeCache {
 
   private PythonProbeCache() {}
 
-  /// Creates an asaman cache directory that already describes this machine's Python interpreters,
-  /// so that asaman need not run them to find out. Does nothing if `cacheDirectory` exists.
+  /// Creates an asaman cache directory, and fills it with descriptions of this machine's Python
+  /// interpreters. Does nothing if `cacheDirectory` exists.
   public static void populateNewCache(Path cacheDirectory, Map<String, String> environment) {
     if (Files.exists(cacheDirectory)) {
       return;

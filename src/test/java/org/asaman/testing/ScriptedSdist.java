@@ -5,9 +5,9 @@ import java.nio.file.Path;
 /// A test sdist that builds the same wheel every time, unless the Python code in `buildScript`
 /// makes the wheel vary.
 ///
-/// The sdist's build backend requests the build dependency `Other_Name`, spelled in non-normalized
-/// form as flit would. The requirement has an environment marker that is always false, so nothing
-/// is installed.
+/// The sdist's build backend requests the build dependency `Other_Name`. Like flit, it does not
+/// normalize that name. The dependency is never installed, because its environment marker is always
+/// false.
 ///
 /// @param buildScript Python code that runs during the build. It can add file contents to the dict
 ///   `files` and permissions to the dict `modes`, both keyed by path in the wheel.

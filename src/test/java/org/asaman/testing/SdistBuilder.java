@@ -13,7 +13,8 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
-/// Builds test sdists with an in-tree build backend, so that building them downloads nothing.
+/// Creates sdists for tests. Each sdist contains its own build backend, so its build needs no
+/// downloads.
 ///
 /// The backend writes a real wheel with Python's `zipfile`. That wheel is not reproducible until
 /// asaman normalizes it, because its entries are unsorted and have the current time as their
