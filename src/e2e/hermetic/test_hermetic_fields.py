@@ -1,4 +1,4 @@
-"""Tests that `verify wheels` detects edits to the lock of a `--hermetic` build.
+"""Tests that `verify wheels` detects edits to requirements.build.toml, the generated lock file of a `--hermetic` build.
 
 VerifyWheelsPropertyTest does the same for builds without `--hermetic`.
 """

@@ -20,7 +20,7 @@ def project(project, shared):
     return project.at(XDG_CACHE_HOME=shared.conda_cache)
 
 
-def test_sdist_built_for_publishing_contains_build_lock(project):
+def test_sdist_built_for_publishing_pins_its_build_tools(project):
     assert b"/yaml-" in read_archive(project.find_one("dist/*.tar.gz"))["asaman_demo-1.0/pyproject.build.toml"]
 
 

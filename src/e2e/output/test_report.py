@@ -51,7 +51,7 @@ def report_tab(browser, project):
 @pytest.fixture(scope="module", params=["stress", "verify"])
 def html_report_from_asaman_run(workspace, request):
     """Runs `asaman stress` or `asaman verify` on real PyPI packages, and returns the path of the HTML report."""
-    # markupsafe has no pure-Python wheel, so its result differs from the others. The filter test needs two kinds of result.
+    # The HTML report can filter packages by result. markupsafe has no pure-Python wheel, so it adds a second result to filter by.
     arguments = {"stress": "-r requirements.txt --naked", "verify": "idna==3.10 six==1.16.0 markupsafe==2.0.0 --wheels pure"}
     directory = workspace.at(request.param).write({"requirements.txt": REQUIREMENTS})
     directory.run(f"asaman {request.param} {arguments[request.param]} --html page.html --quiet")
