@@ -52,8 +52,8 @@ public final class FakeBlobStorage {
   /// The digests of the blobs that clients uploaded successfully, including duplicates.
   public final List<Digest> uploadedDigests = new CopyOnWriteArrayList<>();
 
-  /// The direction and starting byte offset of each streamed transfer, such as `read 0` or
-  /// `write 65536`.
+  /// The direction and starting byte offset of each streamed transfer, such as `read 0` or `write
+  /// 65536`.
   public final List<String> streamStartOffsets = new CopyOnWriteArrayList<>();
 
   /// The resource name, such as `uploads/ID/blobs/HASH/SIZE`, that the client sent with each
