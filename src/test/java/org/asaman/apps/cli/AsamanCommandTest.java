@@ -58,6 +58,20 @@ final class AsamanCommandTest {
   }
 
   @Test
+  void rejectsLocalSdistThatLacksRequiredHash() throws IOException {
+    Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
+    String requirement = sdist + " --hash=sha256:" + Digest.of(Files.readAllBytes(sdist)).hash();
+    Path requirements = Files.writeString(tempDir.resolve("requirements.txt"), requirement);
+    new SdistBuilder("demo", "1.0").file("module.py", "MARKER = 1\n").write(tempDir);
+
+    CommandResult result = run("-r", requirements.toString());
+
+    assertThat(result.exitCode()).as(result.err()).isOne();
+    assertThat(result.err()).contains("hash mismatch");
+    assertThat(resolveOutputFile("demo-1.0-py3-none-any.whl")).doesNotExist();
+  }
+
+  @Test
   void recordsBuildInputsAndWheelHash() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
     assertThat(run("-s", sdist.toString()).exitCode()).isZero();
