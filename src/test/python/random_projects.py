@@ -163,7 +163,8 @@ def generate_project(backend_name):
     source_root = random.choice(["", "src/"])
     package_files = ["__init__.py", *random_subset(PACKAGE_FILES.split(), 11)]
     paths = [f"{source_root}demo/{path}" for path in package_files] + random_subset(NON_PACKAGE_FILES.split(), 5) + ["extra/i.txt", "extra/run"]
-    files = {path: f"# {path}\n" for path in paths}
+    # Each __init__.py gets real code, because asaman lets a wheel omit a namespace package's __init__.py that has only comments.
+    files = {path: f"PATH = {path!r}\n" if path.endswith("__init__.py") else f"# {path}\n" for path in paths}
     tool_table_name = {"hatchling": "hatch"}.get(backend_name, backend_name)
     metadata = {"name": "demo", "version": "1.0", "description": "tiny"} | pick_random_options(
         dependencies=random_subset(REQUIREMENTS),
