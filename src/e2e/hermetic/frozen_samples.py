@@ -26,7 +26,8 @@ def lock_and_build_test_packages(project, kind, options):
     project.write({"requirements.txt": "".join(f"./index/{file.name} --hash=sha256:{sha256(file)}\n" for file in SAMPLE_SDISTS)})
     project.write({"uv.toml": 'build-constraint-dependencies = ["maker==1.0"]\nextra-build-variables = { tiny = { MODE = "small" } }\n'})
     if kind in ("hermetic", "compilers") and (FROZEN_DIR / f"{kind}.toml").exists():
-        shutil.copy(FROZEN_DIR / f"{kind}.toml", project / BUILD_LOCK)  # Resolving anew would pick up conda-forge updates.
+        # Start from the stored lock file, because a new one would change whenever conda-forge updates a package.
+        shutil.copy(FROZEN_DIR / f"{kind}.toml", project / BUILD_LOCK)
     for command in ("lock --upgrade tiny --exclude-newer 2024-01-01", "build"):
         project.run(f"asaman {command} -q --find-links index {options}")
     return [json.loads(file.read_text()) for file in sorted(project.path.glob("wheels/*.json"))]
