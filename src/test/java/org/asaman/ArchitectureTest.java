@@ -12,13 +12,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.PackageMatcher;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.jar.JarOutputStream;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterInputStream;
@@ -36,21 +41,27 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationPolicyDecision;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Checks the compiled classes against the five layers in ARCHITECTURE.md and the coding rules in
+/// Checks the compiled classes against the layers and folders in ARCHITECTURE.md and the coding rules in
 /// CONTRIBUTING.md.
 class ArchitectureTest {
   private static final String ROOT_PACKAGE = "org.asaman";
+  private static final Path SOURCE_ROOT = Path.of("src/main/java/org/asaman");
+  private static final Pattern IMPORT_PATTERN =
+      Pattern.compile("(?m)^import (?:static )?([a-z0-9.]+)\\.[A-Z]");
 
   /// The ArchUnit patterns for the Java packages that run builds.
-  private static final String[] EXECUTION_PACKAGES = {"..engine.build..", "..engine.lock"};
+  private static final String[] EXECUTION_PACKAGES = {"..engine.build..", "..engine.pinning"};
 
   /// All production classes of asaman, excluding generated protocol classes.
   private static final JavaClasses PRODUCTION_CLASSES =
@@ -93,6 +104,39 @@ class ArchitectureTest {
         .check(PRODUCTION_CLASSES);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"formats", "engine", "proof", "sync", "apps"})
+  void forbidsDependenciesOnHigherFolders(String layer) throws IOException {
+    List<String> foldersFromTop = readFolderOrder(layer);
+    Path layerDirectory = SOURCE_ROOT.resolve(layer);
+    assertThat(DirectoryLister.glob(layerDirectory, "*"))
+        .filteredOn(Files::isDirectory)
+        .extracting(folder -> String.valueOf(folder.getFileName()))
+        .as("the folders of %s, which ARCHITECTURE.md must list", layer)
+        .containsExactlyInAnyOrderElementsOf(foldersFromTop);
+
+    String layerPackage = ROOT_PACKAGE + "." + layer;
+    List<String> higherPackages = new ArrayList<>(List.of(layerPackage));
+    for (String folder : foldersFromTop) {
+      String folderPackages = layerPackage + "." + folder + "..";
+      noClasses()
+          .that()
+          .resideInAPackage(folderPackages)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(higherPackages.toArray(String[]::new))
+          .because("a folder may use only the folders below it in ARCHITECTURE.md")
+          .check(PRODUCTION_CLASSES);
+      // The compiler copies constants into the class that uses them, so check the imports too.
+      assertThat(readImportedPackages(layerDirectory.resolve(folder)))
+          .as("the imports of %s/%s that point up in ARCHITECTURE.md", layer, folder)
+          .noneMatch(imported ->
+              higherPackages.stream()
+                  .anyMatch(higher -> PackageMatcher.of(higher).matches(imported)));
+      higherPackages.add(folderPackages);
+    }
+  }
+
   @Test
   void forbidsSubprocessesAndNetworkInFileFormatCode() {
     noClasses()
@@ -128,21 +172,6 @@ class ArchitectureTest {
                         .getName()
                         .matches(
                             "(is|says|select|open|with)?[hH]ermetic(Toolchains?|Specs|Systems?)?|isHost")))
-        .check(PRODUCTION_CLASSES);
-  }
-
-  @Test
-  void keepsBuildPlanningIndependentOfBuildExecution() {
-    noClasses()
-        .that()
-        .resideInAnyPackage(
-            "..engine.toolchain..",
-            "..engine.service.request",
-            "..engine.plan",
-            "..engine.plan.packagemanager")
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(EXECUTION_PACKAGES)
         .check(PRODUCTION_CLASSES);
   }
 
@@ -231,6 +260,16 @@ class ArchitectureTest {
   @Test
   void forbidsPackageCycles() {
     slices().matching(ROOT_PACKAGE + ".(**)").should().beFreeOfCycles().check(PRODUCTION_CLASSES);
+  }
+
+  /// The subfolders of a folder have no written order. Each counts together with its own subfolders.
+  @Test
+  void forbidsCyclesBetweenSubfolders() {
+    slices()
+        .matching(ROOT_PACKAGE + ".(*).(*).(*)..")
+        .should()
+        .beFreeOfCycles()
+        .check(PRODUCTION_CLASSES);
   }
 
   @Test
@@ -392,6 +431,30 @@ class ArchitectureTest {
         .resideInAnyPackage("java.util.logging..", "org.slf4j..", "org.apache.logging..")
         .because("what happens is a ProgressEvent, and what is wrong is a Problem")
         .check(PRODUCTION_CLASSES);
+  }
+
+  /// Returns the folders in a layer's table in ARCHITECTURE.md, from the top to the bottom.
+  private static List<String> readFolderOrder(String layer) throws IOException {
+    return Files.readAllLines(Path.of("ARCHITECTURE.md")).stream()
+        .dropWhile(line -> !line.equals("### `" + layer + "`"))
+        .skip(1)
+        .takeWhile(line -> !line.startsWith("#"))
+        .filter(line -> line.startsWith("| `"))
+        .map(line -> line.split("`")[1])
+        .toList();
+  }
+
+  private static Set<String> readImportedPackages(Path folder) throws IOException {
+    Set<String> packages = new TreeSet<>();
+    for (Path file : DirectoryLister.walk(folder)) {
+      if (file.toString().endsWith(".java")) {
+        IMPORT_PATTERN
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(match -> packages.add(match.group(1)));
+      }
+    }
+    return packages;
   }
 
   private static String getLayerName(JavaClass javaClass) {

@@ -2,10 +2,10 @@ package org.asaman.sync;
 
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.Message;
 import org.asaman.sync.build.CrateUpgradeStep;
 import org.asaman.sync.build.DryRunNotes;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.StringListCodec;
 import org.asaman.sync.install.EnvironmentReport;
 import org.asaman.sync.read.WheelFile;

@@ -8,5 +8,5 @@
 ///
 /// `verify` runs `asaman verify wheels` with the same reader, plan, build step and rendering.
 /// [ProjectSbom] (`asaman sbom`), [ProjectBundle] (`asaman bundle`), `describe` (`asaman affected`)
-/// and `generate` (`asaman-generate`) use the same reader.
+/// and `asamangenerate` (`asaman-generate`) use the same reader.
 package org.asaman.sync;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.sync.install.EnvironmentReport;
 import org.asaman.sync.read.WheelFile.Origin;
 import org.junit.jupiter.api.Test;

@@ -13,7 +13,7 @@ import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.plan.PythonDiscoveryTestHelper;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 
 /// Caches the descriptions of this machine's Python interpreters for all tests. asaman gets each
 /// description by running (probing) the interpreter. Probing in every test would take about a third

@@ -20,7 +20,7 @@ import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;

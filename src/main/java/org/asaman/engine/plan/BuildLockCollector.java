@@ -16,7 +16,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.service.request.LockUpdateOptions;
+import org.asaman.engine.request.LockUpdateOptions;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;

@@ -8,7 +8,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
-import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;

@@ -4,14 +4,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
 import org.asaman.engine.buildenv.resolver.UvRunner;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.index.settings.PackageIndexOptions;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.toolchain.SharedBuildResources;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
 
 /// Holds two package index clients: `sdistIndex` downloads sdists, and `toolIndex` downloads build
 /// tools such as setuptools. Both read pip's configuration on first use.

@@ -14,7 +14,7 @@ import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageToIndexPinner;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
-import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.RequirementLine;

@@ -19,7 +19,6 @@ import java.util.function.Function;
 import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.build.output.CrossPythonWheelCache;
 import org.asaman.engine.build.output.LastBuildResultCache;
-import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.build.output.MissingRuntimeDependencyCheck;
 import org.asaman.engine.build.output.ValidatingWheelWriter;
 import org.asaman.engine.build.project.LocalProjectSdist;
@@ -27,17 +26,20 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder;
 import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.LastRunCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.pinning.LockAndBuildResult;
 import org.asaman.engine.plan.BuildLockCollector;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
@@ -53,16 +55,14 @@ import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.service.request.OutputFolderLayout;
-import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.LockUpdateOptions;
+import org.asaman.engine.request.OutputFolderLayout;
+import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.engine.source.crates.CrateUpdate;
 import org.asaman.engine.toolchain.SharedBuildResources;
-import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -97,7 +97,7 @@ public final class WheelBuildService implements AutoCloseable {
   /// Opens the saved result of the previous run with the same arguments. If no input has changed
   /// since then, the command can reuse that result and finish at once.
   public LastRunCache openLastRunCache(List<?> request, ProgressListener listener) {
-    return new LastRunCache(resources, request, listener);
+    return new LastRunCache(resources.store(), resources.environment(), request, listener);
   }
 
   public String program() {

@@ -2,9 +2,9 @@ package org.asaman.engine.toolchain;
 
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
-import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 
 /// Provides Python, compilers and libraries from the container image or other root file system

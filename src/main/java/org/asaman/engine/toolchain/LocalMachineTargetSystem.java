@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
@@ -18,8 +19,7 @@ import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 
 /// Provides builds with the Python, compilers and libraries installed on this machine.
 record LocalMachineTargetSystem(

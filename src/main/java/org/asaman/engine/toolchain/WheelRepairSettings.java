@@ -1,7 +1,7 @@
 package org.asaman.engine.toolchain;
 
 import java.util.Optional;
-import org.asaman.engine.toolchain.python.LinuxPlatformTag;
+import org.asaman.engine.python.LinuxPlatformTag;
 
 /// The settings for running `auditwheel repair` on a wheel with native code.
 ///

@@ -1,7 +1,7 @@
 /// Provides the Python, compilers and root file system that builds use. They come from the host,
 /// from a container image (`--root`), or from conda-forge (`--toolchain`, `--hermetic`).
 ///
-/// Start at [TargetSystem].
+/// Start at [TargetSystem]. `engine/conda` downloads and assembles the packages of conda-forge.
 ///
 /// There are four kinds of target system: [LocalMachineTargetSystem], [ContainerImageTargetSystem],
 /// [PinnedCompilerTargetSystem] and [HermeticTargetSystem]. Code that runs builds never asks which

@@ -1,8 +1,8 @@
 package org.asaman.proof.buildsystem;
 
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistFileTree;

@@ -1,6 +1,6 @@
 package org.asaman.proof.buildsystem;
 
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 
 /// Guesses which of a project's `.py` files Cython or mypyc compiles, so that verification can
 /// accept a native extension in place of each such file.

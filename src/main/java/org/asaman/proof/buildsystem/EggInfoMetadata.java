@@ -3,6 +3,7 @@ package org.asaman.proof.buildsystem;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -10,7 +11,6 @@ import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileTree;
 

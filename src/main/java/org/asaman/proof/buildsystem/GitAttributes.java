@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 
 /// Looks up the Git attributes of a project's files, using the `.gitattributes` files in each

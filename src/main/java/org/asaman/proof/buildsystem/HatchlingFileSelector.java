@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// Determines which project files hatchling would include in a wheel or an sdist.
 final class HatchlingFileSelector {

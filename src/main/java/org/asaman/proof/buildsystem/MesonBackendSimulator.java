@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Predicts the wheel that meson-python would build, by scanning the `meson.build` files. The

@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.RequirementSetComparer;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// Predicts the wheel that poetry-core builds from `[tool.poetry]`. The `setup.py` that old Poetry
 /// versions generate is ignored, because it only repeats those settings.

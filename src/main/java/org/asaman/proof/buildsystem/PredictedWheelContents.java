@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 

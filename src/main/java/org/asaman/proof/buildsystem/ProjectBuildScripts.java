@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// Scans a project's build scripts, such as `setup.py`, to find out which files they mention and
 /// whether they write files.

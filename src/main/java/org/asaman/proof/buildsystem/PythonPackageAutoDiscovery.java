@@ -3,8 +3,8 @@ package org.asaman.proof.buildsystem;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Finds a project's packages in conventional locations such as `src`. Used to predict the wheel

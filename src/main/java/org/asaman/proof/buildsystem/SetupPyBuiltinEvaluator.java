@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.DictValue;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.ListValue;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.PathValue;
@@ -21,7 +22,6 @@ import org.asaman.proof.buildsystem.SetupPyExpressionValue.StringValue;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.Symbol;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.UnknownValue;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// Emulates common Python operators and library functions, such as `+` and `os.path.join`, so that
 /// `setup.py` can be analyzed without running it. File paths are relative to the project root.

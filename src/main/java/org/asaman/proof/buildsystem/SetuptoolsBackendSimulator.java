@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Predicts the wheel that setuptools builds from `pyproject.toml`, `setup.cfg`, `setup.py` and

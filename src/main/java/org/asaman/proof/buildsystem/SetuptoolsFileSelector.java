@@ -13,11 +13,11 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.proof.buildsystem.PredictedWheelContents.ExpectedPresence;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 
 /// Selects the modules, data files and scripts that setuptools would put into a wheel.

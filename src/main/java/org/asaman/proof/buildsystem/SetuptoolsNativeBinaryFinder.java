@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// Finds the extension modules and executables that a setuptools project compiles.
 record SetuptoolsNativeBinaryFinder(

@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.IniFile;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.DictValue;
 import org.asaman.proof.buildsystem.SetupPyExpressionValue.StringValue;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// The setuptools options of a project, keyed by their `setup()` argument names. `pyproject.toml`
 /// overrides `setup.py`, which overrides `setup.cfg`.

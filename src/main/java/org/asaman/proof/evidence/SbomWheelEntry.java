@@ -2,13 +2,13 @@ package org.asaman.proof.evidence;
 
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.conda.CondaPackage;
+import org.asaman.engine.conda.MesonWrapArchive;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.source.crates.OtherCrate;
 import org.asaman.engine.source.crates.RegistryCrate;
-import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 

@@ -8,7 +8,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.AppliedPatch;
 import org.asaman.formats.config.PackageBuildConfig;

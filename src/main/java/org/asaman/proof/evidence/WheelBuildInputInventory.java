@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -24,6 +23,7 @@ import org.asaman.formats.sbom.KnownNativeLibrary;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.input.AvailableWheelInventory;
 import tools.jackson.databind.JsonNode;
 
 /// The build dependencies, Rust crates and native libraries that went into a wheel.

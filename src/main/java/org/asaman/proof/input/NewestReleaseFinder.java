@@ -2,7 +2,7 @@ package org.asaman.proof.input;
 
 import java.util.List;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PrereleaseMode;

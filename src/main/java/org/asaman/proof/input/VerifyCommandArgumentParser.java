@@ -27,7 +27,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationScope;

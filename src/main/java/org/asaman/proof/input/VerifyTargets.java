@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationScope;

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
-import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.stress.WheelReproducibilityResult;
+import org.asaman.proof.reproducibility.WheelReproducibilityResult;
 
 /// The wheels that `asaman sync` built or downloaded for one lock or requirements file.
 ///

@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.asaman.proof.compare.machinecode.ElfComparisonSide;
-import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
 
 /// The result of trying to prove that a published binary is equivalent to the rebuilt binary.
 ///

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.proof.evidence.SbomWheelEntry;

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
@@ -20,7 +21,6 @@ import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -34,6 +34,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.diff.ArchiveComparer;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.WheelsFromAsamanSync;
+import org.asaman.proof.reproducibility.NondeterminismFindingFormatter;
+import org.asaman.proof.reproducibility.WheelReproducibilityResult;
+import org.asaman.proof.reproducibility.WheelReproducibilityVerifier;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
@@ -46,9 +49,6 @@ import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.BuildInputOrigin;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
-import org.asaman.proof.stress.NondeterminismFindingFormatter;
-import org.asaman.proof.stress.WheelReproducibilityResult;
-import org.asaman.proof.stress.WheelReproducibilityVerifier;
 
 /// Verifies wheels that asaman built, by rebuilding them from the user's lock file and settings.
 /// Each wheel's build record must agree with those files.

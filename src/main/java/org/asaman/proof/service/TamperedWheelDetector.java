@@ -11,6 +11,7 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.proof.reproducibility.WheelReproducibilityResult;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
@@ -19,7 +20,6 @@ import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
-import org.asaman.proof.stress.WheelReproducibilityResult;
 
 /// Distinguishes a locally built wheel that was modified after the build from a wheel whose build
 /// is not reproducible.

@@ -1,7 +1,7 @@
 package org.asaman.proof.service;
 
 import java.util.Optional;
-import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.proof.input.PublishedDistributionFetcher;

@@ -3,11 +3,14 @@ package org.asaman.proof.stress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.proof.reproducibility.BuildConditionVariation;
+import org.asaman.proof.reproducibility.WheelReproducibilityResult;
+import org.asaman.proof.reproducibility.WheelReproducibilityVerifier;
 
 /// Checks whether packages are reproducible by building each one and then rebuilding it under
 /// different conditions.

@@ -1,8 +1,7 @@
-/// Runs `asaman stress`: rebuilds a wheel under varied conditions, and finds what changes its
-/// bytes.
+/// Runs `asaman stress`, which rebuilds a wheel under varied conditions. `proof/reproducibility`
+/// compares the rebuilds.
 ///
 /// Start at [ReproducibilityCheckRunner].
 ///
-/// [WheelReproducibilityVerifier] builds again with each `BuildVariant`, such as another clock, and
-/// `ArchiveComparer` shows what has changed.
+/// [BuildScriptNondeterminismScanner] finds the lines of a build script that may cause a difference.
 package org.asaman.proof.stress;

@@ -1,8 +1,8 @@
 package org.asaman.sync.build;
 
+import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.SingleTargetBuildPlan;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;

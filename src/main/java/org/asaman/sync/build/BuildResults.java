@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.loadtest.WheelLoadResult;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;

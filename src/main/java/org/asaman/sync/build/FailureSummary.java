@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;

@@ -12,7 +12,7 @@ import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
 /// Describes how a package manager finds, creates and fills a project's virtual environment.

@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.venv.VenvDifferences;
-import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Removes the files that an interrupted install left in an environment.

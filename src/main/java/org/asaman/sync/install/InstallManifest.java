@@ -20,7 +20,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

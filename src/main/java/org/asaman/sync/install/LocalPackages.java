@@ -18,9 +18,9 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.proof.check.venv.InstalledUserProject;
 import org.asaman.proof.check.venv.VenvDifferences;
-import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.venv.InstalledUserProject;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
 /// The user's own projects, which are installed from local folders instead of from wheels.

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.LastRunCache;
+import org.asaman.engine.host.cache.LastRunCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
@@ -19,7 +19,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
-import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
 /// Runs the project's package manager, such as Poetry, to find or create its environment.
@@ -82,7 +82,8 @@ public record PackageManagerRunner(
   Optional<Path> environment() {
     LastRunCache memory =
         new LastRunCache(
-            host,
+            host.store(),
+            host.environment(),
             List.of(
                 program,
                 PathCanonicalizer.of(project),

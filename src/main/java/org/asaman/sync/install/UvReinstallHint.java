@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.event.ProgressEvent;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.Hint;

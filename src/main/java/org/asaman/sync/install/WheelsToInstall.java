@@ -17,8 +17,8 @@ import org.asaman.engine.buildenv.resolver.BestWheelSelector;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.platform.LinuxTargetPlatform;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
@@ -33,7 +33,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.venv.VenvDifferences;
-import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.sync.read.WheelFile;
 
 /// The wheels to install: one for each requirement that applies to the environment's Python.

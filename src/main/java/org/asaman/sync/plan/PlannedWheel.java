@@ -16,7 +16,7 @@ import org.asaman.engine.plan.PinnedWheelValidator;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;

@@ -12,8 +12,8 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.WheelhouseClient;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.request.BuildDepsInstallMode;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.request.BuildDepsInstallMode;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.Hash;
@@ -24,8 +24,8 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.sync.verified.VerifiedNotes;
-import org.asaman.sync.verified.WheelNote;
+import org.asaman.sync.verifiedfile.VerifiedNotes;
+import org.asaman.sync.verifiedfile.WheelNote;
 
 /// Decides whether an existing wheel can be reused instead of building it again.
 ///

@@ -16,7 +16,7 @@ import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.toolchain.python.RequestedPythonVersion;
+import org.asaman.engine.python.RequestedPythonVersion;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
@@ -26,7 +26,7 @@ import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// Decides which Pythons, platforms and `only-binary` packages a sync uses. The command line
 /// overrides the settings, which override files such as `.python-version`.

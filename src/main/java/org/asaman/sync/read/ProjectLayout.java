@@ -23,8 +23,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.proof.result.DependencyToVerify;
-import org.asaman.sync.verified.OutputFormat;
-import org.asaman.sync.verified.VerifiedNotes;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.VerifiedNotes;
 
 /// The paths and settings that belong to one lock or requirements file of a project.
 ///

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
@@ -17,14 +16,15 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.input.AvailableWheelInventory;
 
 /// Reads a project into a [SyncProject]. Every command that works on a synced project starts here.
 ///

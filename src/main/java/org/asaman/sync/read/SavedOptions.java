@@ -10,10 +10,10 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 

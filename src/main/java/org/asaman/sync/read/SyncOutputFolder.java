@@ -14,7 +14,7 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
@@ -24,7 +24,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verifiedfile.OutputFormat;
 
 /// The wheel output folder of a synced project. asaman searches for the project from the current
 /// folder, and then from the output folder's parent. It ignores settings inside the output folder.

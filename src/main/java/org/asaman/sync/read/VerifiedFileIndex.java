@@ -19,9 +19,9 @@ import org.asaman.formats.requirements.HashPinnedRequirements;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.sync.verified.OutputFormat;
-import org.asaman.sync.verified.VerifiedNotes;
-import org.asaman.sync.verified.WheelNote;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.VerifiedNotes;
+import org.asaman.sync.verifiedfile.WheelNote;
 
 /// The parsed verified file, as it was when the sync began. After a merge conflict, it has the
 /// entries of both sides.

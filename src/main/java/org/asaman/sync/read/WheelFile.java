@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
@@ -22,6 +21,7 @@ import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.input.AvailableWheelInventory;
 
 /// A wheel in the output folder or in the cache.
 ///

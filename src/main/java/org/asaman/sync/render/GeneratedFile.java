@@ -11,15 +11,15 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.sync.verified.OutputFormat;
-import org.asaman.sync.verified.VerifiedFileCheck;
-import org.asaman.sync.verified.VerifiedNotes;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.VerifiedFileCheck;
+import org.asaman.sync.verifiedfile.VerifiedNotes;
 
 /// The expected text of a file that asaman generates.
 ///

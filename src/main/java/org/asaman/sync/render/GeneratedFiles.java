@@ -9,23 +9,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.sync.verified.OutputFormat;
-import org.asaman.sync.verified.VerifiedFile;
-import org.asaman.sync.verified.VerifiedFileGenerator;
-import org.asaman.sync.verified.VerifiedNotes;
-import org.asaman.sync.verified.WheelNote;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.VerifiedFile;
+import org.asaman.sync.verifiedfile.VerifiedFileGenerator;
+import org.asaman.sync.verifiedfile.VerifiedNotes;
+import org.asaman.sync.verifiedfile.WheelNote;
 
 /// The expected text of the files that asaman generates. `asaman sync` writes these texts, and
 /// `--locked` and `asaman verify wheels` compare them with the project's files.

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.plan.OutputAsInputGuard;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -29,7 +29,7 @@ import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.render.GeneratedFiles;
-import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verifiedfile.OutputFormat;
 
 /// Compares a project's generated files with the text that a sync would write. It also fails any
 /// unexpected file that pip or uv could install from.

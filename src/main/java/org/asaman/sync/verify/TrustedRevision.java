@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.UnixFileOwnership;
@@ -16,8 +17,7 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
@@ -34,8 +34,8 @@ import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
-import org.asaman.sync.verified.OutputFormat;
-import org.asaman.sync.verified.WheelNote;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.WheelNote;
 
 /// The project at the tip of the revision that `--since` names. Its wheels count as verified.
 ///

@@ -6,10 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.build.output.MissingRuntimeDependencyCheck;
+import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.files.StaleTempFileCleaner;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PipCompileCommand;
 import org.asaman.formats.config.PackageSettingsFile;
@@ -32,9 +32,9 @@ import org.asaman.sync.read.VerifiedFileIndex;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.render.GeneratedFiles;
-import org.asaman.sync.verified.OutputFormat;
-import org.asaman.sync.verified.VerifiedNotes;
-import org.asaman.sync.verified.WheelNote;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.VerifiedNotes;
+import org.asaman.sync.verifiedfile.WheelNote;
 
 /// Writes the generated files of a sync: asaman's lock, the wheels and the verified file.
 public record WriteStep(WheelBuildService engine, SyncLog log) {

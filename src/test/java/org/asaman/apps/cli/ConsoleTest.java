@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
-import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.event.ProgressEvent;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
-import org.asaman.sync.verified.TestWheelWriter;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;

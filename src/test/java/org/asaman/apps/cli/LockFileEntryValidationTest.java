@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.asaman.apps.cli.UntrustedBuilderFixture.BuildArtifacts;
-import org.asaman.sync.verified.TestWheelWriter;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

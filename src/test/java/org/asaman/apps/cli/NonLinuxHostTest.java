@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeEach;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.sync.verified.TestWheelWriter;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import tools.jackson.databind.JsonNode;

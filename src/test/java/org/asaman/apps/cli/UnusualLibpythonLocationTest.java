@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;

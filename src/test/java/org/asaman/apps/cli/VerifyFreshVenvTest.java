@@ -8,7 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.proof.check.venv.VirtualEnvironment;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;

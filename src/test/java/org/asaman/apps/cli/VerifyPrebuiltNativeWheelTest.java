@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ZipArchive;
-import org.asaman.sync.verified.TestWheelWriter;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;

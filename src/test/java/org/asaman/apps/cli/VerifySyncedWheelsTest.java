@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.sync.verified.TestWheelWriter;
+import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

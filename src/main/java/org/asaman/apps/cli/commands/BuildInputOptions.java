@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.engine.host.files.FolderArgumentExpander;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.service.request.BuildDepsInstallMode;
+import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;

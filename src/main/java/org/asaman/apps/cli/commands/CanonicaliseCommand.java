@@ -15,7 +15,7 @@ import java.util.Set;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.sdist.CanonicalSdist;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;

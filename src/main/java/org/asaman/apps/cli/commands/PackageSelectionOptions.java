@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
-import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.ExceptionTranslator;
 import picocli.CommandLine.Mixin;

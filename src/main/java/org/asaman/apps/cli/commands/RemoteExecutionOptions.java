@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
-import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.formats.config.RemoteExecutionConfig;
 import picocli.CommandLine.Option;
 

@@ -1,7 +1,7 @@
 package org.asaman.apps.cli.commands;
 
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.request.BuildSettings;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lock.file.BundledLibraryFinder;
-import org.asaman.engine.service.request.BuildDepsInstallMode;
-import org.asaman.engine.service.request.LockUpdateOptions;
+import org.asaman.engine.request.BuildDepsInstallMode;
+import org.asaman.engine.request.LockUpdateOptions;
 import picocli.CommandLine.Option;
 
 /// The `--upgrade [NAME]` option of `asaman lock` and `asaman sync`.

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.applock.CommandSuggestionInputs;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
@@ -24,7 +24,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verifiedfile.OutputFormat;
 
 /// Formats the instructions that `asaman build` prints for installing the built wheels with the
 /// project's installer, such as pip or uv.

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.event.ProgressEvent;
 
 /// Shows progress as plain lines, for output such as CI logs. Prints a line for each finished task,
 /// and a status line every minute for each long-running task.

@@ -1,7 +1,7 @@
 package org.asaman.apps.cli.terminal;
 
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 

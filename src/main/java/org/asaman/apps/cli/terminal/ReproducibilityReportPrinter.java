@@ -10,10 +10,10 @@ import org.asaman.apps.report.JsonReportFormatter;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.compare.diff.BuildDifferenceCause;
+import org.asaman.proof.reproducibility.NondeterminismFinding;
+import org.asaman.proof.reproducibility.NondeterminismFindingFormatter;
+import org.asaman.proof.reproducibility.WheelReproducibilityResult;
 import org.asaman.proof.stress.BuildScriptNondeterminismScanner;
-import org.asaman.proof.stress.NondeterminismFinding;
-import org.asaman.proof.stress.NondeterminismFindingFormatter;
-import org.asaman.proof.stress.WheelReproducibilityResult;
 
 /// Reports the results of a reproducibility check as text, and optionally as JSON and HTML.
 ///

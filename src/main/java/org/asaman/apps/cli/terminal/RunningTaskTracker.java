@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
-import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.event.ProgressEvent;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// Tracks the phase, progress and elapsed time of each running build or download.

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.asaman.engine.buildenv.BuildEnvironmentVariables;
+import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.buildenv.resolver.BuildToolDependencyGraph;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.host.cache.DiskCacheStore;

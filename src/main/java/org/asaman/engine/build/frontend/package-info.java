@@ -14,7 +14,7 @@
 ///
 /// Because `runner.py` is an input of every build, any change to it rebuilds every package. So it
 /// holds only what every build needs. What a few builds need, such as imitating a release from
-/// Windows, is in `variant.py`, which a build gets only if its [BuildVariant] has options for it.
+/// Windows, is in `variant.py`, which a build gets only if its `BuildVariant` has options for it.
 /// On Windows, `windows.py` makes a backend write the bytes that it would write on Linux.
 ///
 /// [UnoptimizedBuildDetector] uses the [CompilerCommands] in a log to notice that a variable such

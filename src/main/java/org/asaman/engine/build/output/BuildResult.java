@@ -3,7 +3,7 @@ package org.asaman.engine.build.output;
 import java.util.List;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 
 /// The results of `asaman build`, grouped by Python interpreter. An interpreter that had nothing to
 /// build is omitted.

@@ -12,17 +12,18 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.loadtest.WheelLoadResult;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
+import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.LastRunCache;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.service.request.OutputFolderLayout;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.BuildSettings;
+import org.asaman.engine.request.OutputFolderLayout;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.RequirementLine;
@@ -83,7 +84,8 @@ public record LastBuildResultCache(LastRunCache runCache, DiskCacheStore store, 
                     plan.packages().stream().map(PackageBuildPlan::installer))
                 .map(PackageManagerBuildConfig::fingerprint)
                 .toList());
-    LastRunCache runCache = new LastRunCache(resources, key, listener);
+    LastRunCache runCache =
+        new LastRunCache(resources.store(), resources.environment(), key, listener);
     request.sdists().forEach(runCache::watch);
     findLinksFolders.forEach(runCache::watch);
     return Optional.of(new LastBuildResultCache(runCache, resources.store(), settings.output()));

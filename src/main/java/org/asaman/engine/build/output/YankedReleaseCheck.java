@@ -2,8 +2,8 @@ package org.asaman.engine.build.output;
 
 import java.util.List;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;

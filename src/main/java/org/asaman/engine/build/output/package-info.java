@@ -1,6 +1,5 @@
 /// Checks built wheels, and writes them to the output folder with their build records
-/// (`*.build.json`). Also caches the result of a whole command, so that repeating it with unchanged
-/// inputs is fast.
+/// (`*.build.json`).
 ///
 /// Start at [ValidatingWheelWriter].
 ///
@@ -16,5 +15,5 @@
 ///   find which of them the wheel can take from the system instead.
 /// - [WheelSizeCheck] notes the wheels that are much larger than the published ones.
 ///
-/// [LastRunCache] skips a run in which nothing has changed.
+/// [LastBuildResultCache] skips an `asaman build` in which nothing has changed.
 package org.asaman.engine.build.output;

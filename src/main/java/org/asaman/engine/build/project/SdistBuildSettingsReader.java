@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
+import org.asaman.engine.buildenv.BuildEnvironmentVariables;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.PackageBuildConfig;

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.engine.conda.PinnedToolchain;
+import org.asaman.engine.conda.ToolchainSpec;
+import org.asaman.engine.python.LinuxPlatformTag;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.python.LinuxPlatformTag;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Version;
 

@@ -22,7 +22,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;

@@ -11,7 +11,7 @@ import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.PackageBuildPlan;

@@ -28,7 +28,7 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;

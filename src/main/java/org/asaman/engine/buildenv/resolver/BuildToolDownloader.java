@@ -11,7 +11,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;

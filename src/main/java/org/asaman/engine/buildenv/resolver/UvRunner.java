@@ -24,7 +24,7 @@ import org.asaman.engine.index.IndexProxyServer;
 import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
+import org.asaman.engine.python.PythonLdLibraryPath;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;

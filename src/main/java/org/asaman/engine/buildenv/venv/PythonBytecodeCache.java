@@ -15,7 +15,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.FileTimeNormalizer;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 
 /// Creates `.pyc` files for the build tools in a virtual environment, so that builds start faster.

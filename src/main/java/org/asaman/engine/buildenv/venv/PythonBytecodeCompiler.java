@@ -10,7 +10,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.host.process.WorkerProcessPool;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Compiles Python modules to bytecode in a subprocess, without executing them.

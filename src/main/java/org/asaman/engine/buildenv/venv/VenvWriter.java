@@ -18,7 +18,7 @@ import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.FileTimeNormalizer;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 
 /// Writes virtual environments to the cache's `trees/` folder. A large package, such as setuptools,

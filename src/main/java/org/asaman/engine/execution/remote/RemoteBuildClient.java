@@ -11,7 +11,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
+import org.asaman.engine.python.PythonLdLibraryPath;
 import org.asaman.formats.problem.Message;
 
 /// A client for a server that implements Bazel's Remote Execution API. The server either runs

@@ -2,8 +2,8 @@ package org.asaman.engine.host.concurrent;
 
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 

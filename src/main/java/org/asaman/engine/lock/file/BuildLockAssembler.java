@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.ProjectConfig;

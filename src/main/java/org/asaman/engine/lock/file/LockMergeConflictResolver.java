@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.python.LinuxPlatformTag;
+import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.engine.python.LinuxPlatformTag;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.event.ProgressEvent;
 import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.buildrecord.BuildRecordIgnoreFile;

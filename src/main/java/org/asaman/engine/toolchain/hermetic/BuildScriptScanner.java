@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.conda.CondaRequirement;
-import org.asaman.engine.toolchain.platform.DistroPackageLookup;
-import org.asaman.engine.toolchain.platform.DistroPackageLookup.Kind;
+import org.asaman.engine.conda.CondaRequirement;
+import org.asaman.engine.platform.DistroPackageLookup;
+import org.asaman.engine.platform.DistroPackageLookup.Kind;
 
 /// Finds the native libraries mentioned in a setuptools, cffi, Meson or CMake build script, without
 /// running the script.

@@ -15,9 +15,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.engine.toolchain.conda.CondaPackageContents;
-import org.asaman.engine.toolchain.conda.CondaRequirement;
+import org.asaman.engine.conda.CondaPackage;
+import org.asaman.engine.conda.CondaPackageContents;
+import org.asaman.engine.conda.CondaRequirement;
 import org.asaman.formats.requirements.Version;
 
 /// Checks the conda packages of one build for conflicting shared libraries and missing pkg-config

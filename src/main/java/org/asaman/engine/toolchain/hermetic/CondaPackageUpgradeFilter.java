@@ -3,11 +3,11 @@ package org.asaman.engine.toolchain.hermetic;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.asaman.engine.conda.CondaPackage;
+import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.lock.file.BundledLibraryFinder;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.sbom.KnownNativeLibrary;
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Looks up the conda packages that a build needs. The data comes from `needs.tsv`, a hand-written

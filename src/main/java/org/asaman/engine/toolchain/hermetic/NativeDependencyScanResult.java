@@ -12,12 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.conda.CondaRequirement;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
+import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SourceTextFileReader;
-import org.asaman.engine.toolchain.conda.CondaRequirement;
-import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Requirement;
 

@@ -1,8 +1,8 @@
 package org.asaman.proof.check.commit;
 
 import java.util.Set;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.VerificationFinding;
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.ReleaseDateFinder;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.sdist.SdistFileListing;
 
 /// The estimated time at which a published wheel was built. A rebuild uses the versions of the

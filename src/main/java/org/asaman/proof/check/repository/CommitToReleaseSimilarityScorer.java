@@ -15,9 +15,9 @@ import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitCommitTree.Entry;
 import org.asaman.engine.source.git.GitCommitTree.Mode;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryUrlSource;
 
 /// The Git repository that is declared as the source of a release.

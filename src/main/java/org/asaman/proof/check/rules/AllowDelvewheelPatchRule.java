@@ -2,9 +2,9 @@ package org.asaman.proof.check.rules;
 
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 
 /// Accepts the code that delvewheel inserts into a Python module so that Windows can find the

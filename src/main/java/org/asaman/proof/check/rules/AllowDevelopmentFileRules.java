@@ -2,7 +2,7 @@ package org.asaman.proof.check.rules;
 
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Accepts added or missing files that matter only to development tools, such as `py.typed` and

@@ -2,7 +2,7 @@ package org.asaman.proof.check.rules;
 
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;

@@ -1,6 +1,6 @@
 package org.asaman.proof.check.rules;
 
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 
 /// Accepts two by-products of `git checkout` that can end up in an sdist: a submodule's `.git`

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Accepts a boilerplate file that the build generates, such as setuptools' `*-nspkg.pth` or

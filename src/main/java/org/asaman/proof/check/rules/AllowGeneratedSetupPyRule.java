@@ -10,13 +10,13 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonAstNode.Kind;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// Accepts the `setup.py` that older Poetry and flit versions add to an sdist, if the script only
 /// passes literals to `setup()`.

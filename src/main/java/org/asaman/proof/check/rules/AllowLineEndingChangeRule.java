@@ -1,7 +1,7 @@
 package org.asaman.proof.check.rules;
 
 import java.util.regex.Pattern;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 
 /// Accepts a text file that differs only in line endings (CRLF or LF), unless the line endings

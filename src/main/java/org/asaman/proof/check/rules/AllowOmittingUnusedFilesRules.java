@@ -3,9 +3,9 @@ package org.asaman.proof.check.rules;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Allows a published wheel or sdist to omit source files that the installed package never uses.

@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.applock.LockFileAdapter;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.result.FileExecutionRisk;
 

@@ -10,11 +10,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Accepts a version module that the project's build generates, if the module only defines

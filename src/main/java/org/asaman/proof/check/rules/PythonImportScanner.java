@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 

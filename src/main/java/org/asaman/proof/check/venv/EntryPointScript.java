@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// Parses the shebang of an installed script, and checks that the shebang runs the virtual
 /// environment's own Python.

@@ -16,6 +16,8 @@ import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.input.venv.InstalledDistInfo;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// A `.pth` file in `site-packages`. At startup, Python runs the file's `import` lines and adds the
 /// other lines to `sys.path`.

@@ -11,10 +11,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.proof.compare.filetree.DiskFileTree;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// Compares the `.pyc` files in a virtual environment with their `.py` sources, without running any
 /// of the modules.

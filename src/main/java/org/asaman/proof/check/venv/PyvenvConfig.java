@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// The settings that Python reads from `pyvenv.cfg`.
 ///

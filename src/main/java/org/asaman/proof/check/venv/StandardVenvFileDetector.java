@@ -2,10 +2,11 @@ package org.asaman.proof.check.venv;
 
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.check.rules.NonRuntimeFileDetector;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.DiskFileTree;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// Recognizes files that are normal in a virtual environment but belong to no package, such as
 /// `pyvenv.cfg`, `bin/activate` and `.DS_Store`.

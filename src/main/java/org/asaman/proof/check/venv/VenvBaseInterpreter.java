@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.check.rules.FindingCollector;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.DiskFileTree;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// The Python installation that a virtual environment was created from, according to `pyvenv.cfg`.
 /// The installation is trusted only if asaman found it independently, or the user named it.

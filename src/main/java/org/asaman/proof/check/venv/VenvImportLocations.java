@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
+import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// The locations from which Python can import code in a virtual environment, such as
 /// `site-packages` and the directories listed in `.pth` files.

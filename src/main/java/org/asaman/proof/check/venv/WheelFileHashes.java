@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// The SHA-256 hash of each file in a wheel.
 ///

@@ -9,5 +9,4 @@
 /// - Python itself ([VenvBaseInterpreter])
 ///
 /// Any other file is a finding, or is named as skipped in `VerificationScope`.
-/// [LockedProjectDependencies] says which packages the project locks.
 package org.asaman.proof.check.venv;

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.proof.compare.machinecode.ElfEquivalenceProver;
-import org.asaman.proof.compare.machinecode.ElfEquivalenceResult;
 import org.asaman.proof.result.ArchiveDifference;
+import org.asaman.proof.result.ElfEquivalenceResult;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
 
 /// Formats the differences between two ELF files as a summary and a side-by-side disassembly.

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.FileNameNormalizer;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// Two members of a wheel that install to the same path. Which file wins depends on the installer

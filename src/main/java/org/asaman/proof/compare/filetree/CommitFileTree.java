@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitCommitTree.Entry;
 import org.asaman.engine.source.git.GitCommitTree.Mode;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;

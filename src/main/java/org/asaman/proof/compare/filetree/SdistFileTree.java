@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.SourceArchiveReader;
 import org.asaman.formats.problem.AsamanException;

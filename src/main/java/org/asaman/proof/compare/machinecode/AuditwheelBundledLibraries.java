@@ -3,8 +3,8 @@ package org.asaman.proof.compare.machinecode;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.BundledLibrary;
-import org.asaman.proof.compare.filetree.ArchiveMemberPaths;
 
 /// The shared libraries that auditwheel copied into a wheel for an extension module to load.
 /// auditwheel runs patchelf to rename them in the module and to add their directory to its RPATH.

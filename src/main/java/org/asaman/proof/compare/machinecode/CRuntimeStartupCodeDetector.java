@@ -1,8 +1,8 @@
 package org.asaman.proof.compare.machinecode;
 
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.MALFORMED;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.START_UP_CODE;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.MALFORMED;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.START_UP_CODE;
 
 import java.util.ArrayList;
 import java.util.HashMap;

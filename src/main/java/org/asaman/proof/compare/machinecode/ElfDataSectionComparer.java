@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.DATA;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.DATA;
 
 import java.util.ArrayList;
 import java.util.BitSet;

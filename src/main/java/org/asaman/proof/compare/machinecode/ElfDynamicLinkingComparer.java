@@ -1,10 +1,10 @@
 package org.asaman.proof.compare.machinecode;
 
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.LINKING;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.START_UP_CODE;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNWIND_TABLES;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.LINKING;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.START_UP_CODE;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.UNSUPPORTED;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.UNWIND_TABLES;
 
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.proof.compare.machinecode.ElfDynamicSymbolReader.DynamicSymbol;
 import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;

@@ -1,9 +1,9 @@
 package org.asaman.proof.compare.machinecode;
 
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.MALFORMED;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNEXPLAINED_BYTES;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.MALFORMED;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.UNEXPLAINED_BYTES;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.UNSUPPORTED;
 
 import java.util.ArrayList;
 import java.util.Arrays;

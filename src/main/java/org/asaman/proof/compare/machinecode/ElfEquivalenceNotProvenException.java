@@ -1,7 +1,8 @@
 package org.asaman.proof.compare.machinecode;
 
 import java.util.function.Supplier;
-import org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause;
+import org.asaman.proof.result.ElfComparisonSide;
+import org.asaman.proof.result.ElfEquivalenceResult.Cause;
 import org.jspecify.annotations.Nullable;
 
 /// Thrown when a check cannot show that the published and the rebuilt ELF file are equivalent.

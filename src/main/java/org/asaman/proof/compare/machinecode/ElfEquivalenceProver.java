@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.FUNCTIONS;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.FUNCTIONS;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
+import org.asaman.proof.result.ElfComparisonSide;
+import org.asaman.proof.result.ElfEquivalenceResult;
 import org.jspecify.annotations.Nullable;
 
 /// Proves that a published x86-64 shared library is equivalent to a rebuilt one, even if its code

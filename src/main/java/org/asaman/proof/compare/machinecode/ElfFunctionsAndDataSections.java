@@ -1,9 +1,9 @@
 package org.asaman.proof.compare.machinecode;
 
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.MALFORMED;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.REBUILT_WITHOUT_STRUCTURE;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.MALFORMED;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.REBUILT_WITHOUT_STRUCTURE;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.UNSUPPORTED;
 
 import java.util.BitSet;
 import java.util.Comparator;

@@ -1,15 +1,17 @@
 package org.asaman.proof.compare.machinecode;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.MALFORMED;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.NOT_X86_64;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNEXPLAINED_BYTES;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.MALFORMED;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.NOT_X86_64;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.UNEXPLAINED_BYTES;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.UNSUPPORTED;
 
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
+import org.asaman.proof.result.ElfComparisonSide;
+import org.asaman.proof.result.ElfEquivalenceResult;
 import org.jspecify.annotations.Nullable;
 
 /// An ELF file as the dynamic loader maps it into memory. Also tracks which bytes belong to a known

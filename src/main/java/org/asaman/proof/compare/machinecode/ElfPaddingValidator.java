@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNEXPLAINED_BYTES;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.UNEXPLAINED_BYTES;
 
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -3,6 +3,7 @@ package org.asaman.proof.compare.machinecode;
 import java.util.List;
 import org.asaman.proof.compare.machinecode.ElfDynamicSymbolReader.DynamicSymbol;
 import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
+import org.asaman.proof.result.ElfComparisonSide;
 
 /// The parts of an ELF shared library that the dynamic loader and the stack unwinder read. Section
 /// headers are left out, because they have no effect at run time.

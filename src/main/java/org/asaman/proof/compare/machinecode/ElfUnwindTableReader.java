@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNWIND_TABLES;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.UNWIND_TABLES;
 
 import java.util.ArrayList;
 import java.util.HashSet;

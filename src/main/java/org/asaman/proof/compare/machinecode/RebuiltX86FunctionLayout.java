@@ -1,7 +1,7 @@
 package org.asaman.proof.compare.machinecode;
 
 import static org.asaman.proof.compare.machinecode.ElfEquivalenceNotProvenException.require;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.UNSUPPORTED;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.UNSUPPORTED;
 
 import com.github.icedland.iced.x86.FlowControl;
 import com.github.icedland.iced.x86.Instruction;

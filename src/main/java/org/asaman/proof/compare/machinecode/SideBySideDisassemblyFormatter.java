@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
-import org.asaman.proof.compare.machinecode.ElfEquivalenceResult.DisassemblyRow;
 import org.asaman.proof.compare.machinecode.ElfFunctionsAndDataSections.Block;
 import org.asaman.proof.compare.machinecode.ElfRelocationTable.Relocation;
 import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
+import org.asaman.proof.result.ElfEquivalenceResult.DisassemblyRow;
 
 /// Formats a side-by-side disassembly of a published and a rebuilt function. The output is only for
 /// reports and does not affect the verification result.

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.conda.CondaPackage;
+import org.asaman.engine.conda.PackagePins;
+import org.asaman.engine.conda.PinnedToolchain;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.engine.toolchain.conda.PinnedToolchain;
 
 /// The settings for rebuilding a wheel that was released with a pinned Python and compilers
 /// (`asaman build --release --hermetic`).

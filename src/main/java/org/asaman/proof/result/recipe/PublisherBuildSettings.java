@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.buildenv.BuildVariant;
+import org.asaman.engine.conda.PackagePins;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
-import org.asaman.engine.toolchain.conda.PackagePins;
 
 /// The settings of the publisher's build, as inferred from the published wheel.
 ///

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.buildenv.BuildVariant;
+import org.asaman.engine.conda.PinnedToolchain;
+import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.sdist.CargoFilePaths;
-import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 
 /// The settings with which a rebuild emulates the publisher's compiler. The directories are paths
 /// on the publisher's machine, which the rebuilt binary must embed just as the published binary

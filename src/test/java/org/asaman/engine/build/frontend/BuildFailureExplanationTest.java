@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.build.frontend.BuildFixAdvisor.BuildToolSource;
-import org.asaman.engine.toolchain.platform.DistroPackageLookup;
+import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;

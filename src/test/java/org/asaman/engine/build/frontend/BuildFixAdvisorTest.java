@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.toolchain.platform.DistroPackageLookup;
+import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettingsFile;

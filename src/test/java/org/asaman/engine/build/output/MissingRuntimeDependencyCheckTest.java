@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff.Reason;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.junit.jupiter.api.Test;
 
 class ExcludeNewerCutoffTest {

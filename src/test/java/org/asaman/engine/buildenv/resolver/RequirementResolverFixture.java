@@ -27,7 +27,7 @@ import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.PackageIndexSelector;
-import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.TestPrerequisites;

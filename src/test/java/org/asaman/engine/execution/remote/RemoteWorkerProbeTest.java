@@ -16,7 +16,7 @@ import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.remote.RemoteBuildClient.WorkerRequirements;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
+import org.asaman.engine.python.PythonLdLibraryPath;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;

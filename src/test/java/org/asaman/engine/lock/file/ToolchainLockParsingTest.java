@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
-import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.engine.toolchain.conda.HermeticBuildRules;
+import org.asaman.engine.conda.CondaPackage;
+import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;

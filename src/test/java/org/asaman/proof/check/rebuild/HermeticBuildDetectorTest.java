@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import org.asaman.engine.lock.file.ToolchainLockParsingTest;
-import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.params.ParameterizedTest;

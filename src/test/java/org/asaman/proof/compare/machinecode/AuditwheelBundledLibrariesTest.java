@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause;
+import org.asaman.proof.result.ElfEquivalenceResult.Cause;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

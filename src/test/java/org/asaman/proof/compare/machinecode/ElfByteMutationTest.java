@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.proof.compare.machinecode.ElfMemoryImage.Segment;
+import org.asaman.proof.result.ElfComparisonSide;
 import org.asaman.testing.RandomSeed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

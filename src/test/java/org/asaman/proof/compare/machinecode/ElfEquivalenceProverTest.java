@@ -1,14 +1,15 @@
 package org.asaman.proof.compare.machinecode;
 
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.FUNCTIONS;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.MALFORMED;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.NOT_X86_64;
-import static org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause.REBUILT_WITHOUT_STRUCTURE;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.FUNCTIONS;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.MALFORMED;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.NOT_X86_64;
+import static org.asaman.proof.result.ElfEquivalenceResult.Cause.REBUILT_WITHOUT_STRUCTURE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.Arrays;
-import org.asaman.proof.compare.machinecode.ElfEquivalenceResult.Cause;
+import org.asaman.proof.result.ElfEquivalenceResult;
+import org.asaman.proof.result.ElfEquivalenceResult.Cause;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

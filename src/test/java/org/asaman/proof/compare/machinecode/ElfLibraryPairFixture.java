@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.asaman.proof.result.ElfComparisonSide;
 
 /// Compiles a small shared library in two variants, "published" and "rebuilt", whose linker options
 /// place the code at different addresses.

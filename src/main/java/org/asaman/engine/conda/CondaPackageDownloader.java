@@ -1,0 +1,220 @@
+package org.asaman.engine.conda;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Downloads and unpacks uncached conda packages concurrently, each at most once.
+final class CondaPackageDownloader {
+  private static final int MAX_CONCURRENCY =
+      Math.max(8, Runtime.getRuntime().availableProcessors());
+
+  private static final long LARGE_DOWNLOAD_BYTES = 50_000_000;
+
+  private final DiskCacheStore store;
+  private final RattlerCondaClient client;
+  private final CondaFileLocator fileLocator;
+  private final Optional<String> offlineSource;
+  private final ProgressListener listener;
+  private final ComputeOnceMap<CondaPackage, CondaPackage> downloads = new ComputeOnceMap<>();
+  private final ComputeOnceMap<UnpackKey, Digest> unpackedTrees = new ComputeOnceMap<>();
+
+  /// The packages already counted in a progress message. Several builds may wait for the same
+  /// package, and it should be reported only once.
+  private final Set<CondaPackage> reportedPackages = ConcurrentHashMap.newKeySet();
+
+  private record UnpackKey(CondaPackage pkg, boolean forRootfs) {}
+
+  CondaPackageDownloader(
+      DiskCacheStore store,
+      RattlerCondaClient client,
+      CondaFileLocator fileLocator,
+      Optional<String> offlineSource,
+      ProgressListener listener) {
+    this.store = store;
+    this.client = client;
+    this.fileLocator = fileLocator;
+    this.offlineSource = offlineSource;
+    this.listener = listener;
+  }
+
+  void download(PinnedToolchain toolchain) {
+    reportDownload(toolchain.spec(), toolchain.packages());
+    forEachConcurrently(toolchain.packages(), this::download);
+  }
+
+  /// Downloads and unpacks the packages, unless they are cached. Returns the digest of each
+  /// package's unpacked folder, in input order.
+  SequencedMap<CondaPackage, Digest> unpack(ToolchainSpec spec, List<CondaPackage> packages) {
+    CondaPackageCache packageCache =
+        new CondaPackageCache(store, client, fileLocator, spec.isHermetic());
+    List<CondaPackage> newPackages =
+        packages.stream()
+            .filter(pkg ->
+                !(isFromChannel(pkg) && packageCache.contains(pkg)) && reportedPackages.add(pkg))
+            .toList();
+    reportDownload(spec, newPackages);
+    AtomicInteger pendingDownloads = new AtomicInteger(newPackages.size());
+    UnpackedSizeLimiter sizeLimiter = new UnpackedSizeLimiter();
+    Function<CondaPackage, Digest> unpackOnce =
+        pkg ->
+            unpackedTrees.get(
+                new UnpackKey(pkg, spec.isHermetic()),
+                () ->
+                    Optional.of(pkg)
+                        .filter(this::isFromChannel)
+                        .flatMap(packageCache::findTree)
+                        .orElseGet(() -> packageCache.unpack(download(pkg), sizeLimiter)));
+    forEachConcurrently(
+        packages,
+        pkg -> {
+          if (newPackages.contains(pkg)) {
+            download(pkg);
+            if (pendingDownloads.decrementAndGet() == 0) {
+              listener.verbose("unpacking " + describe(spec, newPackages));
+            }
+          }
+          return unpackOnce.apply(pkg);
+        });
+    SequencedMap<CondaPackage, Digest> trees = new LinkedHashMap<>();
+    packages.forEach(pkg -> trees.put(pkg, unpackOnce.apply(pkg)));
+    if (offlineSource.isPresent() && spec.isHermetic()) {
+      trees.forEach(this::requireOwnName);
+    }
+    return trees;
+  }
+
+  /// Throws if a package's metadata names another package or version than its pin. Online, the
+  /// channel ties the two together. Only the packages of a root keep their metadata.
+  private void requireOwnName(CondaPackage pkg, Digest tree) {
+    Optional<String> ownName;
+    try {
+      ownName =
+          new MerkleTreeStore(store)
+              .findFile(tree, "info/index.json")
+              .map(file -> JsonMapper.shared().readTree(fileLocator.readText(file)))
+              .map(index ->
+                  index.path("name").asString("")
+                      + "-"
+                      + index.path("version").asString("")
+                      + "-"
+                      + index.path("build").asString(""));
+    } catch (JacksonException _) {
+      ownName = Optional.empty();
+    }
+    if (!ownName.equals(Optional.of(pkg.name() + "-" + pkg.versionAndBuild()))) {
+      throw AsamanException.badFile(
+          pkg.fileName(),
+          Message.of("the locked file is not this package of conda-forge")
+              .withCause("its info/index.json does not have this name and version")
+              .withHints(Hint.of("find out who changed the build lock")));
+    }
+  }
+
+  /// Runs `task` on the packages, largest first. After a failure no new task starts, but running
+  /// tasks finish so that their results are cached.
+  private static void forEachConcurrently(
+      List<CondaPackage> packages, Function<CondaPackage, ?> task) {
+    AtomicBoolean failed = new AtomicBoolean();
+    try {
+      var _ =
+          ParallelTasks.map(
+              MAX_CONCURRENCY,
+              packages.stream()
+                  .sorted(Comparator.comparingLong(pkg -> -pkg.content().size()))
+                  .toList(),
+              pkg -> {
+                try {
+                  return failed.get() ? pkg : task.apply(pkg);
+                } catch (RuntimeException e) {
+                  failed.set(true);
+                  throw e;
+                }
+              });
+    } catch (InterruptedException _) {
+      throw ParallelTasks.cancelled("interrupted while fetching a toolchain");
+    }
+  }
+
+  private void reportDownload(ToolchainSpec spec, List<CondaPackage> packages) {
+    List<CondaPackage> missingPackages = packages.stream().filter(this::needsDownload).toList();
+    if (!missingPackages.isEmpty() && offlineSource.isEmpty()) {
+      long bytes = missingPackages.stream().mapToLong(pkg -> pkg.content().size()).sum();
+      ProgressEvent note =
+          new ProgressEvent.Note(
+              "downloading "
+                  + describe(spec, missingPackages)
+                  + " ("
+                  + ProblemFormatter.formatMegabytes(bytes)
+                  + ")");
+      listener.onEvent(
+          bytes < LARGE_DOWNLOAD_BYTES ? new ProgressEvent.VerboseMessage(note) : note);
+    }
+  }
+
+  private static String describe(ToolchainSpec spec, List<CondaPackage> packages) {
+    return spec.isHermetic()
+        ? ProblemFormatter.pluralize(packages.size(), "toolchain package") + " from conda-forge"
+        : "the toolchain " + spec;
+  }
+
+  private CondaPackage download(CondaPackage pkg) {
+    return downloads.get(
+        pkg,
+        () -> {
+          if (needsDownload(pkg)) {
+            requireNetwork("the build dependency " + pkg.fileName());
+            client.channel().download(pkg.path(), pkg.content());
+            store.putValue(downloadKey(pkg), pkg.content());
+          }
+          return pkg;
+        });
+  }
+
+  private boolean needsDownload(CondaPackage pkg) {
+    return !store.has(pkg.content()) || !isFromChannel(pkg);
+  }
+
+  /// Returns true if the cache records that this package was downloaded from the conda channel.
+  ///
+  /// Without this check, a malicious lock file could list the hash of any cached file, and asaman
+  /// would install that file as a package.
+  ///
+  /// Always returns true in an offline run, which cannot download from the channel.
+  private boolean isFromChannel(CondaPackage pkg) {
+    return offlineSource.isPresent() || store.findValue(downloadKey(pkg)).isPresent();
+  }
+
+  private Digest downloadKey(CondaPackage pkg) {
+    return Digest.ofLines("conda download 1", client.redactedLocation(), pkg.toString());
+  }
+
+  void requireNetwork(String description) {
+    if (offlineSource.isPresent()) {
+      throw AsamanException.notFound(
+          description,
+          offlineSource.get(),
+          Hint.of("recreate the offline bundle with `asaman bundle` on a machine that is online"));
+    }
+  }
+}

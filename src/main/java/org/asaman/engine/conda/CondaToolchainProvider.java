@@ -1,0 +1,697 @@
+package org.asaman.engine.conda;
+
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
+import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.execution.sandbox.RootfsDirectory;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.JsonCache;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.PerKeyMutex;
+import org.asaman.engine.platform.LinuxTargetPlatform;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+
+/// Resolves, downloads and installs toolchains from conda-forge or a mirror. Every download is
+/// verified against its hash.
+public final class CondaToolchainProvider {
+  private static final String CUTOFF_PREFIX = "@before ";
+
+  private final DiskCacheStore store;
+  private final RattlerCondaClient client;
+  private final Optional<String> offlineSource;
+  private final CondaFileLocator fileLocator;
+  private final CondaPackageDownloader downloader;
+  private final PerKeyMutex<Digest> queryLocks = new PerKeyMutex<>();
+  private final Supplier<Optional<Instant>> cutoff;
+  private final ComputeOnceMap<PinnedToolchain, InstalledToolchain> installedToolchains =
+      new ComputeOnceMap<>();
+  private final ComputeOnceMap<PinnedToolchain, RootfsDirectory> rootfsDirectories =
+      new ComputeOnceMap<>();
+
+  /// Creates a provider, or throws if this machine is not x86-64 Linux.
+  ///
+  /// @param offlineSource the `--bundle` archive of an offline build, as text for error messages.
+  ///   Downloads are allowed only if this is empty
+  /// @param cutoff conda packages published after this date are ignored
+  public CondaToolchainProvider(
+      DiskCacheStore store,
+      RattlerCondaClient client,
+      Optional<String> offlineSource,
+      Supplier<Optional<Instant>> cutoff,
+      ProgressListener listener) {
+    AsamanException.throwUsageIf(
+        !LinuxTargetPlatform.BUILD_HOST.isCurrent(),
+        "building with locked compilers from conda-forge works on x86-64 Linux only",
+        Hint.of("build with this machine's compilers, or pass a container image with `--root`"));
+    this.store = store;
+    this.client = client;
+    this.offlineSource = offlineSource;
+    this.fileLocator = new CondaFileLocator(store);
+    this.downloader =
+        new CondaPackageDownloader(store, client, fileLocator, offlineSource, listener);
+    this.cutoff = cutoff;
+  }
+
+  /// Returns the available versions of a tool such as GCC or Rust, oldest first. The list is cached
+  /// for the day.
+  public List<Version> listVersions(ToolchainSpec.Component component) {
+    List<String> names =
+        Stream.of(ToolchainSpec.Component.values())
+            .filter(candidate -> candidate != ToolchainSpec.Component.PYTHON)
+            .map(candidate -> candidate.packageName)
+            .toList();
+    String prefix = component.packageName + " ";
+    return query(
+        RattlerCondaClient.Task.VERSIONS,
+        names,
+        today(),
+        CachePolicy.USE,
+        lines ->
+            lines.stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
+                .filter(ToolchainSpec::isVersion)
+                .map(Version::parse)
+                .sorted()
+                .toList());
+  }
+
+  /// Returns the versions of a conda package, oldest first. Respects `--exclude-newer`.
+  public List<Version> listVersions(String name, LinuxTargetPlatform platform) {
+    return query(
+        RattlerCondaClient.Task.VERSIONS,
+        withPlatform(platform, withCutoff(List.of(name), List.of())),
+        today(),
+        CachePolicy.USE,
+        lines ->
+            lines.stream()
+                .flatMap(line -> Version.tryParse(line.substring(line.indexOf(' ') + 1)).stream())
+                .sorted()
+                .toList());
+  }
+
+  /// Resolves a spec such as `gcc=14.2` to exact conda packages, without downloading them. Ignores
+  /// `--exclude-newer`. The result is cached.
+  public PinnedToolchain resolve(ToolchainSpec spec) {
+    return solve(spec, arguments -> arguments, CachePolicy.USE);
+  }
+
+  /// Resolves a spec such as `gcc=14.2` to exact conda packages. Respects `--exclude-newer`.
+  public PinnedToolchain resolve(ToolchainSpec spec, CachePolicy cachePolicy) {
+    return solve(spec, arguments -> withCutoff(arguments, List.of()), cachePolicy);
+  }
+
+  /// Describes the user's `--exclude-newer` date, for use at the end of a "package not found"
+  /// error. Returns an empty string if no date is set.
+  public String describeCutoff() {
+    return cutoff
+        .get()
+        .map(cutoffDate -> " before " + cutoffDate + " (your cooldown or `--exclude-newer`)")
+        .orElse("");
+  }
+
+  /// Appends solver arguments that exclude packages published after the user's `exclude-newer`
+  /// date, if one is set. The given pinned packages stay allowed.
+  private List<String> withCutoff(List<String> arguments, List<CondaPackage> pinnedPackages) {
+    return Stream.concat(
+            arguments.stream(),
+            cutoff.get().stream()
+                .flatMap(cutoffDate -> cutoffArguments(cutoffDate, pinnedPackages)))
+        .toList();
+  }
+
+  private static Stream<String> cutoffArguments(
+      Instant cutoffDate, List<CondaPackage> pinnedPackages) {
+    return Stream.concat(
+        Stream.of(CUTOFF_PREFIX + cutoffDate.getEpochSecond()),
+        pinnedPackages.stream().map(pin -> "@pinned " + pin.exactRequirement()));
+  }
+
+  /// Runs the conda solver once per platform. A cross-build has two platforms, and both get exactly
+  /// the same Python version.
+  private PinnedToolchain solve(
+      ToolchainSpec spec, UnaryOperator<List<String>> applyCutoff, CachePolicy cachePolicy) {
+    List<String> outputLines = new ArrayList<>();
+    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+      Stream<String> pythonRequirement =
+          CondaPackage.parseAll(outputLines).stream()
+              .filter(pkg -> pkg.name().equals("python"))
+              .map(pkg -> "python ==" + pkg.version().orElse(""));
+      List<String> arguments =
+          Stream.concat(sharedRequirements(spec, platform), pythonRequirement).toList();
+      outputLines.addAll(
+          query(
+              RattlerCondaClient.Task.SOLVE,
+              withPlatform(platform, applyCutoff.apply(arguments)),
+              spec.isHermetic() ? today() : "",
+              cachePolicy,
+              validateWith(CondaPackage::parseAll)));
+    }
+    return parseOrThrow(() -> new PinnedToolchain(spec, CondaPackage.parseAll(outputLines)));
+  }
+
+  /// Resolves the conda packages for building one sdist. Python and glibc stay at their versions in
+  /// `sharedToolchain`.
+  ///
+  /// The cached result expires daily, so that libraries pick up security fixes.
+  public CondaSolverResult resolve(
+      PinnedToolchain sharedToolchain,
+      Collection<CondaRequirement> requirements,
+      CachePolicy cachePolicy) {
+    NativeOrCrossBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
+    List<String> outputLines = new ArrayList<>();
+    for (LinuxTargetPlatform platform : strategy.platforms()) {
+      Stream<String> exactRequirements =
+          sharedToolchain.packagesFor(platform).stream()
+              .filter(pkg -> pkg.name().matches("python|sysroot_.*"))
+              .map(CondaPackage::exactRequirement);
+      List<String> arguments =
+          Stream.concat(
+                  Stream.concat(
+                          sharedRequirements(sharedToolchain.spec(), platform), exactRequirements)
+                      .map(CondaRequirement.Kind.SHARED::of),
+                  requirements.stream()
+                      .flatMap(requirement -> requirement.forPlatform(platform, strategy)))
+              .map(CondaRequirement::toString)
+              .collect(Collectors.toCollection(ArrayList::new));
+      if (sharedToolchain.spec().rules().avoidsIcu()) {
+        arguments.add("avoid icu");
+      }
+      outputLines.addAll(
+          query(
+              RattlerCondaClient.Task.CHOOSE,
+              withPlatform(platform, withCutoff(arguments, sharedToolchain.packagesFor(platform))),
+              today(),
+              cachePolicy,
+              validateWith(CondaSolverResult::parse)));
+    }
+    CondaSolverResult solution = CondaSolverResult.parse(outputLines);
+    PinnedToolchain _ =
+        parseOrThrow(() -> new PinnedToolchain(sharedToolchain.spec(), solution.packages()));
+    return solution;
+  }
+
+  /// Upgrades the given conda packages to the newest compatible versions. A version must satisfy
+  /// the requirements, and work with the toolchain's Python and compilers.
+  ///
+  /// @return the changed packages, and those that were held back at an older version
+  public CondaSolverResult upgrade(
+      PinnedToolchain toolchain,
+      Collection<CondaRequirement> requirements,
+      List<CondaPackage> packages) {
+    return queryUpgrade(toolchain, requirements, packages, "move ");
+  }
+
+  /// Checks which of the given packages have a newer version on the conda channel. Returns those
+  /// packages, each with the constraint that blocks its upgrade, if known.
+  public List<CondaSolverResult.HeldBackPackage> findHeldBack(
+      PinnedToolchain toolchain,
+      Collection<CondaRequirement> requirements,
+      List<CondaPackage> packages) {
+    return queryUpgrade(toolchain, requirements, packages, "check ").heldBack();
+  }
+
+  private CondaSolverResult queryUpgrade(
+      PinnedToolchain toolchain,
+      Collection<CondaRequirement> requirements,
+      List<CondaPackage> packages,
+      String commandPrefix) {
+    List<String> outputLines = new ArrayList<>();
+    for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
+      List<String> commands =
+          toolchain.packagesFor(platform).stream()
+              .filter(packages::contains)
+              .map(pin -> commandPrefix + pin.name())
+              .toList();
+      List<String> arguments =
+          Stream.of(
+                  commands.stream(),
+                  pinArguments(toolchain, platform),
+                  Stream.concat(
+                          sharedRequirements(toolchain.spec(), platform),
+                          compilerRequirements(toolchain.spec(), platform))
+                      .map("bound "::concat),
+                  constraintArguments(requirements, platform, toolchain.spec().buildStrategy()))
+              .flatMap(lines -> lines)
+              .toList();
+      if (!commands.isEmpty()) {
+        outputLines.addAll(
+            query(
+                RattlerCondaClient.Task.UPGRADE,
+                withPlatform(platform, withCutoff(arguments, toolchain.packagesFor(platform))),
+                today(),
+                CachePolicy.REFRESH,
+                validateWith(CondaSolverResult::parse)));
+      }
+    }
+    CondaSolverResult solution = CondaSolverResult.parse(outputLines);
+    PinnedToolchain _ =
+        parseOrThrow(() -> toolchain.with(new PackagePins(solution.packages(), List.of())));
+    return solution;
+  }
+
+  private static Stream<String> compilerRequirements(
+      ToolchainSpec spec, LinuxTargetPlatform platform) {
+    return Stream.of(
+            ToolchainSpec.Component.GCC,
+            ToolchainSpec.Component.BINUTILS,
+            ToolchainSpec.Component.RUST)
+        .flatMap(compiler ->
+            spec.buildStrategy().translateToolRequirement(platform, spec.requirement(compiler)));
+  }
+
+  private static UnaryOperator<List<String>> validateWith(Consumer<List<String>> parser) {
+    return lines -> {
+      parser.accept(lines);
+      return lines;
+    };
+  }
+
+  /// Adds an argument such as `@platform linux-aarch64`, which tells the conda solver the target
+  /// platform. Only cross-builds need it.
+  private static List<String> withPlatform(LinuxTargetPlatform platform, List<String> arguments) {
+    return platform == LinuxTargetPlatform.BUILD_HOST
+        ? arguments
+        : Stream.concat(arguments.stream(), Stream.of("@platform " + platform.condaSubdir()))
+            .toList();
+  }
+
+  /// Returns the conda requirements that every build has, such as Python and bash. With
+  /// `--hermetic`, also adds `__glibc`, a pseudo-package that tells the conda solver which glibc
+  /// version is available.
+  private static Stream<String> sharedRequirements(
+      ToolchainSpec spec, LinuxTargetPlatform platform) {
+    List<String> requirements = new ArrayList<>(spec.sharedRequirements());
+    if (spec.isHermetic()) {
+      requirements.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
+    }
+    return requirements.stream()
+        .flatMap(
+            requirement -> spec.buildStrategy().translateToolRequirement(platform, requirement));
+  }
+
+  /// Returns the shared libraries and pkg-config modules in each of the target platform's packages.
+  /// Downloads a package only if this information is not cached yet.
+  public SequencedMap<CondaPackage, CondaPackageContents> readContents(PinnedToolchain toolchain) {
+    Function<CondaPackage, Digest> key =
+        pkg -> Digest.ofLines("conda contents 1", origin(), pkg.toString());
+    Map<CondaPackage, CondaPackageContents> contentsByPackage = new HashMap<>();
+    toolchain
+        .packagesFor(toolchain.spec().platform())
+        .forEach(pkg ->
+            JsonCache.find(store, key.apply(pkg), CondaPackageContents.class)
+                .ifPresent(contents -> contentsByPackage.put(pkg, contents)));
+    Map<CondaPackage, Digest> trees =
+        downloader.unpack(
+            toolchain.spec(),
+            toolchain.packagesFor(toolchain.spec().platform()).stream()
+                .filter(pkg -> !contentsByPackage.containsKey(pkg))
+                .toList());
+    trees.forEach((pkg, tree) ->
+        contentsByPackage.put(
+            pkg,
+            JsonCache.put(
+                store, key.apply(pkg), CondaPackageContents.read(tree, store, fileLocator))));
+    SequencedMap<CondaPackage, CondaPackageContents> sortedContents =
+        new TreeMap<>(Comparator.comparing(CondaPackage::path));
+    sortedContents.putAll(contentsByPackage);
+    return sortedContents;
+  }
+
+  /// Looks up a Python package on conda-forge, and returns the native libraries that it depends on
+  /// there, such as `libxml2` for lxml.
+  ///
+  /// Uses the nearest version if the exact one is missing. Returns an empty list for an unknown
+  /// project.
+  public List<String> findLibraries(Release release) {
+    return query(
+        RattlerCondaClient.Task.LIBRARIES,
+        List.of(release.name().value(), release.version().toString()),
+        today(),
+        CachePolicy.USE,
+        lines -> lines);
+  }
+
+  /// Returns the native libraries that any version of a Python package depends on, according to
+  /// conda-forge. The result is cached and does not expire.
+  public List<String> findLibrariesOfAnyRelease(ProjectName project, CachePolicy cachePolicy) {
+    return query(
+        RattlerCondaClient.Task.LIBRARIES,
+        List.of(project.value()),
+        "",
+        cachePolicy,
+        lines -> lines);
+  }
+
+  /// Returns the pinned conda packages that nothing requires, directly or transitively.
+  ///
+  /// This method follows the dependencies of all versions of a package, not just the pinned
+  /// version. conda-forge edits dependency lists after publishing, so the pinned version may no
+  /// longer list a dependency that it had when it was locked.
+  public List<CondaPackage> findUnneeded(
+      PinnedToolchain toolchain,
+      Collection<CondaRequirement> requirements,
+      CachePolicy cachePolicy) {
+    List<CondaPackage> unneededPackages = new ArrayList<>(toolchain.packages());
+    for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
+      Set<String> reachableNames =
+          findTransitiveClosure(
+              toolchain,
+              platform,
+              sharedRequirements(toolchain.spec(), platform).toList(),
+              requirements,
+              cachePolicy);
+      unneededPackages.removeIf(pkg -> pkg.runsOn(platform) && reachableNames.contains(pkg.name()));
+    }
+    return unneededPackages;
+  }
+
+  /// Returns the requirements that no package in the toolchain satisfies.
+  public List<String> findUnsatisfied(
+      PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
+    NativeOrCrossBuildStrategy strategy = toolchain.spec().buildStrategy();
+    List<String> unsatisfiedRequirements = new ArrayList<>();
+    for (LinuxTargetPlatform platform : strategy.platforms()) {
+      List<String> constraints = constraintArguments(requirements, platform, strategy).toList();
+      if (!constraints.isEmpty()) {
+        List<String> arguments =
+            Stream.concat(constraints.stream(), pinArguments(toolchain, platform)).toList();
+        unsatisfiedRequirements.addAll(
+            query(RattlerCondaClient.Task.UNMET, arguments, "", CachePolicy.USE, lines -> lines));
+      }
+    }
+    return unsatisfiedRequirements;
+  }
+
+  /// Returns the pinned packages whose timestamp in the channel index is after `cutoffDate`.
+  public List<CondaPackage> findPublishedAfter(Instant cutoffDate, PinnedToolchain toolchain) {
+    Set<CondaPackage> recentPackages = new LinkedHashSet<>();
+    for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
+      List<String> recentBuilds =
+          query(
+              RattlerCondaClient.Task.TOO_RECENT,
+              withPlatform(
+                  platform, cutoffArguments(cutoffDate, toolchain.packagesFor(platform)).toList()),
+              today(),
+              CachePolicy.USE,
+              lines -> lines);
+      toolchain.packagesFor(platform).stream()
+          .filter(pin -> recentBuilds.contains(pin.exactRequirement()))
+          .forEach(recentPackages::add);
+    }
+    return List.copyOf(recentPackages);
+  }
+
+  /// Checks that the toolchain's libraries have the required versions, and returns an error message
+  /// for each mismatch. Downloads the conda packages unless the result is cached.
+  public List<String> findViolations(
+      PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
+    Digest key =
+        Digest.ofLines(
+            "conda violations 1", origin(), toolchain.toString(), requirements.toString());
+    return store
+        .findText(key)
+        .map(text -> text.lines().toList())
+        .orElseGet(() -> {
+          List<String> violations = new ArrayList<>();
+          NativeOrCrossBuildStrategy strategy = toolchain.spec().buildStrategy();
+          for (LinuxTargetPlatform platform : strategy.platforms()) {
+            NativeLibraryVersionCheck versionCheck =
+                new NativeLibraryVersionCheck(
+                    new MerkleTreeStore(store),
+                    fileLocator,
+                    toolchain.spec(),
+                    downloader.unpack(toolchain.spec(), toolchain.packagesFor(platform)),
+                    this::satisfies);
+            requirements.stream()
+                .flatMap(requirement -> requirement.forPlatform(platform, strategy))
+                .flatMap(versionCheck::findViolations)
+                .forEach(violations::add);
+          }
+          store.putValue(key, String.join("\n", violations));
+          return violations;
+        });
+  }
+
+  private boolean satisfies(CondaPackage pin, String requirement) {
+    return query(
+        RattlerCondaClient.Task.UNMET,
+        List.of("bound " + requirement, "pin " + pin.exactRequirement()),
+        "",
+        CachePolicy.USE,
+        List::isEmpty);
+  }
+
+  private static Stream<String> pinArguments(
+      PinnedToolchain toolchain, LinuxTargetPlatform platform) {
+    return toolchain.packagesFor(platform).stream().map(pin -> "pin " + pin.exactRequirement());
+  }
+
+  private static Stream<String> constraintArguments(
+      Collection<CondaRequirement> requirements,
+      LinuxTargetPlatform platform,
+      NativeOrCrossBuildStrategy strategy) {
+    return requirements.stream()
+        .filter(requirement -> requirement.kind() != CondaRequirement.Kind.GUESSED)
+        .flatMap(requirement -> requirement.forPlatform(platform, strategy))
+        .map(requirement -> "bound " + requirement.requirement());
+  }
+
+  /// Returns the names of the conda packages that a wheel may bundle: the given libraries and their
+  /// transitive dependencies.
+  public Set<String> findLinkablePackages(
+      PinnedToolchain toolchain, Collection<CondaRequirement> libraries) {
+    return findTransitiveClosure(
+        toolchain, toolchain.spec().platform(), List.of(), libraries, CachePolicy.USE);
+  }
+
+  private Set<String> findTransitiveClosure(
+      PinnedToolchain toolchain,
+      LinuxTargetPlatform platform,
+      List<String> sharedRequirements,
+      Collection<CondaRequirement> requirements,
+      CachePolicy cachePolicy) {
+    Map<String, List<String>> dependencies =
+        query(
+            RattlerCondaClient.Task.DEPENDENCIES,
+            withPlatform(
+                platform,
+                toolchain.packagesFor(platform).stream().map(CondaPackage::name).toList()),
+            "",
+            cachePolicy,
+            lines ->
+                lines.stream()
+                    .map(line -> line.split(" ", 2))
+                    .collect(
+                        Collectors.groupingBy(
+                            pair -> pair[0],
+                            Collectors.mapping(pair -> pair[1], Collectors.toList()))));
+    Set<String> reachableNames = new HashSet<>();
+    Deque<String> queue = new ArrayDeque<>(sharedRequirements);
+    requirements.stream()
+        .flatMap(requirement -> requirement.forPlatform(platform, toolchain.spec().buildStrategy()))
+        .flatMap(CondaRequirement::namesWithHeaders)
+        .forEach(queue::add);
+    while (!queue.isEmpty()) {
+      String name = PackageBuildConfig.libraryName(queue.remove());
+      if (reachableNames.add(name)) {
+        queue.addAll(dependencies.getOrDefault(name, List.of()));
+      }
+    }
+    return reachableNames;
+  }
+
+  private static String today() {
+    return LocalDate.now(ZoneOffset.UTC).toString();
+  }
+
+  /// Downloads the toolchain's conda packages for an offline build. Also downloads py-rattler, the
+  /// library that unpacks them. Returns the downloaded files' names by digest.
+  public Map<Digest, String> downloadOfflineFiles(PinnedToolchain toolchain) {
+    downloader.download(toolchain);
+    Map<Digest, String> files =
+        new HashMap<>(Map.of(client.fetchWheel(), RattlerCondaClient.WHEEL_FILE_NAME));
+    toolchain.packages().forEach(pkg -> files.put(pkg.content(), pkg.fileName()));
+    return files;
+  }
+
+  /// Installs a toolchain into the cache, downloading and unpacking any missing packages.
+  public InstalledToolchain install(PinnedToolchain toolchain) {
+    return installedToolchains.get(
+        toolchain,
+        () ->
+            new InstalledToolchain(
+                store,
+                fileLocator,
+                new ToolchainFolderAssembler(store)
+                    .buildTree(
+                        List.copyOf(
+                            downloader.unpack(toolchain.spec(), toolchain.packages()).values()))));
+  }
+
+  /// Returns the digest of the root file system that is assembled from the toolchain's packages.
+  /// Downloads nothing if the digest is cached.
+  public Digest rootfsDigest(PinnedToolchain toolchain) {
+    return store
+        .findDigest(rootfsKey(toolchain))
+        .orElseGet(() -> materializeRootfs(toolchain).digest());
+  }
+
+  /// Returns a folder with the root file system that is assembled from the toolchain's packages.
+  /// Creates the folder if it is missing or corrupt.
+  public RootfsDirectory materializeRootfs(PinnedToolchain toolchain) {
+    return rootfsDirectories.get(
+        toolchain,
+        () ->
+            store
+                .findDigest(rootfsKey(toolchain))
+                .flatMap(digest ->
+                    fileLocator
+                        .directoryCache("roots")
+                        .find(digest.hash())
+                        .map(folder -> new RootfsDirectory(folder, digest)))
+                .orElseGet(() -> {
+                  CondaRootfsAssembler assembler = new CondaRootfsAssembler(store, fileLocator);
+                  RootfsDirectory rootfs =
+                      assembler.materialize(
+                          assembler.buildTree(
+                              downloader.unpack(toolchain.spec(), toolchain.packages()),
+                              toolchain.spec()));
+                  store.putValue(rootfsKey(toolchain), rootfs.digest());
+                  return rootfs;
+                }));
+  }
+
+  private Digest rootfsKey(PinnedToolchain toolchain) {
+    return Digest.ofLines(
+        "pinned root 1",
+        CondaRootfsAssembler.addedFilesFingerprint(toolchain.spec()),
+        origin(),
+        toolchain.toString());
+  }
+
+  /// Returns true if all packages come from a bundle, so that the channel cannot be asked.
+  public boolean isOffline() {
+    return offlineSource.isPresent();
+  }
+
+  private String origin() {
+    return offlineSource.isPresent() ? "a bundle" : client.redactedLocation();
+  }
+
+  /// Runs a query with the conda client, and parses the output. Caches the output if it is valid.
+  ///
+  /// @param cacheDate part of the cache key. Pass today's date to make the cached output expire
+  ///   tomorrow, or `""` to keep it valid forever
+  private <T> T query(
+      RattlerCondaClient.Task task,
+      List<String> arguments,
+      String cacheDate,
+      CachePolicy cachePolicy,
+      Function<List<String>, T> parser) {
+    Digest key =
+        Digest.ofLines(
+            cacheDate.isEmpty() ? "conda 1" : "conda of a day 1",
+            client.redactedLocation(),
+            task.name(),
+            arguments.toString(),
+            cacheDate);
+    // Lock per key, so that concurrent identical queries wait for the first one's cached result.
+    return ParallelTasks.withLock(
+        queryLocks.forKey(key),
+        () ->
+            store
+                .findText(key)
+                .filter(_ -> cachePolicy == CachePolicy.USE)
+                .map(text -> parser.apply(text.lines().toList()))
+                .orElseGet(() -> queryAndCache(key, task, arguments, parser)));
+  }
+
+  private <T> T queryAndCache(
+      Digest key,
+      RattlerCondaClient.Task task,
+      List<String> arguments,
+      Function<List<String>, T> parser) {
+    if (isOffline() && task == RattlerCondaClient.Task.UNMET) {
+      return parser.apply(client.queryOffline(task, arguments));
+    }
+    downloader.requireNetwork("the compiler toolchain");
+    try {
+      List<String> lines = client.query(task, arguments);
+      T result = parseOrThrow(() -> parser.apply(lines));
+      store.putValue(key, String.join("\n", lines));
+      return result;
+    } catch (AsamanException e) {
+      if (e.problem()
+              instanceof
+              Problem.NotFound(
+                  String description,
+                  String location,
+                  List<Hint> hints,
+                  _,
+                  Optional<String> cause)
+          && arguments.stream().anyMatch(item -> item.startsWith(CUTOFF_PREFIX))) {
+        throw new AsamanException(
+            new Problem.NotFound(
+                description,
+                location + describeCutoff(),
+                Stream.concat(
+                        Stream.of(Hint.of("pass a later date with `--exclude-newer`")),
+                        hints.stream())
+                    .toList(),
+                Optional.empty(),
+                cause),
+            e);
+      }
+      throw e;
+    }
+  }
+
+  private <T> T parseOrThrow(Supplier<T> parser) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw new AsamanException(
+          new Problem.IndexFailed(
+              client.redactedLocation(),
+              Message.of("the conda channel lists an unusable package")
+                  .withCause(String.valueOf(e.getMessage()))
+                  .withDetail("asaman gets the compilers and libraries for builds from there")
+                  .withHints(RattlerCondaClient.OTHER_VERSIONS_HINT)),
+          e);
+    }
+  }
+}

@@ -1,0 +1,17 @@
+/// Adapts hermetic builds to cross-compile Arm wheels on x86-64. The root file system combines
+/// native build tools with Arm libraries and pretends to be an Arm machine, so packages need no
+/// cross-compilation support.
+///
+/// Start at [NativeOrCrossBuildStrategy].
+///
+/// Few packages support cross-compiling, and a whole build in QEMU is many times slower, so asaman
+/// relies on neither. [CrossBuildRootfsAssembler] puts both architectures into one `/usr`.
+/// `disguise.py` and a preloaded `disguise.c` report an Arm processor, and start Arm programs in
+/// QEMU.
+///
+/// Other code asks the strategy for requirements, a layout or a command. A `TargetSystem` has both
+/// the `python()` that the wheels are for and the `toolPython()` that builds them.
+///
+/// Like the `HermeticBuildRules`, the classes and scripts of this package decide the bytes of
+/// wheels.
+package org.asaman.engine.conda.cross;

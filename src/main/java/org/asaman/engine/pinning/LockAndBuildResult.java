@@ -1,0 +1,23 @@
+package org.asaman.engine.pinning;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.formats.problem.AsamanException;
+
+/// The result of pinning build tools and building wheels for one Python version on one platform.
+///
+/// @param lock the new content for the build lock file; empty if pinning was not requested, or
+///   failed for a package
+/// @param outcomes each package's wheel or error
+public record LockAndBuildResult(Optional<BuildLock> lock, List<PackageBuildOutcome> outcomes) {
+  /// Returns the new build lock. If any package failed, throws with all of the failures.
+  public BuildLock lockOrThrow() {
+    AsamanException.throwIfAny(
+        PackageBuildOutcome.failures(outcomes).stream()
+            .map(PackageBuildOutcome.Failed::problem)
+            .toList());
+    return lock.orElseThrow();
+  }
+}

@@ -1,0 +1,110 @@
+package org.asaman.engine.pinning;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.asaman.engine.build.wheel.BuildToolWheelBuilder;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
+import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+
+/// Creates the build lock's entries for sdists and build tools.
+public record LockEntryFactory(
+    Path lockFolder,
+    SourceFetcher sourceFetcher,
+    PackageIndexClient buildIndex,
+    BuildToolWheelProvider wheelProvider,
+    BuildToolWheelBuilder sourceToolBuilder,
+    PythonInterpreter interpreter) {
+  /// Describes an sdist for the build lock: its URL or local path, size and hashes. SHA-256 is
+  /// always included. If the requirement uses another algorithm, as in `--hash=sha512:...`, that
+  /// hash is included too.
+  DistributionFile sdistEntry(SourcePackage source, Optional<RequirementLine> requirement) {
+    SourcePackage.SdistFile file = source.sdist();
+    URI url =
+        file.url().orElseGet(() -> lockFolder.toAbsolutePath().resolve(file.fileName()).toUri());
+    SortedSet<String> algorithms = new TreeSet<>(Set.of("sha256"));
+    if (requirement.isPresent()) {
+      RequirementLine line = requirement.get();
+      line.hashes().forEach(hash -> algorithms.add(hash.algorithm()));
+      if (line.target() instanceof RequirementTarget.ArchivePath path) {
+        url = path.path().toAbsolutePath().normalize().toUri();
+      }
+    }
+    return new DistributionFile(
+        file.fileName(),
+        url,
+        FileHasher.hashFile(sourceFetcher.store().verifiedPath(file.digest()), algorithms),
+        sourceFetcher.findUploadTime(source),
+        OptionalLong.of(file.digest().size()));
+  }
+
+  /// Creates the build lock's entry for one of a package's build tools, such as setuptools.
+  ///
+  /// If asaman built the tool from source, the entry lists only the tool's sdist. Otherwise it
+  /// lists all published files of the pinned version that satisfy the user's build constraints.
+  LockedBuildRequirement toolEntry(SourcePackage dependent, PinnedBuildRequirement pin) {
+    List<InstallerBuildSettings.Constraint> constraints =
+        dependent.installer().constraints(interpreter.markers());
+    return new LockedBuildRequirement(
+        pin.release(),
+        sourceToolBuilder
+            .find(pin)
+            .map(tool ->
+                tool.sdist().map(source -> sdistEntry(source, Optional.empty())).stream().toList())
+            .orElseGet(() ->
+                listIndexFiles(buildIndex, pin, wheelProvider.fetch(dependent.subject(), pin))
+                    .stream()
+                    .filter(file ->
+                        constraints.stream()
+                            .allMatch(
+                                constraint -> constraint.allows(pin.release(), file::hasAnyHash)))
+                    .toList()),
+        Optional.empty());
+  }
+
+  /// Lists a build tool's wheels and sdists on the package index, skipping files whose hash is
+  /// unknown.
+  ///
+  /// The hash of `installedWheel` is always known, because asaman has downloaded that file.
+  private static List<DistributionFile> listIndexFiles(
+      PackageIndexClient index, PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
+    return index.listFiles(pin.name()).stream()
+        .filter(file -> file.belongsTo(pin.release()))
+        .flatMap(file -> {
+          boolean isInstalled = file.filename().equals(installedWheel.fileName());
+          Set<Hash> hashes = new TreeSet<>(file.hashes());
+          if (isInstalled) {
+            hashes.add(Hash.sha256(installedWheel.digest().hash()));
+          }
+          return hashes.isEmpty()
+              ? Stream.empty()
+              : Stream.of(
+                  new DistributionFile(
+                      file.filename(),
+                      PackageIndexClient.urlForLock(file.url()),
+                      List.copyOf(hashes),
+                      file.uploadTime(),
+                      isInstalled ? OptionalLong.of(installedWheel.digest().size()) : file.size()));
+        })
+        .distinct()
+        .toList();
+  }
+}

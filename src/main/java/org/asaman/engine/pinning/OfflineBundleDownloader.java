@@ -1,0 +1,288 @@
+package org.asaman.engine.pinning;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.RustCrateProvider;
+import org.asaman.engine.build.repair.AuditwheelDownloader;
+import org.asaman.engine.build.wheel.BuildToolSelector;
+import org.asaman.engine.build.wheel.PublishedWheelDownloader;
+import org.asaman.engine.build.wheel.SourceCodePreparer;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.conda.PackagePins;
+import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.lock.bundle.OfflineBundle;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.WheelDownloadPlan;
+import org.asaman.engine.request.BuildSettings;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.wheel.WheelName;
+
+/// Downloads the files that `asaman bundle` packs for offline builds: sdists, extra source
+/// archives, published wheels, build tools, conda packages and Rust crates.
+///
+/// With `--build-deps=source`, build tools are downloaded as sdists. The user can still allow a
+/// tool's prebuilt wheel with `--seed` or `--allow-binary`.
+public final class OfflineBundleDownloader {
+  private final SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
+
+  private final BuildPlan plan;
+  private final SourceCodePreparer sourcePreparer;
+  private final BuildToolSelector toolSelector;
+  private final PublishedWheelDownloader wheelDownloader;
+  private final AuditwheelDownloader auditwheelDownloader;
+  private final RustCrateProvider crateProvider;
+  private final ProgressListener listener;
+
+  public OfflineBundleDownloader(
+      BuildPlan plan,
+      SourceCodePreparer sourcePreparer,
+      BuildToolSelector toolSelector,
+      PublishedWheelDownloader wheelDownloader,
+      AuditwheelDownloader auditwheelDownloader,
+      RustCrateProvider crateProvider,
+      ProgressListener listener) {
+    this.plan = plan;
+    this.sourcePreparer = sourcePreparer;
+    this.toolSelector = toolSelector;
+    this.wheelDownloader = wheelDownloader;
+    this.auditwheelDownloader = auditwheelDownloader;
+    this.crateProvider = crateProvider;
+    this.listener = listener;
+  }
+
+  /// Downloads all files needed to build the locked packages, and stores them in the cache. Returns
+  /// the digest of each file, keyed by its path in the offline bundle.
+  ///
+  /// @param targetLock the bundle's lock. If another Python builds the plan's packages, their pins
+  ///   come from the locks that it refers to
+  public SortedMap<String, Digest> fetchAll(BuildLock targetLock, PinnedBuildInputsFile pinFile)
+      throws InterruptedException {
+    List<BuildLock> locks =
+        plan.packages().stream()
+            .map(packagePlan -> targetLock.builderOf(lockEntry(packagePlan).release()))
+            .distinct()
+            .toList();
+    for (BuildLock lock : locks) {
+      addPackages(lock, pinFile);
+    }
+    addPublishedWheels(pinFile);
+    addToolchain(locks);
+    return files;
+  }
+
+  private void addPublishedWheels(PinnedBuildInputsFile pinFile) throws InterruptedException {
+    for (WheelDownloadPlan wheel : plan.publishedWheels()) {
+      if (wheel.lockedWheel().isEmpty()) {
+        throw AsamanException.staleLock(
+            pinFile, "the published wheel of " + wheel.subject() + " is not locked");
+      }
+    }
+    wheelDownloader
+        .fetchAll(plan.publishedWheels())
+        .forEach(wheel -> add("wheels", wheel.filename(), wheel.digest().orElseThrow()));
+    if (plan.request().packages().isSynced()) {
+      ValueOrProblem.throwIfAnyFailed(
+          ParallelTasks.mapIo(
+              plan.publishedWheels(),
+              wheel -> ValueOrProblem.capture(wheel.subject(), listener, () -> addSdistOf(wheel)))
+              .stream());
+    }
+  }
+
+  /// Adds the sdist that `verify wheels` compares a published wheel with, and returns its path. An
+  /// offline run can use it only if the application's lock has its hash.
+  private Optional<String> addSdistOf(WheelDownloadPlan wheel) {
+    RequirementLine line = wheel.line();
+    Release release =
+        WheelName.parse(wheel.lockedWheel().orElseThrow().filename()).release().withoutLocal();
+    SdistFinder finder = new SdistFinder(sourcePreparer.sourceFetcher().index());
+    List<Hash> hashes = line.sdistHashes();
+    if (hashes.isEmpty()
+        || !(line.target() instanceof RequirementTarget.Named)
+        || (line.files().isEmpty() && !finder.hasSdistCandidate(release.name(), line))) {
+      return Optional.empty();
+    }
+    SdistFinder.FetchedSdist sdist =
+        finder.fetch(
+            finder.findPinned(release.name(), release.version(), hashes),
+            hashes,
+            sourcePreparer.sourceFetcher().store());
+    return Optional.of(add("sdists", sdist.sdist().normalizedFileName(), sdist.digest()));
+  }
+
+  /// Adds the sources, build tools and crates of the packages that `lock` builds.
+  private void addPackages(BuildLock lock, PinnedBuildInputsFile pinFile)
+      throws InterruptedException {
+    List<PackageBuildPlan> requestedPackages =
+        plan.packages().stream()
+            .filter(packagePlan -> lock.packages().containsKey(lockEntry(packagePlan).release()))
+            .toList();
+    BuildSettings settings = plan.request().settings();
+
+    List<PackageBuildPlan> packages = new ArrayList<>(requestedPackages);
+    Set<PinnedBuildRequirement> pins = new LinkedHashSet<>();
+    for (LockedPackage entry : lock.packages().values()) {
+      pins.addAll(lock.toolPins(entry));
+      if (requestedPackages.stream()
+          .noneMatch(packagePlan -> lockEntry(packagePlan).release().equals(entry.release()))) {
+        packages.add(requestedPackages.getFirst().planBuildTool(entry.release()));
+      }
+    }
+    pins.removeIf(pin -> lock.requirement(pin.release()).isSourceOnly());
+    if (settings.buildsToolsFromSource()) {
+      pins.removeIf(pin -> lock.requirement(pin.release()).prebuiltWheelReason().isEmpty());
+    }
+    List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
+    packages.forEach(packagePlan -> queueSourceFetches(packagePlan, fetches));
+
+    BuildToolWheelProvider wheelProvider =
+        toolSelector.wheelProviderFor(requestedPackages.getFirst());
+    for (PinnedBuildRequirement pin : pins) {
+      fetches.add(() ->
+          fetchWithProgress(pin.release().displayName(), () -> addToolWheel(wheelProvider, pin)));
+    }
+    listener.onEvent(new ProgressEvent.WorkPlanned(fetches.size()));
+    ValueOrProblem.throwIfAnyFailed(
+        ParallelTasks.mapIo(fetches, ValueOrProblem.Step::run).stream());
+    packages.removeIf(packagePlan -> !mayUseCrates(lockEntry(packagePlan)));
+    ValueOrProblem.throwIfAnyFailed(
+        ParallelTasks.map(settings.jobs(), packages, packagePlan -> addCrates(packagePlan, pinFile))
+            .stream());
+  }
+
+  /// The lock does not list crates from git, so a Rust build tool counts too.
+  private static boolean mayUseCrates(LockedPackage entry) {
+    return !entry.crates().crates().isEmpty()
+        || entry.buildRequirements().stream()
+            .map(Release::name)
+            .anyMatch(RustCrateProvider::isRustBuildTool);
+  }
+
+  /// Adds the pinned conda packages, such as compilers, to the offline bundle. If the builds copy
+  /// shared libraries into their wheels, also adds the tools for that, such as auditwheel.
+  private void addToolchain(List<BuildLock> locks) {
+    Stream.concat(
+            Stream.of(PackagePins.NONE),
+            locks.stream()
+                .flatMap(lock -> lock.packages().values().stream())
+                .map(LockedPackage::pins))
+        .distinct()
+        .forEach(pins ->
+            plan.system()
+                .condaFiles(pins)
+                .forEach((digest, name) -> add("toolchain", name, digest)));
+    if (plan.system().bundlesLibraries()
+        || (plan.request().packages().isSynced() && !plan.request().settings().repair().isNone())) {
+      auditwheelDownloader
+          .fetchWheels()
+          .forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
+    }
+  }
+
+  private ValueOrProblem<String> fetchWithProgress(String subject, ValueOrProblem.Step<String> step)
+      throws InterruptedException {
+    listener.onEvent(new ProgressEvent.Phase(subject, "fetch"));
+    return ValueOrProblem.capture(
+        subject,
+        listener,
+        () -> {
+          String path = step.run();
+          listener.onEvent(
+              new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FETCHED, path));
+          return path;
+        });
+  }
+
+  /// Adds download tasks to `fetches`: one for the package's sdist, and one for each URL in the
+  /// package's `sources` setting.
+  private void queueSourceFetches(
+      PackageBuildPlan packagePlan, List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
+    ProjectConfig config = packagePlan.installer().config();
+    LockedPackage entry = lockEntry(packagePlan);
+    fetches.add(() ->
+        fetchWithProgress(
+            packagePlan.sdistRequest().subject(),
+            () -> {
+              SourcePackage.SdistFile sdist =
+                  sourcePreparer.withPins(packagePlan, sourcePreparer.fetch(packagePlan)).sdist();
+              entry.pins().wraps().forEach(wrap -> add("sources", wrap.name(), wrap.content()));
+              return add("sdists", sdist.fileName(), sdist.digest());
+            }));
+    for (ExtraSource source :
+        config.forPackage(entry.release().name(), entry.release().version()).sources()) {
+      fetches.add(() ->
+          fetchWithProgress(
+              packagePlan.sdistRequest().subject(),
+              () ->
+                  add(
+                      "sources",
+                      SourceFetcher.safeFileName(source.url()),
+                      sourcePreparer.sourceFetcher().fetchExtraSource(source))));
+    }
+  }
+
+  private String addToolWheel(BuildToolWheelProvider wheelProvider, PinnedBuildRequirement pin) {
+    BuildToolWheel wheel = wheelProvider.fetch(pin.release().displayName(), pin);
+    return add("wheels", wheel.fileName(), wheel.digest());
+  }
+
+  private ValueOrProblem<Integer> addCrates(
+      PackageBuildPlan packagePlan, PinnedBuildInputsFile pinFile) throws InterruptedException {
+    LockedPackage entry = lockEntry(packagePlan);
+    return ValueOrProblem.capture(
+        packagePlan.sdistRequest().subject(),
+        listener,
+        () -> {
+          SourcePackage source = sourcePreparer.fetch(packagePlan).with(entry.pins());
+          if (source.cargo().isEmpty()) {
+            return 0;
+          }
+          RustCrateProvider.CrateArchives crates =
+              crateProvider.fetchCrateArchives(source, entry.crates(), pinFile);
+          crates
+              .registryCrates()
+              .forEach((crate, digest) -> add("crates", crate.fileName(), digest));
+          crates
+              .gitCommits()
+              .forEach((commit, digest) ->
+                  add(OfflineBundle.COMMITS_FOLDER, commit + ".tar.gz", digest));
+          return crates.registryCrates().size();
+        });
+  }
+
+  /// Adds a file to the bundle and returns its path there.
+  private String add(String folder, String name, Digest digest) {
+    String path = OfflineBundle.memberPath(folder, name, digest);
+    files.put(path, digest);
+    return path;
+  }
+
+  private static LockedPackage lockEntry(PackageBuildPlan packagePlan) {
+    return packagePlan.lockedPins().orElseThrow().entry();
+  }
+}

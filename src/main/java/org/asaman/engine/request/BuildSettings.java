@@ -1,0 +1,140 @@
+package org.asaman.engine.request;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.execution.action.BuildTimeouts;
+import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+
+/// The build options that apply to all packages.
+///
+/// @param epoch the value of `SOURCE_DATE_EPOCH`, in seconds
+/// @param cutoff the `--exclude-newer` date for build tools; if empty, asaman chooses a date for
+///   each package
+/// @param raw true to keep each wheel exactly as the build backend wrote it
+/// @param isolation true to use PEP 517 build isolation
+/// @param buildDeps whether build tools are downloaded as wheels or built from source. Source
+///   builds work only with asaman's lock file
+public record BuildSettings(
+    long epoch,
+    Path output,
+    int jobs,
+    Optional<ExcludeNewerCutoff> cutoff,
+    BuildTimeouts timeout,
+    boolean raw,
+    boolean isolation,
+    BuildDepsInstallMode buildDeps,
+    OutputFolderLayout layout,
+    WheelRepairSettings repair,
+    ToolchainOptions toolchain) {
+  /// The default `SOURCE_DATE_EPOCH`. It is a fixed date (29 June 2011), so that wheels do not
+  /// depend on when they were built.
+  public static final long DEFAULT_EPOCH = 1309379017L;
+
+  /// The end of the year 2107, which is the latest timestamp that a ZIP file can store.
+  public static final long MAX_EPOCH = 4_354_819_199L;
+
+  static BuildSettings defaults(Path output) {
+    return new BuildSettings(
+        DEFAULT_EPOCH,
+        output,
+        /* jobs= */ Runtime.getRuntime().availableProcessors(),
+        /* cutoff= */ Optional.empty(),
+        BuildTimeouts.DEFAULT,
+        /* raw= */ false,
+        /* isolation= */ true,
+        BuildDepsInstallMode.BINARY,
+        OutputFolderLayout.WHEELS,
+        WheelRepairSettings.NONE,
+        ToolchainOptions.SYSTEM);
+  }
+
+  /// Parses a Unix timestamp in seconds or an ISO 8601 date, and returns seconds since the epoch.
+  public static long parseEpoch(String text) {
+    return text.matches("-?[0-9]{1,15}")
+        ? Long.parseLong(text)
+        : ExcludeNewerCutoff.parse(text).instant().getEpochSecond();
+  }
+
+  /// Returns a copy of these settings for rebuilding a wheel into `folder`. For the other three
+  /// arguments, pass the values that the wheel was originally built with.
+  public BuildSettings forRebuild(
+      Path folder,
+      long newEpoch,
+      BuildDepsInstallMode newBuildDeps,
+      WheelRepairSettings newRepair) {
+    return new BuildSettings(
+        newEpoch,
+        folder,
+        jobs,
+        cutoff,
+        timeout,
+        raw,
+        isolation,
+        newBuildDeps,
+        layout,
+        newRepair,
+        toolchain);
+  }
+
+  /// Returns a copy that applies the project's `source-date-epoch`, `repair`, `plat` and `strip`
+  /// settings.
+  public BuildSettings withConfig(ProjectConfig config) {
+    return forRebuild(
+        output,
+        readEpoch(config).orElse(DEFAULT_EPOCH),
+        buildDeps,
+        new WheelRepairSettings(
+            config
+                .option("--plat")
+                .or(() -> config.option("--repair").map(_ -> WheelRepairSettings.AUTO)),
+            config.option("--strip").isPresent()));
+  }
+
+  public static Optional<Long> readEpoch(ProjectConfig config) {
+    return ExceptionTranslator.parse(
+        () -> config.option("--source-date-epoch").map(BuildSettings::parseEpoch),
+        _ ->
+            AsamanException.badFile(
+                config.file(),
+                "invalid `source-date-epoch` setting",
+                Hint.of("use a Unix timestamp in seconds, or a date such as 2024-01-31")));
+  }
+
+  public BuildSettings withOutput(Path folder) {
+    return forRebuild(folder, epoch, buildDeps, repair);
+  }
+
+  public boolean buildsToolsFromSource() {
+    return buildDeps == BuildDepsInstallMode.SOURCE;
+  }
+
+  /// Returns a copy that ignores build tools published after `newCutoff`.
+  public BuildSettings withCutoff(ExcludeNewerCutoff newCutoff) {
+    return withCutoffAndToolchain(Optional.of(newCutoff), toolchain);
+  }
+
+  BuildSettings withCutoffAndToolchain(
+      Optional<ExcludeNewerCutoff> newCutoff, ToolchainOptions newToolchain) {
+    return new BuildSettings(
+        epoch,
+        output,
+        jobs,
+        newCutoff,
+        timeout,
+        raw,
+        isolation,
+        buildDeps,
+        layout,
+        repair,
+        newToolchain);
+  }
+
+  public BuildSettings withEpoch(long newEpoch) {
+    return forRebuild(output, newEpoch, buildDeps, repair);
+  }
+}

@@ -1,0 +1,136 @@
+package org.asaman.sync.asamangenerate;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
+import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.SavedOptions;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.verifiedfile.VerifiedFile;
+import org.asaman.sync.verifiedfile.VerifiedNotes;
+
+/// The hashes of the wheels that `asaman build` wrote into a folder, in a project that does not use
+/// `asaman sync`.
+final class FolderHashes implements HashSource {
+  private final DependencyFileReader.ParsedFile input;
+  private final ParsedProjectFileCache.LazyLock lock;
+  private final Map<String, String> variables;
+  private final Supplier<PythonInterpreter> host;
+  private final ProgressListener listener;
+  private final Lazy<AvailableWheelInventory> folder;
+
+  /// Says which wheel belongs to which target. Empty unless asaman's lock has several.
+  private final Optional<SyncPlan> plan;
+
+  FolderHashes(
+      ProjectLayout layout,
+      Path wheels,
+      Map<String, String> variables,
+      Supplier<PythonInterpreter> host,
+      ProgressListener listener)
+      throws InterruptedException {
+    ParsedProjectFileCache files =
+        new ParsedProjectFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS);
+    this.input = files.parse(layout.input());
+    this.lock = files.lockOf(layout.input());
+    this.variables = variables;
+    this.host = host;
+    this.listener = listener;
+    // A synced project gets here after `[tool.asaman.sync]` was deleted, and then has no plan.
+    this.plan =
+        lock.hermeticToolchains().size() < 2 || layout.isSynced()
+            ? Optional.empty()
+            : Optional.of(
+                SyncPlan.of(
+                    ProjectReader.read(
+                        SavedOptions.of(
+                            layout,
+                            BuildRequest.of(layout.input(), wheels),
+                            SyncRequest.Mode.VERIFY,
+                            variables,
+                            host))));
+    this.folder = new Lazy<>(() -> open(wheels, layout));
+  }
+
+  private AvailableWheelInventory open(Path wheels, ProjectLayout layout) {
+    // A package may be built from source on one platform, and `only-binary` on another.
+    Set<String> published =
+        plan.map(SyncPlan::wheels).orElse(List.of()).stream()
+            .filter(planned -> !planned.line().wheelHashes().isEmpty())
+            .flatMap(planned -> planned.published().stream())
+            .map(DistributionFile::filename)
+            .collect(Collectors.toSet());
+    return AvailableWheelInventory.scan(
+        wheels,
+        layout.input(),
+        VerifiedNotes.noted(List.of(layout.verifiedFile()))
+            .or(file -> published.contains(String.valueOf(file.getFileName()))));
+  }
+
+  @Override
+  public DependencyFileReader.ParsedFile input() {
+    return input;
+  }
+
+  @Override
+  public Optional<GroupAndExtraSelection> savedSelection() {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<MarkerEnvironment> environments() {
+    return lock.hermeticToolchains().isEmpty()
+        ? List.of(MarkerEnvironment.of(host))
+        : lock.content().get().orElseThrow().locks().stream()
+            .map(target ->
+                new MarkerEnvironment(
+                    new Lazy<>(() -> target.interpreter().markers(host)),
+                    Optional.of(target.target())))
+            .toList();
+  }
+
+  @Override
+  public AvailableWheelInventory wheels(MarkerEnvironment environment) {
+    return plan.isEmpty() || environment.target().isEmpty()
+        ? folder.get()
+        : folder
+            .get()
+            .filter((release, wheel) ->
+                GeneratedFiles.isForTarget(
+                    plan.get(), environment.target().get(), release, wheel.hash()));
+  }
+
+  @Override
+  public List<Release> releasesBeside(GroupAndExtraSelection selection) {
+    return List.of();
+  }
+
+  @Override
+  public void checkProvenance(
+      VerifiedFile content,
+      RequirementsFile requirements,
+      MarkerEnvironment environment,
+      Optional<TrustedAttestationFetcher> builders) {
+    new WheelProvenanceCheck(requirements, variables, environment.markers(), listener)
+        .require(content, builders);
+  }
+}

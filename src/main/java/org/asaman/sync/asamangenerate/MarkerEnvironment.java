@@ -1,0 +1,31 @@
+package org.asaman.sync.asamangenerate;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.sync.verifiedfile.VerifiedFileCheck;
+
+/// A Python that `asaman-generate` selects requirements for.
+///
+/// @param markers evaluated lazily, as that may start this machine's Python
+/// @param target its version and platform; empty to list the wheels of all targets
+record MarkerEnvironment(
+    Supplier<Map<String, String>> markers, Optional<PythonBuildTarget> target) {
+  static MarkerEnvironment of(Supplier<PythonInterpreter> python) {
+    return new MarkerEnvironment(() -> python.get().markers(), Optional.empty());
+  }
+
+  /// Returns a copy that lists the wheels of all targets on one line, as older versions did.
+  MarkerEnvironment forAllTargets() {
+    return new MarkerEnvironment(markers, Optional.empty());
+  }
+
+  /// Returns the wheels that a verified file lists for this Python, without reading any of them.
+  AvailableWheelInventory listedIn(VerifiedFileCheck file) {
+    return file.listedWheels(
+        marker -> target.isEmpty() || marker.evaluate(markers.get(), Map.of()));
+  }
+}

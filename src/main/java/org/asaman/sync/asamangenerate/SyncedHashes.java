@@ -1,0 +1,121 @@
+package org.asaman.sync.asamangenerate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.ProgressListener;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.GitLfsPointerDetector;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.proof.evidence.SlsaProvenance;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
+import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.verifiedfile.OutputFormat;
+import org.asaman.sync.verifiedfile.VerifiedFile;
+import org.asaman.sync.verifiedfile.VerifiedFileCheck;
+
+/// The hashes of a synced project. They all come from its verified file, which `verify wheels`
+/// proves, so a file in the wheel folder cannot add one.
+///
+/// @param needsFiles whether each wheel must also be in the folder
+record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener)
+    implements HashSource {
+  @Override
+  public DependencyFileReader.ParsedFile input() {
+    return plan.project().input();
+  }
+
+  @Override
+  public Optional<GroupAndExtraSelection> savedSelection() {
+    return Optional.of(plan.request().build().packages().selection());
+  }
+
+  @Override
+  public List<MarkerEnvironment> environments() {
+    return plan.project().targets().stream()
+        .map(target -> new MarkerEnvironment(target::markers, Optional.of(target.key())))
+        .toList();
+  }
+
+  @Override
+  public AvailableWheelInventory wheels(MarkerEnvironment environment) {
+    if (!needsFiles) {
+      return environment.listedIn(
+          new VerifiedFileCheck(
+              plan.request().verifiedFile(), OutputFormat.REQUIREMENTS, "asaman sync"));
+    }
+    plan.project().allWheels().forEach(wheel -> GitLfsPointerDetector.rejectPointer(wheel.file()));
+    Set<Release> absent =
+        plan.wheels().stream()
+            .filter(planned -> planned.isMissing() || !planned.chosenWheel().exists())
+            .map(planned ->
+                planned.wheel().map(WheelFile::release).orElseGet(planned::lockedRelease))
+            .collect(Collectors.toSet());
+    return GeneratedFiles.wheels(
+            plan,
+            Hint.of(
+                "run `asaman sync` to get the wheels whose hashes "
+                    + plan.request().verifiedFile()
+                    + " lists"))
+        .without(absent::contains)
+        .filter((release, wheel) ->
+            environment
+                .target()
+                .map(target -> GeneratedFiles.isForTarget(plan, target, release, wheel.hash()))
+                .orElse(true));
+  }
+
+  @Override
+  public List<Release> releasesBeside(GroupAndExtraSelection selection) {
+    return savedSelection().equals(Optional.of(selection))
+        ? List.of()
+        : plan.wheels().stream().map(PlannedWheel::lockedRelease).toList();
+  }
+
+  /// The plan has already compared the inputs, so only the signatures are left.
+  @Override
+  public void checkProvenance(
+      VerifiedFile content,
+      RequirementsFile requirements,
+      MarkerEnvironment environment,
+      Optional<TrustedAttestationFetcher> builders) {
+    if (builders.isEmpty()) {
+      return;
+    }
+    Set<Hash> hashes =
+        content.lines().stream()
+            .flatMap(line -> line.wheels().stream())
+            .map(AvailableWheelInventory.CheckedWheel::hash)
+            .collect(Collectors.toSet());
+    List<Problem> problems = new ArrayList<>();
+    for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
+      WheelFile wheel = planned.chosenWheel();
+      if (planned.entry().isPresent() && hashes.contains(wheel.hash())) {
+        TrustedAttestationFetcher.WheelQuery question =
+            new TrustedAttestationFetcher.WheelQuery(
+                SlsaProvenance.BuildType.BUILD,
+                wheel.name(),
+                wheel.digest().hash(),
+                planned.entry().get().sdist().sha256().orElseThrow(),
+                Optional.of(planned.expectedInputs(wheel.name())));
+        WheelProvenanceCheck.checkQuorum(
+                wheel.fileName(), builders.get().collectBuilderResults(question), listener)
+            .ifPresent(problems::add);
+      }
+    }
+    builders.get().warnOfBuildersWithoutAttestations();
+    AsamanException.throwIfAny(problems);
+  }
+}

@@ -1,0 +1,221 @@
+package org.asaman.sync.verifiedfile;
+
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.toml.TomlValueFormatter;
+import org.asaman.proof.input.AvailableWheelInventory;
+
+/// The content of a verified file: pip options, then pinned requirements with their wheel hashes.
+///
+/// @param notes the data of the `# wheel:` comments, by file name; empty for `asaman-generate`,
+///   which writes none
+public record VerifiedFile(
+    List<String> options,
+    SortedSet<Line> lines,
+    GroupAndExtraSelection selection,
+    Optional<Map<String, WheelNote>> notes) {
+  private static final String BY_SYNC = DependencyFileReader.GENERATED_HEADER + " sync";
+
+  static final Comparator<Line> ORDER =
+      Comparator.comparing(Line::release).thenComparing(Line::toText);
+
+  /// A requirement that is pinned to one version, with the wheels of that version.
+  ///
+  /// @param published whether any of the wheels is a published one that asaman did not build
+  /// @param exact whether the pin has `===`, which no local version meets
+  public record Line(
+      Release release,
+      SortedSet<String> extras,
+      Optional<Marker> marker,
+      List<AvailableWheelInventory.CheckedWheel> wheels,
+      boolean published,
+      boolean exact) {
+    SortedSet<Hash> hashes() {
+      return wheels.stream()
+          .map(AvailableWheelInventory.CheckedWheel::hash)
+          .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /// Renders the requirement like pip-compile, with one hash per line.
+    String toText() {
+      VersionSpecifierSet pin =
+          exact
+              ? VersionSpecifierSet.parse("===" + release.version())
+              : VersionSpecifierSet.pinnedTo(release.version());
+      return new Requirement(release.name(), extras, pin, Optional.empty(), Optional.empty())
+          + marker.map(marker -> " ; " + marker).orElse("")
+          + hashes().stream().map(hash -> " \\\n    --hash=" + hash).collect(Collectors.joining())
+          + "\n";
+    }
+  }
+
+  /// Merges the verified files of several Pythons and platforms into one. A requirement that
+  /// applies to only some of them gets a marker.
+  ///
+  /// @param markers returns the marker variables for the file at an index
+  public static VerifiedFile join(
+      List<VerifiedFile> files,
+      IntFunction<Map<String, String>> markers,
+      GroupAndExtraSelection selection) {
+    SortedSet<Line> lines = new TreeSet<>(ORDER);
+    List<String> varying =
+        Stream.of("python_version", "platform_machine")
+            .filter(name ->
+                IntStream.range(0, files.size())
+                        .mapToObj(index -> markers.apply(index).get(name))
+                        .distinct()
+                        .count()
+                    > 1)
+            .toList();
+    List<String> conditions =
+        IntStream.range(0, files.size())
+            .mapToObj(index ->
+                varying.stream()
+                    .map(name -> name + " == '" + markers.apply(index).get(name) + "'")
+                    .collect(Collectors.joining(" and ")))
+            .toList();
+    for (Line line : files.stream().flatMap(file -> file.lines.stream()).toList()) {
+      List<Integer> containing =
+          IntStream.range(0, files.size())
+              .filter(index -> files.get(index).lines.contains(line))
+              .boxed()
+              .toList();
+      if (containing.size() == files.size()) {
+        lines.add(line);
+        continue;
+      }
+      List<String> fitting = containing.stream().map(conditions::get).toList();
+      throwUsageIf(
+          conditions.stream().filter(fitting::contains).count() > containing.size(),
+          "cannot list different versions of "
+              + line.release().name()
+              + " for the standard and the free-threaded Python",
+          Hint.of("pin one version with `==`, since no marker tells these Pythons apart"),
+          Hint.command("or update both with", "asaman", "sync", "--upgrade"));
+      String condition = fitting.stream().distinct().collect(Collectors.joining(" or "));
+      Marker marker =
+          Marker.parse(
+              line.marker()
+                  .map(existing -> "(" + existing + ") and (" + condition + ")")
+                  .orElse(condition));
+      lines.add(
+          new Line(
+              line.release(),
+              line.extras(),
+              Optional.of(marker),
+              line.wheels(),
+              line.published(),
+              line.exact()));
+    }
+    return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty());
+  }
+
+  /// Returns a copy for a folder or index that also has these releases. For `==2`, pip would pick
+  /// `2+cpu` there.
+  public VerifiedFile beside(Collection<Release> others) {
+    SortedSet<Line> pinned = new TreeSet<>(ORDER);
+    for (Line line : lines) {
+      boolean exact =
+          others.stream()
+              .anyMatch(other -> !other.equals(line.release()) && other.isBuildOf(line.release()));
+      pinned.add(
+          new Line(
+              line.release(),
+              line.extras(),
+              line.marker(),
+              line.wheels(),
+              line.published(),
+              exact));
+    }
+    return new VerifiedFile(options, pinned, selection, notes);
+  }
+
+  /// Returns the file as a sync writes it, with these `# wheel:` comments by file name.
+  public VerifiedFile withNotes(Map<String, WheelNote> newNotes) {
+    return new VerifiedFile(options, lines, selection, Optional.of(newNotes));
+  }
+
+  public List<Release> published() {
+    return lines.stream().filter(Line::published).map(Line::release).distinct().toList();
+  }
+
+  static String publishedComment(Release published) {
+    return "# Except "
+        + published
+        + ": the published wheel, not built from source (only-binary).\n";
+  }
+
+  private String header() {
+    return (notes.isPresent() ? BY_SYNC : DependencyFileReader.GENERATED_HEADER + "-generate")
+        + ": the hashes are those of wheels that were built from source.\n"
+        + VerifiedNotes.of(selection)
+        + published().stream().map(VerifiedFile::publishedComment).collect(Collectors.joining());
+  }
+
+  /// The number of wheels whose hashes are listed.
+  public long hashes() {
+    return lines.stream().flatMap(line -> line.hashes().stream()).distinct().count();
+  }
+
+  /// Renders the requirements format. Blank lines let git merge changes to adjacent packages.
+  public String toText() {
+    return header()
+        + options.stream().map(option -> option + "\n").collect(Collectors.joining())
+        + lines.stream()
+            .map(line ->
+                line.toText() + notes.map(known -> VerifiedNotes.of(line, known)).orElse(""))
+            .collect(Collectors.joining(notes.isPresent() ? "\n" : ""));
+  }
+
+  /// Renders a `pylock.toml` (PEP 751) that lists only local wheel files, and no sdists or URLs.
+  ///
+  /// @param target the file's destination, which the wheel paths are relative to
+  String toPylock(Path target) {
+    Path folder = target.toAbsolutePath().normalize().resolveSibling("");
+    StringBuilder text = new StringBuilder(header());
+    text.append("lock-version = \"1.0\"\ncreated-by = \"asaman\"\n");
+    for (Line line : lines) {
+      text.append("\n[[packages]]\n");
+      text.append("name = " + TomlValueFormatter.string(line.release().name()) + "\n");
+      text.append("version = " + TomlValueFormatter.string(line.release().version()) + "\n");
+      line.marker()
+          .ifPresent(marker -> text.append("marker = " + TomlValueFormatter.string(marker) + "\n"));
+      List<String> wheels =
+          line.wheels().stream().map(wheel -> toTomlTable(wheel, folder)).sorted().toList();
+      text.append("wheels = " + TomlValueFormatter.multilineArray(wheels) + "\n");
+    }
+    return text.toString();
+  }
+
+  private static String toTomlTable(AvailableWheelInventory.CheckedWheel wheel, Path folder) {
+    Path path = wheel.file().toAbsolutePath().normalize();
+    Map<String, String> fields = new LinkedHashMap<>();
+    fields.put("name", TomlValueFormatter.string(String.valueOf(path.getFileName())));
+    fields.put("path", TomlValueFormatter.string(PortablePath.relativize(folder, path)));
+    fields.put("size", Long.toString(wheel.size()));
+    fields.put("hashes", TomlValueFormatter.hashes(List.of(wheel.hash())));
+    return TomlValueFormatter.inlineTable(fields);
+  }
+}

@@ -1,0 +1,170 @@
+package org.asaman.sync.verifiedfile;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.input.AvailableWheelInventory;
+
+/// Reads and writes the comments in which a verified file records its options, build inputs and
+/// wheels. A file without these comments still counts as up to date.
+public final class VerifiedNotes {
+  /// The value in an `# inputs:` comment for a wheel whose build inputs were never recorded.
+  public static final String UNKNOWN = "unknown";
+
+  private static final String OPTIONS = "# Options: ";
+  private static final String INPUTS = "    # inputs:";
+  private static final String WHEEL = "    # wheel: ";
+  private static final String PUBLISHED = "published";
+  private static final Pattern NOTE =
+      Pattern.compile(WHEEL.strip() + " ([\\w.+!-]{1,255}) ([0-9]{1,15}) ([0-9a-f]{16})");
+  private static final Pattern NAME = Pattern.compile("\\w[\\w-]*+");
+
+  private VerifiedNotes() {}
+
+  /// Whether a line is blank or an informational comment, which older asaman versions omitted.
+  public static boolean isOptional(String line) {
+    return line.isEmpty() || Stream.of(OPTIONS, INPUTS, WHEEL).anyMatch(line::startsWith);
+  }
+
+  /// Whether a line is an `# inputs:` comment in which at least one digest is unknown.
+  public static boolean hasUnknownInputs(String line) {
+    return line.contains(UNKNOWN)
+        && line.matches(INPUTS + "( ([0-9a-f]{16}|unknown|published)){1,99}");
+  }
+
+  static String of(GroupAndExtraSelection selection) {
+    return selection.toOptions().isEmpty()
+        ? ""
+        : OPTIONS + DisplayTextSanitizer.escape(String.join(" ", selection.toOptions())) + "\n";
+  }
+
+  /// Renders a package's `# inputs:` line, then its `# wheel:` lines in the same order.
+  ///
+  /// @param known the data for the `# wheel:` lines, by file name
+  static String of(VerifiedFile.Line line, Map<String, WheelNote> known) {
+    Function<AvailableWheelInventory.CheckedWheel, Optional<WheelNote>> lookup =
+        wheel ->
+            Optional.ofNullable(known.get(String.valueOf(wheel.file().getFileName())))
+                .filter(note -> note.size() == wheel.size());
+    List<WheelNote> notes =
+        line.wheels().stream()
+            .flatMap(wheel -> lookup.apply(wheel).filter(note -> note.seal().isPresent()).stream())
+            .sorted(Comparator.comparing(WheelNote::inputs).thenComparing(WheelNote::fileName))
+            .toList();
+    return INPUTS
+        + line.wheels().stream()
+            .map(wheel ->
+                lookup
+                    .apply(wheel)
+                    .map(WheelNote::inputs)
+                    .or(() ->
+                        wheel.buildRecord().map(record -> record.inputs().lockedInputsDigest()))
+                    .orElse(PUBLISHED))
+            .sorted()
+            .collect(Collectors.joining(" ", " ", "\n"))
+        + notes.stream()
+            .filter(_ -> notes.size() == line.wheels().size())
+            .map(note ->
+                WHEEL
+                    + note.fileName()
+                    + " "
+                    + note.size()
+                    + " "
+                    + note.seal().orElseThrow()
+                    + "\n")
+            .collect(Collectors.joining());
+  }
+
+  /// Parses the `# wheel:` comments. Files from older asaman versions have none.
+  public static List<WheelNote> wheels(String text) {
+    List<WheelNote> notes = new ArrayList<>();
+    Iterator<String> inputs = Collections.emptyIterator();
+    for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
+      String line = lines.next().strip();
+      Matcher note = NOTE.matcher(line);
+      if (line.startsWith(INPUTS.strip())) {
+        inputs = digests(line).iterator();
+      } else if (note.matches()
+          && inputs.hasNext()
+          && WheelName.tryParse(note.group(1)).isPresent()) {
+        notes.add(
+            new WheelNote(
+                note.group(1),
+                Long.parseLong(note.group(2)),
+                inputs.next(),
+                Optional.of(note.group(3))));
+      }
+    }
+    return notes;
+  }
+
+  /// Returns a test for whether one of these verified files names a wheel as built by asaman.
+  public static Predicate<Path> noted(List<Path> files) {
+    String text =
+        files.stream().map(ProjectDependencyFiles::readText).collect(Collectors.joining("\n"));
+    Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
+    return wheel ->
+        names.contains(String.valueOf(wheel.getFileName()))
+            && text.contains(WheelWithBuildRecord.hashWheel(wheel).hash());
+  }
+
+  /// Reads the groups and extras that a verified file was generated with.
+  public static GroupAndExtraSelection selection(Path file) {
+    return ExceptionTranslator.parse(
+        () ->
+            GroupAndExtraSelection.parse(
+                valuesAfter(ProjectDependencyFiles.readPrefix(file, 1 << 16), OPTIONS)),
+        reason ->
+            AsamanException.badFile(
+                file, reason, Hint.of("regenerate the file with `asaman-generate`")));
+  }
+
+  /// Parses the `# inputs:` comments into the digests of the build inputs, by package name.
+  public static Map<String, List<String>> inputs(String text) {
+    Map<String, List<String>> byPackage = new HashMap<>();
+    String project = "";
+    for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
+      String line = lines.next().strip();
+      Matcher name = NAME.matcher(line);
+      if (name.lookingAt()) {
+        project = name.group();
+      } else if (line.startsWith(INPUTS.strip())) {
+        byPackage.computeIfAbsent(project, _ -> new ArrayList<>()).addAll(digests(line));
+      }
+    }
+    return byPackage;
+  }
+
+  /// Parses the digests of an `# inputs:` comment, and drops any other, untrusted text.
+  private static List<String> digests(String line) {
+    return valuesAfter(line, INPUTS.strip()).stream().filter(NAME.asMatchPredicate()).toList();
+  }
+
+  private static List<String> valuesAfter(String text, String prefix) {
+    return text.lines()
+        .filter(line -> line.startsWith(prefix))
+        .flatMap(line -> Stream.of(line.substring(prefix.length()).strip().split(" ")))
+        .toList();
+  }
+}

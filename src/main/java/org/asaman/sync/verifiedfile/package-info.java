@@ -1,0 +1,8 @@
+/// Models, generates and checks the verified file, which pins requirements to wheel hashes.
+///
+/// Start at [VerifiedFile] for the model, and at [VerifiedFileGenerator] for generating one.
+///
+/// Each built wheel has a [WheelNote] in the verified file, whose seal ties the wheel's hash to the
+/// build lock. So a build record is only output. It stands in for the notes in a file that has
+/// none, and helps to explain a wheel that differs from its rebuild.
+package org.asaman.sync.verifiedfile;
