@@ -65,7 +65,7 @@ runs:
         WHEEL: ${{ inputs.wheel }}
         CACHE: ${{ inputs.cache }}
         FORK: ${{ github.event.pull_request.head.repo.id != github.event.pull_request.base.repo.id }}
-      run: bash "$GITHUB_ACTION_PATH/tools/action-install.sh"
+      run: bash "$GITHUB_ACTION_PATH/tools/action/install.sh"
 
     - name: Restore the built asaman
       if: steps.install.outputs.key
@@ -103,7 +103,7 @@ runs:
         REPOSITORY: ${{ inputs.repository }}
         ARGUMENTS: ${{ inputs.arguments }}
       run: |
-        bash "$GITHUB_ACTION_PATH/tools/action-switches.sh"
+        bash "$GITHUB_ACTION_PATH/tools/action/switches.sh"
         bin=$RUNNER_TEMP/asaman/bin
         json=$RUNNER_TEMP/asaman.json
         {
@@ -162,7 +162,7 @@ runs:
         PULL_BASE: ${{ github.event.pull_request.base.sha }}
         PULL_HEAD: ${{ github.event.pull_request.head.sha }}
       run: |
-        bash "$GITHUB_ACTION_PATH/tools/action-switches.sh"
+        bash "$GITHUB_ACTION_PATH/tools/action/switches.sh"
         if [ -n "$TOKEN" ]; then
           export ASAMAN_GIT_TOKENS="${GITHUB_SERVER_URL#*://}=$TOKEN"
         fi
@@ -188,7 +188,7 @@ runs:
           arguments+=(--repository)
         fi
         if [ -n "$SINCE" ]; then
-          base=$(bash "$GITHUB_ACTION_PATH/tools/action-since.sh")
+          base=$(bash "$GITHUB_ACTION_PATH/tools/action/since.sh")
           if [ "$SINCE" = "$PULL_BASE" ] && git merge-base --is-ancestor HEAD "$base"; then
             refuse 'the checkout is the base of the pull request, so nothing would be verified; check out the pull request'
           fi

@@ -39,13 +39,13 @@ def copy_source(root: Path, folder: Path) -> None:
 
 
 def check_libraries(root: Path, folder: Path) -> None:
-    """The folder must hold exactly what tools/libraries.sha256 lists."""
-    wanted = {tuple(line.split()) for line in (root / "tools/libraries.sha256").read_text().splitlines()}
+    """The folder must hold exactly what tools/pins/libraries.sha256 lists."""
+    wanted = {tuple(line.split()) for line in (root / "tools/pins/libraries.sha256").read_text().splitlines()}
     got = {(hashlib.sha256(path.read_bytes()).hexdigest(), path.name) for path in folder.iterdir()}
     if got != wanted:
         names = ", ".join(sorted({name for _, name in got ^ wanted}))
         raise CannotStart(
-            "the Java libraries that Maven downloaded differ from tools/libraries.sha256",
+            "the Java libraries that Maven downloaded differ from tools/pins/libraries.sha256",
             Hint("remove these files from ~/.m2 and try again"),
             detail=names,
         )
@@ -61,8 +61,8 @@ def arrange(jar: Path, libraries: Path, app: Path) -> None:
 
 
 def install_pinned(requirements: str, folder: Path) -> subprocess.CompletedProcess[bytes]:
-    """Installs a list in tools/. It runs beside the new folder, as Python imports from the current one."""
-    line = ["sh", str(ROOT / "tools/install-pinned.sh"), str(ROOT / "tools" / requirements), str(folder)]
+    """Installs a list in tools/pins. It runs beside the new folder, as Python imports from the current one."""
+    line = ["sh", str(ROOT / "tools/install-pinned.sh"), str(ROOT / "tools/pins" / requirements), str(folder)]
     return subprocess.run(line, cwd=folder.parent, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
 

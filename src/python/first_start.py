@@ -60,7 +60,7 @@ class Setup:
         begun = (self.work / "current").stat().st_mtime_ns
         build_tools.copy_source(self.root, self.work / "source")
         app = self.tools / ("app-" + digest(self.work / "source", "**/*"))
-        uv = self.tools / ("uv-" + digest(self.root / "tools", "requirements.txt"))
+        uv = self.tools / ("uv-" + digest(self.root / "tools/pins", "uv.txt"))
         if not app.is_dir():
             home = home if java.fits(home, "javac") else self.build_tools.jdk()
             self.build(home, app)
@@ -93,7 +93,7 @@ class Setup:
     def fetch_uv(self, uv: Path) -> None:
         self.say("downloading uv for the first run")
         log = self.tools / "uv.log"
-        ended = build_tools.install_pinned("requirements.txt", self.work / "uv")
+        ended = build_tools.install_pinned("uv.txt", self.work / "uv")
         log.write_bytes(ended.stdout)
         if ended.returncode != 0:
             raise failure(log, "failed to download uv, which asaman needs", build_tools.INDEX_HINT)

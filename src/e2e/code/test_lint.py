@@ -22,7 +22,7 @@ JOB = "jobs:\n  job:\n    runs-on: ubuntu-24.04\n    permissions: {}\n    steps:
 
 @pytest.fixture(scope="module")
 def checkout(shared, workspace):
-    linters = shared.install_pinned("tools/lint.txt")
+    linters = shared.install_pinned("tools/pins/lint.txt")
     return workspace.at(CHECKOUT, PYTHONPATH=linters, PATH=f"{linters}/bin:{workspace.env['PATH']}")
 
 
@@ -84,7 +84,7 @@ def workflows_directory(project):
 
 
 def test_workflows_pass_zizmor(shared, project, workflows_directory):
-    project.run([shared.install_pinned("tools/lint.txt") / "bin/zizmor", "--offline", "--strict-collection", "."])
+    project.run([shared.install_pinned("tools/pins/lint.txt") / "bin/zizmor", "--offline", "--strict-collection", "."])
 
 
 def test_workflows_pass_actionlint(shared, project, workflows_directory):

@@ -21,8 +21,8 @@ def list_classes(pattern):
 
 
 def list_quick_classes():
-    """Returns the quick Java test classes, which are listed as glob patterns in tools/fast-tests.txt. A line with `!` excludes a class."""
-    patterns = read_lines_without_comments("tools/fast-tests.txt")
+    """Returns the quick Java test classes, which tools/tests/fast-tests.txt lists as glob patterns. A line with `!` excludes a class."""
+    patterns = read_lines_without_comments("tools/tests/fast-tests.txt")
     classes = {name for pattern in patterns if not pattern.startswith("!") for name in list_classes(pattern)}
     return sorted(name for name in classes if f"!{name}" not in patterns)
 
@@ -39,12 +39,12 @@ def list_main_packages():
 
 
 def read_package_to_test_mapping():
-    """Parses tools/package-tests.txt, which assigns extra test classes to Java packages. Returns {package: glob patterns of classes}."""
-    rows = [[ROOT_PACKAGE + word for word in line.split()] for line in read_lines_without_comments("tools/package-tests.txt")]
+    """Parses tools/tests/package-tests.txt, which assigns extra test classes to Java packages. Returns {package: glob patterns of classes}."""
+    rows = [[ROOT_PACKAGE + word for word in line.split()] for line in read_lines_without_comments("tools/tests/package-tests.txt")]
     return {package: patterns for package, *patterns in rows}
 
 
 def list_test_classes_for_packages(packages):
-    """Returns the test classes that cover these Java packages: the tests inside each package, plus those listed in tools/package-tests.txt."""
+    """Returns the test classes that cover these Java packages: the tests inside each package, plus those in tools/tests/package-tests.txt."""
     listed_patterns = read_package_to_test_mapping()
     return {name for package in packages for pattern in [f"{package}/*Test", *listed_patterns.get(package, [])] for name in list_classes(pattern)}

@@ -40,7 +40,7 @@ def test_build_is_reproducible_in_unshare_sandbox_with_shifted_clock(asaman):
 @pytest.mark.mmdebstrap
 def test_offline_bundle_reproduces_wheels_as_unprivileged_user_on_minimal_debian_13(locally_built_project, project, asaman):
     asaman("bundle app/requirements.txt -o bundle.tar")
-    in_debian = f'"$CHECKOUT/tools/bare-debian.sh" {project.path.with_name("debian")} {project}'
+    in_debian = f'"$CHECKOUT/tools/tests/bare-debian.sh" {project.path.with_name("debian")} {project}'
     project.run(f"{in_debian} --version")  # The first call creates the Debian root, which needs the network.
     project.run(f"unshare --net {in_debian} build app/requirements.txt --bundle bundle.tar --json result.json")
     assert file_hashes(project / "wheels") == file_hashes(locally_built_project / "here")
@@ -55,7 +55,7 @@ def test_verify_checks_pure_and_prebuilt_wheels_on_system_without_compiler(proje
     app.run(["asaman", "sync", "--no-install", "--no-hash", "--python=3.14", *(f"--only-binary={name}" for name in published)])
     debian_root = project.path.with_name("debian")
     expected = ["1 of 1 wheel matches", "published wheels: 3 of 3", "not proven, only checked by hash"]
-    app.run(f'"$CHECKOUT/tools/bare-debian.sh" {debian_root} {app} verify wheels', *expected)
+    app.run(f'"$CHECKOUT/tools/tests/bare-debian.sh" {debian_root} {app} verify wheels', *expected)
     assert not list(debian_root.glob("usr/bin/*cc"))
 
 

@@ -66,7 +66,7 @@ def test_launcher_lock_file_is_accessible_only_to_owner(checkout_after_first_run
 
 
 def test_launcher_installs_pinned_uv_version(checkout_after_first_run):
-    checkout_after_first_run.run(".tools/uv-*/uv --version", re.search(r"(?m)^uv==(\S+)", checkout_after_first_run.read("tools/requirements.in"))[1])
+    checkout_after_first_run.run(".tools/uv-*/uv --version", re.search(r"(?m)^uv==(\S+)", checkout_after_first_run.read("tools/pins/uv.in"))[1])
 
 
 def test_launcher_ignores_python_modules_in_working_directory(checkout_after_first_run, cwd_with_fake_modules):

@@ -37,10 +37,10 @@ final class DocumentationCoverageTest {
   @Test
   void keepsGeneratedDocumentationUpToDate() throws IOException {
     byte[] generatedPage =
-        new ProcessBuilder("tools/rules").start().getInputStream().readAllBytes();
+        new ProcessBuilder("tools/docs/rules").start().getInputStream().readAllBytes();
 
     assertThat(Path.of("docs/rules.md"))
-        .as("run tools/rules > docs/rules.md")
+        .as("run tools/docs/rules > docs/rules.md")
         .usingCharset(StandardCharsets.UTF_8)
         .hasContent(new String(generatedPage, StandardCharsets.UTF_8));
   }

@@ -4,7 +4,7 @@
 # ///
 """Draws the README's picture of a terminal, from a real run in a temporary project.
 
-    uv run tools/terminal_picture.py [PROGRAM]
+    uv run tools/docs/terminal_picture.py [PROGRAM]
 
 PROGRAM is the asaman to run, by default this checkout's. uv and Python 3.14 must be on the PATH.
 The run starts with an empty cache, so it downloads the compilers and takes a few minutes.
@@ -26,7 +26,7 @@ from xml.sax.saxutils import escape
 
 import pyte  # type: ignore[import-not-found, unused-ignore]
 
-CHECKOUT = Path(__file__).resolve().parents[1]
+CHECKOUT = Path(__file__).resolve().parents[2]
 PICTURE = CHECKOUT / "docs/images/terminal.svg"
 SETUP = ["uv init -q --bare --python 3.14", "uv add -q --python 3.14 jinja2==3.1.6 markupsafe==3.0.3"]
 COMMANDS = ["asaman sync", "asaman verify wheels"]

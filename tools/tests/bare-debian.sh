@@ -1,9 +1,9 @@
 #!/bin/sh
-# Runs this checkout's asaman on a second system: tools/bare-debian.sh SYSTEM PROJECT ARGUMENT...
+# Runs this checkout's asaman on a second system: tools/tests/bare-debian.sh SYSTEM PROJECT ARGUMENT...
 # SYSTEM is a folder, which gets Debian 13 with only Python if it is not there. asaman runs in the folder PROJECT, as an ordinary
 # user who can make no namespaces. This needs root and mmdebstrap.
 set -eu
-checkout=$(CDPATH='' cd -P -- "$(dirname -- "$0")/.." && pwd -P)
+checkout=$(CDPATH='' cd -P -- "$(dirname -- "$0")/../.." && pwd -P)
 system=$1
 project=$2
 shift 2
