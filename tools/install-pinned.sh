@@ -1,17 +1,17 @@
 #!/bin/sh
-# Installs requirements with hashes into a folder, for the python3 on PATH, which need not have pip.
-# Usage: install-pinned.sh REQUIREMENTS FOLDER
-# pip comes first, because it follows the user's pip configuration. uv is for a Python that cannot get a pip.
+# Installs a requirements file with hashes into a directory, for the python3 on PATH. It also works if that Python has no pip.
+# Usage: install-pinned.sh REQUIREMENTS DIRECTORY
+# The script prefers pip, which reads the user's pip configuration. It falls back to uv if Python has neither pip nor venv.
 set -eu
 unset PIP_CONSTRAINT PIP_REQUIREMENT PIP_REQUIRE_VIRTUALENV
 set -- -q --require-hashes --only-binary :all: -r "$1" --target "$2"
-spare=$(mktemp -d)
-trap 'rm -rf "$spare"' EXIT
+temporary_venv=$(mktemp -d)
+trap 'rm -rf "$temporary_venv"' EXIT
 
 if python3 -m pip --version > /dev/null 2>&1; then
   python=python3
-elif python3 -I -m venv "$spare" > /dev/null 2>&1; then
-  python=$spare/bin/python
+elif python3 -I -m venv "$temporary_venv" > /dev/null 2>&1; then
+  python=$temporary_venv/bin/python
 else
   for uv in "$(dirname -- "$0")"/../.tools/uv-*/uv uv; do
     command -v "$uv" > /dev/null || continue

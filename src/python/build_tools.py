@@ -1,4 +1,7 @@
-"""Finds or downloads what builds the program: a JDK and Maven. The build hook, ./asaman and tools/mvn share it."""
+"""Finds or downloads the JDK and Maven that compile asaman, and runs Maven.
+
+The hatchling build hook (run_time.py), ./asaman and tools/mvn all use this module.
+"""
 
 from __future__ import annotations
 
@@ -18,32 +21,33 @@ from asaman import java, launcher
 from asaman.launcher import CannotStart
 from asaman.messages import Hint
 
-ROOT = Path(__file__).resolve().parents[2]
+CHECKOUT = Path(__file__).resolve().parents[2]
+# This Java program lists the classes for the class data sharing (CDS) archive, which speeds up the start of the JVM.
 CLASS_LIST = "org.asaman.apps.cli.ClassDataSharingListGenerator"
-QUIETLY = ["-q", "-B", "-Dstyle.color=never", "-Dquick"]
-SERVER_LIBRARIES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "sqlite")
-INDEX_HINT = Hint("check your network connection and pip's index settings")
-MAVEN_HINT = Hint("if a download failed, check your network, `HTTPS_PROXY` and `ASAMAN_MAVEN_MIRROR`")
-JDK_INSTALLERS = {
+QUIET_MAVEN_OPTIONS = ["-q", "-B", "-Dstyle.color=never", "-Dquick"]
+SERVER_LIBRARY_PREFIXES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "sqlite")
+PIP_FAILURE_HINT = Hint("check your network connection and pip's index settings")
+MAVEN_FAILURE_HINT = Hint("if a download failed, check your network, `HTTPS_PROXY` and `ASAMAN_MAVEN_MIRROR`")
+JDK_INSTALL_COMMANDS = {
     "apt": f"apt install openjdk-{java.OLDEST}-jdk-headless",
     "dnf": f"dnf install java-{java.OLDEST}-openjdk-devel",
     "apk": f"apk add openjdk{java.OLDEST}-jdk",
 }
 
 
-def copy_source(root: Path, folder: Path) -> None:
-    """Maven works in a copy, so that it writes nothing into a checkout."""
+def copy_maven_project(checkout: Path, destination: Path) -> None:
+    """Copies asaman's Java sources and Maven configuration to `destination`, so that Maven does not write into the checkout."""
     for name in ("src/main", ".mvn"):
-        shutil.copytree(root / name, folder / name, ignore=shutil.ignore_patterns("__pycache__"))
-    shutil.copy(root / "pom.xml", folder)
+        shutil.copytree(checkout / name, destination / name, ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copy(checkout / "pom.xml", destination)
 
 
-def check_libraries(root: Path, folder: Path) -> None:
-    """The folder must hold exactly what tools/pins/libraries.sha256 lists."""
-    wanted = {tuple(line.split()) for line in (root / "tools/pins/libraries.sha256").read_text().splitlines()}
-    got = {(hashlib.sha256(path.read_bytes()).hexdigest(), path.name) for path in folder.iterdir()}
-    if got != wanted:
-        names = ", ".join(sorted({name for _, name in got ^ wanted}))
+def verify_library_hashes(checkout: Path, directory: Path) -> None:
+    """Raises an error unless the directory contains exactly the jars and hashes that tools/pins/libraries.sha256 lists."""
+    expected = {tuple(line.split()) for line in (checkout / "tools/pins/libraries.sha256").read_text().splitlines()}
+    actual = {(hashlib.sha256(path.read_bytes()).hexdigest(), path.name) for path in directory.iterdir()}
+    if actual != expected:
+        names = ", ".join(sorted({name for _, name in actual ^ expected}))
         raise CannotStart(
             "the Java libraries that Maven downloaded differ from tools/pins/libraries.sha256",
             Hint("remove these files from ~/.m2 and try again"),
@@ -51,37 +55,44 @@ def check_libraries(root: Path, folder: Path) -> None:
         )
 
 
-def arrange(jar: Path, libraries: Path, app: Path) -> None:
-    """Copies the program and its libraries to where the launcher expects them."""
+def create_app_directory(jar: Path, libraries: Path, app_directory: Path) -> None:
+    """Copies asaman's jar and its libraries into the layout that the launcher expects: asaman.jar, lib/ and server/."""
     for name in ("lib", "server"):
-        (app / name).mkdir(parents=True)
-    shutil.copy(jar, app / "asaman.jar")
+        (app_directory / name).mkdir(parents=True)
+    shutil.copy(jar, app_directory / "asaman.jar")
     for library in libraries.iterdir():
-        shutil.copy(library, app / ("server" if library.name.startswith(SERVER_LIBRARIES) else "lib"))
+        shutil.copy(library, app_directory / ("server" if library.name.startswith(SERVER_LIBRARY_PREFIXES) else "lib"))
 
 
-def install_pinned(requirements: str, folder: Path) -> subprocess.CompletedProcess[bytes]:
-    """Installs a list in tools/pins. It runs beside the new folder, as Python imports from the current one."""
-    line = ["sh", str(ROOT / "tools/install-pinned.sh"), str(ROOT / "tools/pins" / requirements), str(folder)]
-    return subprocess.run(line, cwd=folder.parent, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+def install_pinned_requirements(requirements_name: str, directory: Path) -> subprocess.CompletedProcess[bytes]:
+    """Installs a requirements file from tools/pins into `directory`.
+
+    pip runs in the parent of `directory`, because `python -m pip` could otherwise import modules from the user's current directory.
+    """
+    command = ["sh", str(CHECKOUT / "tools/install-pinned.sh"), str(CHECKOUT / "tools/pins" / requirements_name), str(directory)]
+    return subprocess.run(command, cwd=directory.parent, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
 
-def zstd_reader(work: Path) -> Callable[[IO[bytes]], IO[bytes]]:
-    """Python has one from 3.14. Before that, pyproject.toml gives one to the build hook, and a checkout fetches it."""
+def load_zstd_opener(work_directory: Path) -> Callable[[IO[bytes]], IO[bytes]]:
+    """Returns a function that opens a zstd-compressed stream.
+
+    Python includes zstd since 3.14. Older Pythons need the zstandard package, which this function installs into `work_directory` if it is missing.
+    When pip builds asaman's wheel, zstandard is already installed as a build requirement.
+    """
     for name in ("compression.zstd", "zstandard"):
         with contextlib.suppress(ImportError):
             return cast("Callable[[IO[bytes]], IO[bytes]]", importlib.import_module(name).open)
-    ended = install_pinned("zstd.txt", work / "zstd")
-    if ended.returncode != 0:
-        cause = ended.stdout.decode(errors="replace").strip().rpartition("\n")[2]
-        raise CannotStart("failed to install zstandard, which is needed to unpack the JDK", INDEX_HINT, cause=cause)
-    sys.path.append(str(work / "zstd"))
+    result = install_pinned_requirements("zstd.txt", work_directory / "zstd")
+    if result.returncode != 0:
+        cause = result.stdout.decode(errors="replace").strip().rpartition("\n")[2]
+        raise CannotStart("failed to install zstandard, which is needed to unpack the JDK", PIP_FAILURE_HINT, cause=cause)
+    sys.path.append(str(work_directory / "zstd"))
     return cast("Callable[[IO[bytes]], IO[bytes]]", importlib.import_module("zstandard").open)
 
 
-def download_folder() -> Path:
-    for folder in java.download_folders():
-        return Path(folder)
+def select_download_directory() -> Path:
+    for directory in java.list_download_directories():
+        return Path(directory)
     raise CannotStart(
         "cannot safely download the tools that build asaman",
         Hint("remove asaman-tools, or set `XDG_CACHE_HOME` to a directory that you own"),
@@ -90,85 +101,91 @@ def download_folder() -> Path:
 
 
 @contextlib.contextmanager
-def staging(name: str) -> Iterator[Path]:
-    """Gives a folder to work in. Its subfolder `name` then enters the cache as a whole, unless another process was faster."""
-    cache = download_folder()
+def stage_cache_entry(name: str) -> Iterator[Path]:
+    """Yields a temporary directory, and afterwards moves its subdirectory `name` into the download cache atomically.
+
+    If a concurrent process has already created that cache entry, the existing entry stays.
+    """
+    cache = select_download_directory()
     try:
         cache.mkdir(mode=0o755, parents=True, exist_ok=True)
-        work = tempfile.TemporaryDirectory(prefix=".new-", dir=cache)
+        staging = tempfile.TemporaryDirectory(prefix=".new-", dir=cache)
     except OSError as error:
         raise CannotStart(
             f"cannot download {name} into {cache}",
             Hint("set `XDG_CACHE_HOME` to a writable directory"),
             cause=error.strerror or str(error),
         ) from None
-    with work:
-        yield Path(work.name)
+    with staging:
+        yield Path(staging.name)
         try:
-            Path(work.name, name).rename(cache / name)
+            Path(staging.name, name).rename(cache / name)
         except OSError:
             if not (cache / name).is_dir():
                 raise
 
 
-class BuildTools:
-    def __init__(self, say: Callable[[str], None]) -> None:
-        self.say = say
+class JavaBuildTools:
+    """Provides a JDK and Maven, and downloads them if they are not installed."""
+
+    def __init__(self, report_progress: Callable[[str], None]) -> None:
+        self.report_progress = report_progress
 
     def jdk(self) -> str:
-        """The home of a JDK."""
-        home = java.find("javac")
-        if home:
-            return home
-        pins = downloads.JDKS.get(downloads.system())
+        """Returns the home directory of a supported JDK. Downloads a JDK if none is installed."""
+        java_home = java.find_java_home("javac")
+        if java_home:
+            return java_home
+        pins = downloads.JDK_ARCHIVES_BY_PLATFORM.get(downloads.detect_platform())
         if not pins:
-            hints = (Hint("to install one, run as root", line) for tool, line in JDK_INSTALLERS.items() if shutil.which(tool))
+            hints = (Hint("to install one, run as root", command) for manager, command in JDK_INSTALL_COMMANDS.items() if shutil.which(manager))
             raise CannotStart(
                 f"building asaman from source needs a JDK {java.OLDEST} or later",
                 next(hints, Hint(f"install a JDK {java.OLDEST}")),
                 Hint("or set `JAVA_HOME` to an existing JDK"),
                 cause="none was found, and asaman has no download for this system",
             )
-        zipped = pins[0].source == downloads.AZUL
-        name = ("openjdk-" if zipped else "") + Path(pins[0].path).stem
-        self.say(f"found no JDK {java.OLDEST} or later, downloading one into {download_folder()} (over 100 MB)")
-        with staging(name) as work:
-            for file in [downloads.download(pin, work, self.say) for pin in pins]:
-                if zipped:
-                    downloads.unpack_zipped_jdk(file, work / name / "lib/jvm")
+        is_zip = pins[0].source == downloads.AZUL_CDN
+        name = ("openjdk-" if is_zip else "") + Path(pins[0].path).stem
+        self.report_progress(f"found no JDK {java.OLDEST} or later, downloading one into {select_download_directory()} (over 100 MB)")
+        with stage_cache_entry(name) as staging:
+            for file in [downloads.download_pinned_file(pin, staging, self.report_progress) for pin in pins]:
+                if is_zip:
+                    downloads.unpack_zipped_jdk(file, staging / name / "lib/jvm")
                 else:
-                    downloads.unpack_conda(file, work / name, zstd_reader(work))
-        home = java.find("javac")
-        if not home:
-            raise CannotStart(f"the JDK in {Path(download_folder(), name)} is damaged", Hint("remove that directory and try again"))
-        return home
+                    downloads.unpack_conda_package(file, staging / name, load_zstd_opener(staging))
+        java_home = java.find_java_home("javac")
+        if not java_home:
+            raise CannotStart(f"the JDK in {Path(select_download_directory(), name)} is damaged", Hint("remove that directory and try again"))
+        return java_home
 
-    def maven(self) -> str:
-        """Maven's script."""
-        found = shutil.which("mvn")
-        if found and os.path.isabs(found):
-            return found
-        name = Path(downloads.MAVEN.path).name.partition("-bin")[0]
-        scripts = [Path(folder, name, "bin", "mvn.cmd" if os.name == "nt" else "mvn") for folder in java.download_folders()]
+    def find_or_download_maven(self) -> str:
+        """Returns the path of the `mvn` script."""
+        installed_mvn = shutil.which("mvn")
+        if installed_mvn and os.path.isabs(installed_mvn):
+            return installed_mvn
+        name = Path(downloads.MAVEN_ARCHIVE.path).name.partition("-bin")[0]
+        scripts = [Path(directory, name, "bin", "mvn.cmd" if os.name == "nt" else "mvn") for directory in java.list_download_directories()]
         if not any(map(os.path.isfile, scripts)):
-            self.say(f"found no Maven, downloading it into {download_folder()} (9 MB)")
-            with staging(name) as work, downloads.download(downloads.MAVEN, work, self.say).open("rb") as packed:
-                downloads.unpack_tar(packed, work)
+            self.report_progress(f"found no Maven, downloading it into {select_download_directory()} (9 MB)")
+            with stage_cache_entry(name) as staging:
+                with downloads.download_pinned_file(downloads.MAVEN_ARCHIVE, staging, self.report_progress).open("rb") as archive:
+                    downloads.unpack_tar(archive, staging)
         return str(next(filter(os.path.isfile, scripts), scripts[0]))
 
-    def run_maven(self, home: str, folder: Path, arguments: list[str], output: IO[bytes] | int | None = None) -> int:
-        line = [self.maven()]
-        with tempfile.TemporaryDirectory(prefix="asaman-maven-") as work:
-            # A JDK of the machine keeps its own certificates, unless the user names others.
-            downloaded = home.startswith(tuple(java.download_folders()))
-            if (downloaded or downloads.named_certificates()) and "trustStore" not in os.environ.get("MAVEN_OPTS", ""):
-                store = Path(work, "trust.jks")
-                store.write_bytes(downloads.trust_store())
-                line += [f"-Djavax.net.ssl.trustStore={store}", f"-Djavax.net.ssl.trustStorePassword={downloads.TRUST_STORE_PASSWORD}"]
-            settings = downloads.maven_settings()
+    def run_maven(self, java_home: str, directory: Path, arguments: list[str], output: IO[bytes] | int | None = None) -> int:
+        command = [self.find_or_download_maven()]
+        with tempfile.TemporaryDirectory(prefix="asaman-maven-") as config_directory:
+            # An installed JDK uses its own CA certificates, unless the user configured others. A downloaded JDK always gets the system's.
+            is_downloaded_jdk = java_home.startswith(tuple(java.list_download_directories()))
+            if (is_downloaded_jdk or downloads.list_user_ca_bundles()) and "trustStore" not in os.environ.get("MAVEN_OPTS", ""):
+                store = Path(config_directory, "trust.jks")
+                store.write_bytes(downloads.create_java_trust_store())
+                command += [f"-Djavax.net.ssl.trustStore={store}", f"-Djavax.net.ssl.trustStorePassword={downloads.TRUST_STORE_PASSWORD}"]
+            settings = downloads.create_maven_settings_xml()
             if settings:
-                Path(work, "settings.xml").write_text(settings, encoding="utf-8")
-                # The user's own settings come first.
-                line += ["-gs" if os.path.exists(os.path.expanduser("~/.m2/settings.xml")) else "-s", str(Path(work, "settings.xml"))]
-            environment = dict(launcher.environment(), JAVA_HOME=home)
-            return subprocess.call(line + arguments, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+                Path(config_directory, "settings.xml").write_text(settings, encoding="utf-8")
+                # If the user has a settings.xml, pass the generated file as global settings (-gs), so that the user's settings take precedence.
+                command += ["-gs" if os.path.exists(os.path.expanduser("~/.m2/settings.xml")) else "-s", str(Path(config_directory, "settings.xml"))]
+            environment = dict(launcher.environment(), JAVA_HOME=java_home)
+            return subprocess.call(command + arguments, cwd=directory, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)

@@ -1,73 +1,75 @@
-"""Runs the program of this checkout. Usage: checkout.py PROGRAM ARGUMENT...
+"""Runs asaman from a git checkout. Usage: checkout.py asaman|asaman-generate ARGUMENT...
 
-The first start makes everything in .tools (first_start.py). Later ones only check that it still fits.
-.tools/current names what belongs together: the folders of the program and of uv, and the Java.
+On the first run, first_start.py builds asaman and installs uv into .tools. Later runs repeat that setup only if a source file or Java has changed.
+The file .tools/current describes the latest setup in three lines: the directory of asaman's jars, the directory of uv, and the Java home.
 """
 
 import os
 import sys
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-ROOT = os.path.dirname(os.path.dirname(HERE))
-TOOLS = os.path.join(ROOT, ".tools")
-CURRENT = os.path.join(TOOLS, "current")
-INPUTS = ("src/main", "pom.xml", ".mvn", "tools")
+SCRIPT_DIRECTORY = os.path.dirname(os.path.realpath(__file__))
+CHECKOUT = os.path.dirname(os.path.dirname(SCRIPT_DIRECTORY))
+TOOLS_DIRECTORY = os.path.join(CHECKOUT, ".tools")
+CURRENT_SETUP_FILE = os.path.join(TOOLS_DIRECTORY, "current")
+BUILD_INPUT_PATHS = ("src/main", "pom.xml", ".mvn", "tools")
 
-if sys.version_info < (3, 8):  # so older ones must be able to read this file
+if sys.version_info < (3, 8):  # Keep this file's syntax valid for older Pythons, so that they can print this error.
     print(f"error: asaman needs Python 3.8 or later, but {sys.executable} is older", file=sys.stderr)
     print("hint: put a newer `python3` first on PATH", file=sys.stderr)
     sys.exit(2)
-sys.path.insert(0, HERE)
+sys.path.insert(0, SCRIPT_DIRECTORY)
 
 from asaman import java, launcher  # noqa: E402
 from asaman.messages import Hint  # noqa: E402
 
 
-def installed() -> "tuple[str, str, str] | None":
-    """The folder of the program, uv, and the home of Java."""
+def read_current_setup() -> "tuple[str, str, str] | None":
+    """Returns the directory of asaman's jars, the uv executable and the Java home from .tools/current, or None if the setup is incomplete."""
     try:
-        with open(CURRENT, "rb") as file:
-            app, uv, home = os.fsdecode(file.read()).splitlines()
+        with open(CURRENT_SETUP_FILE, "rb") as file:
+            app_directory, uv, java_home = os.fsdecode(file.read()).splitlines()
     except (OSError, ValueError):
         return None
-    app, uv = os.path.join(TOOLS, app), os.path.join(TOOLS, uv, "uv")
-    return (app, uv, home) if os.access(os.path.join(app, "asaman.jar"), os.R_OK) and os.access(uv, os.X_OK) else None
+    app_directory, uv = os.path.join(TOOLS_DIRECTORY, app_directory), os.path.join(TOOLS_DIRECTORY, uv, "uv")
+    is_complete = os.access(os.path.join(app_directory, "asaman.jar"), os.R_OK) and os.access(uv, os.X_OK)
+    return (app_directory, uv, java_home) if is_complete else None
 
 
-def is_newer(path: str, moment: int) -> bool:
-    if os.stat(path).st_mtime_ns > moment:
+def is_modified_after(path: str, timestamp_ns: int) -> bool:
+    """Returns true if the path, or anything below it, was modified after the timestamp."""
+    if os.stat(path).st_mtime_ns > timestamp_ns:
         return True
-    folders = [path] if os.path.isdir(path) else []
-    for folder in folders:
-        for entry in os.scandir(folder):
-            if entry.stat(follow_symlinks=False).st_mtime_ns > moment:
+    directories = [path] if os.path.isdir(path) else []
+    for directory in directories:
+        for entry in os.scandir(directory):
+            if entry.stat(follow_symlinks=False).st_mtime_ns > timestamp_ns:
                 return True
             if entry.is_dir(follow_symlinks=False):
-                folders.append(entry.path)
+                directories.append(entry.path)
     return False
 
 
-def is_current(home: str) -> bool:
-    moment = os.stat(CURRENT).st_mtime_ns
-    paths = [os.path.join(home, "release"), *(os.path.join(ROOT, name) for name in INPUTS)]
-    return java.fits(home) and not any(is_newer(path, moment) for path in paths)
+def is_setup_up_to_date(java_home: str) -> bool:
+    setup_time_ns = os.stat(CURRENT_SETUP_FILE).st_mtime_ns
+    paths = [os.path.join(java_home, "release"), *(os.path.join(CHECKOUT, name) for name in BUILD_INPUT_PATHS)]
+    return java.is_supported_java(java_home) and not any(is_modified_after(path, setup_time_ns) for path in paths)
 
 
 def main(program: str, *arguments: str) -> None:
-    with launcher.Start(program):
-        parts = installed()
-        if not parts or not is_current(parts[2]):
+    with launcher.StartupErrorHandler(program):
+        setup = read_current_setup()
+        if not setup or not is_setup_up_to_date(setup[2]):
             import first_start
 
-            first_start.set_up(ROOT, program)
-            parts = installed()
-        if not parts:
-            raise launcher.CannotStart(f"the build of asaman in {TOOLS} is incomplete", Hint("remove that directory and try again"))
-        app, uv, home = parts
-        home = home if java.fits(home) else java.find() or ""
-        if not home:
-            raise launcher.CannotStart(launcher.NO_JAVA, launcher.INSTALL_JAVA_HINT)
-        launcher.become(launcher.prepare(program, list(arguments), home, app, uv))
+            first_start.set_up_checkout(CHECKOUT, program)
+            setup = read_current_setup()
+        if not setup:
+            raise launcher.CannotStart(f"the build of asaman in {TOOLS_DIRECTORY} is incomplete", Hint("remove that directory and try again"))
+        app_directory, uv, java_home = setup
+        java_home = java_home if java.is_supported_java(java_home) else java.find_java_home() or ""
+        if not java_home:
+            raise launcher.CannotStart(launcher.NO_JAVA_MESSAGE, launcher.INSTALL_JAVA_HINT)
+        launcher.exec_jvm(launcher.prepare_jvm_command(program, list(arguments), java_home, app_directory, uv))
 
 
 main(*sys.argv[1:])

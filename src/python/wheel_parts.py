@@ -1,4 +1,4 @@
-"""What the build hook (run_time.py) needs from Maven, and the program of the wheel for all systems."""
+"""Provides steps for the hatchling build hook (run_time.py), such as fetching Java libraries with Maven and compiling asaman with javac."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from asaman import java, launcher
 from asaman.launcher import CannotStart
 from asaman.messages import Hint
 
-GOALS = [
+MAVEN_GOALS_AND_OPTIONS = [
     "generate-sources",
     "dependency:copy-dependencies@libraries",
     "dependency:unpack@picocli",
@@ -25,91 +25,95 @@ GOALS = [
     "-DincludeBomSerialNumber=false",
     "-DincludeTestScope=false",
 ]
-# The wheel compiles picocli itself. This is the SHA-256 of the names and contents of its sources.
-PICOCLI = "0a5d813ca1bc555356e41937759aa1fdb3a03e48d818fcf394b8eedf903deb96"
+# The wheel build compiles the Java library picocli from source. This hash covers the names and contents of picocli's source files.
+PICOCLI_SOURCES_SHA256 = "0a5d813ca1bc555356e41937759aa1fdb3a03e48d818fcf394b8eedf903deb96"
 
 
-def say(message: str) -> None:
-    """pip and uv hide what a build prints, so the terminal gets it too."""
+def report_progress(message: str) -> None:
+    """Prints a progress message to stderr. Also writes it directly to the terminal, because pip and uv hide a build's output."""
     print("asaman: " + message, file=sys.stderr, flush=True)
     if not sys.stderr.isatty():
         with contextlib.suppress(OSError), open("CONOUT$" if os.name == "nt" else "/dev/tty", "w") as terminal:
             print("\rasaman: " + message, file=terminal)
 
 
-TOOLS = build_tools.BuildTools(say)
+TOOLS = build_tools.JavaBuildTools(report_progress)
 
 
-def collect(root: Path, folder: Path) -> None:
-    """Makes `folder/java` from a checkout: the libraries, their list (CycloneDX) and the generated sources."""
-    made, parts = folder / "source/target", folder / "java"
-    build_tools.copy_source(root, made.parent)
-    if TOOLS.run_maven(TOOLS.jdk(), made.parent, build_tools.QUIETLY + GOALS, sys.stderr.fileno()) != 0:
-        raise CannotStart("failed to build asaman from source", build_tools.MAVEN_HINT, cause="Maven failed (see its output above)")
-    build_tools.check_libraries(root, made / "lib")
-    picocli = sorted((made / "picocli/picocli").rglob("*.java"), key=Path.as_posix)
-    if (found := hashlib.sha256(b"".join(path.name.encode() + path.read_bytes() for path in picocli)).hexdigest()) != PICOCLI:
+def collect(checkout: Path, directory: Path) -> None:
+    """Runs Maven to create `directory/java`, which contains the library jars, their CycloneDX SBOM and the generated Java sources."""
+    maven_target, java_inputs = directory / "source/target", directory / "java"
+    build_tools.copy_maven_project(checkout, maven_target.parent)
+    if TOOLS.run_maven(TOOLS.jdk(), maven_target.parent, build_tools.QUIET_MAVEN_OPTIONS + MAVEN_GOALS_AND_OPTIONS, sys.stderr.fileno()) != 0:
+        raise CannotStart("failed to build asaman from source", build_tools.MAVEN_FAILURE_HINT, cause="Maven failed (see its output above)")
+    build_tools.verify_library_hashes(checkout, maven_target / "lib")
+    picocli_sources = sorted((maven_target / "picocli/picocli").rglob("*.java"), key=Path.as_posix)
+    actual_hash = hashlib.sha256(b"".join(path.name.encode() + path.read_bytes() for path in picocli_sources)).hexdigest()
+    if actual_hash != PICOCLI_SOURCES_SHA256:
         raise CannotStart(
             "hash mismatch for the sources of picocli, a Java library that asaman uses",
             Hint("remove ~/.m2/repository/info/picocli and try again"),
-            cause=f"their SHA-256 is {found}",
-            detail=f"expected: {PICOCLI}",
+            cause=f"their SHA-256 is {actual_hash}",
+            detail=f"expected: {PICOCLI_SOURCES_SHA256}",
         )
-    next(made.glob("lib/picocli-*.jar")).unlink()
-    (parts / "sources").mkdir(parents=True)
-    (made / "lib").rename(parts / "lib")
-    (made / "bom.json").rename(parts / "asaman.cdx.json")
-    for sources in (made / "picocli/picocli", *made.glob("generated-sources/protobuf/*"), made / "generated-sources/jte"):
-        sources.rename(parts / "sources" / sources.name)
+    next(maven_target.glob("lib/picocli-*.jar")).unlink()
+    (java_inputs / "sources").mkdir(parents=True)
+    (maven_target / "lib").rename(java_inputs / "lib")
+    (maven_target / "bom.json").rename(java_inputs / "asaman.cdx.json")
+    for source_tree in (maven_target / "picocli/picocli", *maven_target.glob("generated-sources/protobuf/*"), maven_target / "generated-sources/jte"):
+        source_tree.rename(java_inputs / "sources" / source_tree.name)
 
 
-def can_link(home: str) -> bool:
-    """jlink needs the JDK's modules as files, or a JDK that can link from itself (JEP 493)."""
-    if not java.fits(home, "jlink"):
+def can_link(java_home: str) -> bool:
+    """Returns true if this JDK's jlink can create a Java runtime. That requires JMOD files, or a JDK that can link without them (JEP 493)."""
+    if not java.is_supported_java(java_home, "jlink"):
         return False
-    if Path(home, "jmods/java.base.jmod").is_file():
+    if Path(java_home, "jmods/java.base.jmod").is_file():
         return True
-    line = [java.tool(home, "jlink"), "-J-Duser.language=en", "--help"]
-    return b"run-time image enabled" in subprocess.run(line, env=launcher.environment(), capture_output=True).stdout
+    command = [java.tool(java_home, "jlink"), "-J-Duser.language=en", "--help"]
+    return b"run-time image enabled" in subprocess.run(command, env=launcher.environment(), capture_output=True).stdout
 
 
 def run(*command: object) -> None:
-    """Runs a tool of the JDK. jlink reports its errors on standard output."""
-    ended = subprocess.run(list(map(str, command)), env=launcher.environment(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    if ended.returncode != 0:
+    """Runs a JDK tool, and raises an error if it fails. The error quotes both stderr and stdout, because jlink reports errors on stdout."""
+    result = subprocess.run(list(map(str, command)), env=launcher.environment(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    if result.returncode != 0:
         raise CannotStart(
             "failed to build asaman from source",
             Hint(f"to try another JDK {java.OLDEST}, set `JAVA_HOME`"),
-            cause=f"{command[0]} failed with exit code {ended.returncode}",
-            output=ended.stdout.decode(errors="replace"),
+            cause=f"{command[0]} failed with exit code {result.returncode}",
+            output=result.stdout.decode(errors="replace"),
         )
 
 
-def javac(home: str, classes: Path, *arguments: object) -> None:
+def javac(java_home: str, classes: Path, *arguments: object) -> None:
+    """Runs the Java compiler, and writes the class files into the directory `classes`."""
     options = ["-J-XX:TieredStopAtLevel=1", "-nowarn", "-Xlint:none", "-XDstringConcat=inline", "-proc:none", "--release", java.OLDEST]
-    run(java.tool(home, "javac"), *options, "-d", classes, *arguments)
+    run(java.tool(java_home, "javac"), *options, "-d", classes, *arguments)
 
 
-def copy_resources(root: Path, classes: Path, version: str) -> None:
-    shutil.copytree(root / "src/main/resources", classes)
+def copy_resources(checkout: Path, classes: Path, version: str) -> None:
+    """Copies asaman's Java resources into the directory `classes`, and writes the version into version.properties."""
+    shutil.copytree(checkout / "src/main/resources", classes)
     (classes / "org/asaman/apps/cli/terminal/version.properties").write_bytes(f"version={version}\n".encode())
 
 
-def compile_program(home: str, root: Path, parts: Path, classes: Path, libraries: list[Path]) -> None:
-    sources = sorted([*(parts / "sources").rglob("*.java"), *(root / "src/main/java").rglob("*.java")])
-    words = ["-cp", os.pathsep.join(path.as_posix() for path in libraries), *(path.as_posix() for path in sources)]
-    listed = classes.parent / "sources"
-    listed.write_text("\n".join(f'"{word}"' for word in words), encoding="utf-8")
-    javac(home, classes, f"@{listed}")
+def compile_program(java_home: str, checkout: Path, java_inputs: Path, classes: Path, libraries: list[Path]) -> None:
+    """Compiles asaman's Java sources and the generated sources into the directory `classes`."""
+    sources = sorted([*(java_inputs / "sources").rglob("*.java"), *(checkout / "src/main/java").rglob("*.java")])
+    arguments = ["-cp", os.pathsep.join(path.as_posix() for path in libraries), *(path.as_posix() for path in sources)]
+    argument_file = classes.parent / "sources"
+    argument_file.write_text("\n".join(f'"{argument}"' for argument in arguments), encoding="utf-8")
+    javac(java_home, classes, f"@{argument_file}")
 
 
-def portable_program(home: str, root: Path, parts: Path, work: Path, version: str) -> Path:
-    """Compiles the program into a folder like .tools/app-* of a checkout."""
-    classes = work / "classes"
-    copy_resources(root, classes, version)
-    compile_program(home, root, parts, classes, sorted((parts / "lib").iterdir()))
-    with zipfile.ZipFile(work / "asaman.jar", "w") as jar:
+def portable_program(java_home: str, checkout: Path, java_inputs: Path, work_directory: Path, version: str) -> Path:
+    """Compiles asaman for the py3-none-any wheel, and returns a directory that contains asaman.jar and its libraries."""
+    classes = work_directory / "classes"
+    copy_resources(checkout, classes, version)
+    compile_program(java_home, checkout, java_inputs, classes, sorted((java_inputs / "lib").iterdir()))
+    with zipfile.ZipFile(work_directory / "asaman.jar", "w") as jar:
         for path in sorted(filter(Path.is_file, classes.rglob("*"))):
             jar.writestr(zipfile.ZipInfo(path.relative_to(classes).as_posix()), path.read_bytes())
-    build_tools.arrange(work / "asaman.jar", parts / "lib", work / "app")
-    return work / "app"
+    build_tools.create_app_directory(work_directory / "asaman.jar", java_inputs / "lib", work_directory / "app")
+    return work_directory / "app"

@@ -1,30 +1,30 @@
 #!/bin/bash
-# The first step of action.yml: puts asaman into $RUNNER_TEMP/asaman/bin, from a wheel or from this checkout.
-# On the package index the name asaman belongs to someone else, so pip never looks for it there.
-# It keeps to what macOS has: bash 3.2, and no GNU tools.
+# Installs asaman into $RUNNER_TEMP/asaman/bin, from a wheel or from this checkout. This is the first step of the GitHub Action (action.yml).
+# The script never asks a package index for asaman, because that name belongs to an unrelated project on PyPI.
+# The script must also run on macOS, which has bash 3.2 and no GNU tools.
 set -euo pipefail
-home=$(cd -- "$GITHUB_ACTION_PATH" && pwd -P)
-target=$RUNNER_TEMP/asaman
-offered=$RUNNER_TEMP/asaman-offered
+checkout=$(cd -- "$GITHUB_ACTION_PATH" && pwd -P)
+install_directory=$RUNNER_TEMP/asaman
+download_directory=$RUNNER_TEMP/asaman-offered
 
-refuse() {
+exit_with_error() {
   echo "error: $1" >&2
   exit 2
 }
 
-venv_python() {
-  [ -d "$target" ] || python3 -I -m venv "$target" || refuse 'python3 cannot make a virtual environment'
-  PIP_DISABLE_PIP_VERSION_CHECK=1 "$target/bin/python" -I "$@"
+run_venv_python() {
+  [ -d "$install_directory" ] || python3 -I -m venv "$install_directory" || exit_with_error 'python3 cannot make a virtual environment'
+  PIP_DISABLE_PIP_VERSION_CHECK=1 "$install_directory/bin/python" -I "$@"
 }
 
-# take_offered SPECIFIER: gets the wheel from pip's links, such as PIP_FIND_LINKS.
-take_offered() {
-  venv_python -m pip download --quiet --no-index --no-deps --only-binary :all: -d "$offered" "asaman$1" 2> /dev/null
+# Downloads an asaman wheel that matches the version specifier $1 from pip's find-links locations, such as PIP_FIND_LINKS.
+download_wheel_from_find_links() {
+  run_venv_python -m pip download --quiet --no-index --no-deps --only-binary :all: -d "$download_directory" "asaman$1" 2> /dev/null
 }
 
-# checkout_fits SPECIFIER
-checkout_fits() {
-  venv_python - "$1" "$home/pom.xml" << 'PYTHON'
+# Succeeds if the asaman version in this checkout's pom.xml matches the version specifier $1.
+checkout_version_matches() {
+  run_venv_python - "$1" "$checkout/pom.xml" << 'PYTHON'
 import sys
 from xml.etree import ElementTree
 from pip._vendor.packaging.specifiers import InvalidSpecifier, SpecifierSet
@@ -35,9 +35,10 @@ except InvalidSpecifier:
 PYTHON
 }
 
-# Other jobs can write to the cache. So by default it serves no job whose wheels may be shipped, and no fork:
-# its author could plant a program for the pull request with one commit, and then take that commit back.
-use_cache() {
+# Succeeds if this job should use the GitHub Actions cache for the compiled asaman. Other jobs can write to that cache.
+# So by default, jobs that might publish wheels skip it. Pull requests from forks skip it too,
+# because their author could poison the cache with one commit and then remove that commit.
+should_use_actions_cache() {
   case ${CACHE:-auto} in
     true) ;;
     auto) [ "$MODE" = verify ] && [ "${GITHUB_REF_TYPE-}" != tag ] && [ "${FORK-}" = false ] ;;
@@ -45,41 +46,45 @@ use_cache() {
   esac
 }
 
-has_build_tools() {
+has_maven_and_jdk() {
   command -v mvn > /dev/null \
-    && python3 -I -c 'import sys; sys.path.insert(0, sys.argv[1]); from asaman import java; sys.exit(not java.find("javac"))' "$home/src/python"
+    && python3 -I -c 'import sys; sys.path.insert(0, sys.argv[1]); from asaman import java; sys.exit(not java.find_java_home("javac"))' \
+      "$checkout/src/python"
 }
 
-# The program is built at its first start.
-link_checkout() {
-  rm -rf "$target"
-  mkdir -p "$target/bin"
-  ln -s "$home/asaman" "$home/asaman-generate" "$target/bin"
-  [ ! -e "$home/.tools/current" ] || return 0
-  if use_cache; then
-    sum=(sha256sum)
-    command -v sha256sum > /dev/null || sum=(shasum -a 256)
-    content=$(cd "$home" && find pom.xml .mvn src/main src/python tools -type f ! -name '*.pyc' -exec "${sum[@]}" {} + | LC_ALL=C sort | "${sum[@]}")
-    printf '%s\n' "key=program-asaman-$(uname -s)-$(uname -m)-${content%% *}" "path=$home/.tools" >> "$GITHUB_OUTPUT"
+# Installs asaman as symlinks to this checkout's launcher scripts, which compile asaman on their first run.
+# If asaman is not compiled yet and caching is on, it also writes the cache key and path to the step's outputs.
+install_symlinks_to_checkout() {
+  rm -rf "$install_directory"
+  mkdir -p "$install_directory/bin"
+  ln -s "$checkout/asaman" "$checkout/asaman-generate" "$install_directory/bin"
+  [ ! -e "$checkout/.tools/current" ] || return 0
+  if should_use_actions_cache; then
+    hash_command=(sha256sum)
+    command -v sha256sum > /dev/null || hash_command=(shasum -a 256)
+    sources_hash=$(cd "$checkout" && find pom.xml .mvn src/main src/python tools -type f ! -name '*.pyc' \
+      -exec "${hash_command[@]}" {} + | LC_ALL=C sort | "${hash_command[@]}")
+    printf '%s\n' "key=program-asaman-$(uname -s)-$(uname -m)-${sources_hash%% *}" "path=$checkout/.tools" >> "$GITHUB_OUTPUT"
   fi
 }
 
-[ "${RUNNER_OS-}" != Windows ] || refuse 'this action does not run on Windows; use a Linux runner, or install a wheel of asaman with pip'
-[[ $MODE =~ ^(sync|verify|build|install)$ ]] || refuse 'the input "mode" must be sync, verify, build or install'
-[[ ${CACHE:-auto} =~ ^(auto|true|false)$ ]] || refuse 'the input "cache" must be auto, true or false'
+[ "${RUNNER_OS-}" != Windows ] \
+  || exit_with_error 'this action does not run on Windows; use a Linux runner, or install a wheel of asaman with pip'
+[[ $MODE =~ ^(sync|verify|build|install)$ ]] || exit_with_error 'the input "mode" must be sync, verify, build or install'
+[[ ${CACHE:-auto} =~ ^(auto|true|false)$ ]] || exit_with_error 'the input "cache" must be auto, true or false'
 [[ $VERSION =~ ^\ *([\<\>=~!]|$) ]] || VERSION="==$VERSION"
-rm -rf "$target" "$offered"
+rm -rf "$install_directory" "$download_directory"
 
 if [ -n "${WHEEL-}" ]; then
-  [ -z "$VERSION" ] || refuse 'give the input "wheel" or "version", not both'
+  [ -z "$VERSION" ] || exit_with_error 'give the input "wheel" or "version", not both'
   [[ $WHEEL =~ ^[a-z]+://[^\ #]+\.whl#sha256=[0-9a-f]{64}$ ]] \
-    || refuse 'the input "wheel" must be an address that ends with .whl#sha256=HASH'
-  venv_python -m pip install --quiet "asaman @ $WHEEL"
-elif { [ -n "$VERSION" ] || { [ "$MODE" != verify ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! has_build_tools; }; }; } \
-  && take_offered "${VERSION:->=1}"; then
-  venv_python -m pip install --quiet "$offered"/*.whl
-elif [ -z "$VERSION" ] || checkout_fits "$VERSION"; then
-  link_checkout
+    || exit_with_error 'the input "wheel" must be an address that ends with .whl#sha256=HASH'
+  run_venv_python -m pip install --quiet "asaman @ $WHEEL"
+elif { [ -n "$VERSION" ] || { [ "$MODE" != verify ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! has_maven_and_jdk; }; }; } \
+  && download_wheel_from_find_links "${VERSION:->=1}"; then
+  run_venv_python -m pip install --quiet "$download_directory"/*.whl
+elif [ -z "$VERSION" ] || checkout_version_matches "$VERSION"; then
+  install_symlinks_to_checkout
 else
-  refuse 'neither PIP_FIND_LINKS nor this action has the asaman that the input "version" asks for; it is never taken from an index'
+  exit_with_error 'neither PIP_FIND_LINKS nor this action has the asaman that the input "version" asks for; it is never taken from an index'
 fi

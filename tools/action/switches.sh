@@ -1,5 +1,5 @@
 #!/bin/bash
-# Refuses a value of action.yml's switches that is neither true nor false: it would silently drop a check.
+# Fails if a boolean input of the GitHub Action is not true, false or empty. Otherwise, a typo could silently turn off a check.
 set -euo pipefail
 for input in "check=$CHECK" "stress=$STRESS" "verify=$VERIFY" "quick=$QUICK" "repository=$REPOSITORY"; do
   case ${input#*=} in

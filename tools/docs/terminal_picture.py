@@ -2,11 +2,11 @@
 # requires-python = ">=3.10"
 # dependencies = ["pyte==0.8.2"]
 # ///
-"""Draws the README's picture of a terminal, from a real run in a temporary project.
+"""Runs asaman in a temporary project, and draws the terminal output as the SVG image for the README.
 
     uv run tools/docs/terminal_picture.py [PROGRAM]
 
-PROGRAM is the asaman to run, by default this checkout's. uv and Python 3.14 must be on the PATH.
+PROGRAM is the asaman executable, and defaults to ./asaman in this checkout. uv and Python 3.14 must be on the PATH.
 The run starts with an empty cache, so it downloads the compilers and takes a few minutes.
 """
 
@@ -27,23 +27,23 @@ from xml.sax.saxutils import escape
 import pyte  # type: ignore[import-not-found, unused-ignore]
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-PICTURE = CHECKOUT / "docs/images/terminal.svg"
-SETUP = ["uv init -q --bare --python 3.14", "uv add -q --python 3.14 jinja2==3.1.6 markupsafe==3.0.3"]
-COMMANDS = ["asaman sync", "asaman verify wheels"]
-TITLE = "A terminal in which asaman sync builds and installs two wheels, and asaman verify wheels rebuilds them and finds that both match"
+OUTPUT_SVG = CHECKOUT / "docs/images/terminal.svg"
+SETUP_COMMANDS = ["uv init -q --bare --python 3.14", "uv add -q --python 3.14 jinja2==3.1.6 markupsafe==3.0.3"]
+DEMO_COMMANDS = ["asaman sync", "asaman verify wheels"]
+SVG_TITLE = "A terminal in which asaman sync builds and installs two wheels, and asaman verify wheels rebuilds them and finds that both match"
 
 COLUMNS, ROWS = 80, 100
-FONT_SIZE, CELL_WIDTH, LINE_HEIGHT, MARGIN = 15, 9, 21, 18  # in pixels
-BACKGROUND = "#161b22"
-# The keys are pyte's names. It calls yellow "brown".
-COLOURS = {
+FONT_SIZE, CELL_WIDTH, LINE_HEIGHT, MARGIN = 15, 9, 21, 18  # All four sizes are in pixels.
+BACKGROUND_COLOUR = "#161b22"
+# The keys are the colour names of the terminal emulator pyte, which calls yellow "brown".
+HEX_COLOURS_BY_NAME = {
     "default": "#e6edf3", "black": "#6e7681", "red": "#ff7b72", "green": "#56d364", "brown": "#e3b341",
     "blue": "#79c0ff", "magenta": "#d2a8ff", "cyan": "#56d4dd", "white": "#e6edf3",
 }
 
 
 @dataclass(frozen=True)
-class Span:
+class StyledSpan:
     """Adjacent characters of one line that have the same style."""
 
     column: int
@@ -53,7 +53,7 @@ class Span:
 
 
 def run_in_terminal(command: str, project: Path, environment: dict[str, str]) -> bytes:
-    """Returns what a terminal receives: a prompt with the command, and the command's output. Exits if the command fails."""
+    """Runs a command in a pseudo-terminal, and returns a prompt line followed by the command's raw output. Exits if the command fails."""
     reader, terminal = pty.openpty()
     subprocess.run(["stty", "cols", str(COLUMNS), "rows", str(ROWS)], stdin=terminal, check=True)
     output = f"\x1b[34m$\x1b[0m \x1b[1m{command}\x1b[0m\r\n".encode()
@@ -72,26 +72,26 @@ def run_in_terminal(command: str, project: Path, environment: dict[str, str]) ->
     return output
 
 
-def record(program: Path) -> bytes:
-    """Runs the commands in a new project, and returns the terminal's output with an empty line between them."""
+def record_demo_session(program: Path) -> bytes:
+    """Runs the demo commands in a new project, and returns their terminal output, separated by empty lines."""
     with tempfile.TemporaryDirectory() as temporary:
-        project, programs = Path(temporary, "demo"), Path(temporary, "bin")
+        project, bin_directory = Path(temporary, "demo"), Path(temporary, "bin")
         project.mkdir()
-        programs.mkdir()
-        (programs / "asaman").symlink_to(program)
+        bin_directory.mkdir()
+        (bin_directory / "asaman").symlink_to(program)
         environment = {name: value for name, value in os.environ.items() if name not in ("CI", "NO_COLOR", "VIRTUAL_ENV")}
         environment |= {
-            "PATH": f"{programs}{os.pathsep}{os.environ['PATH']}",
+            "PATH": f"{bin_directory}{os.pathsep}{os.environ['PATH']}",
             "TERM": "xterm-256color",
             "COLUMNS": str(COLUMNS),
             "XDG_CACHE_HOME": f"{temporary}/cache",
         }
-        for command in SETUP:
+        for command in SETUP_COMMANDS:
             run_in_terminal(command, project, environment)
-        return b"\r\n".join(run_in_terminal(command, project, environment) for command in COMMANDS)
+        return b"\r\n".join(run_in_terminal(command, project, environment) for command in DEMO_COMMANDS)
 
 
-def final_screen(output: bytes) -> list[list[Span]]:
+def render_final_screen(output: bytes) -> list[list[StyledSpan]]:
     """Returns the lines that stay on the screen, after progress lines have been overwritten."""
     screen = pyte.Screen(COLUMNS, ROWS)
     pyte.ByteStream(screen).feed(output)
@@ -102,25 +102,25 @@ def final_screen(output: bytes) -> list[list[Span]]:
         for (colour, bold), group in itertools.groupby(cells, lambda cell: (cell[1].fg, cell[1].bold)):
             columns, characters = zip(*group, strict=True)
             if text := "".join(character.data for character in characters).rstrip():
-                spans.append(Span(columns[0], text, COLOURS[colour.removeprefix("bright")], bold))
+                spans.append(StyledSpan(columns[0], text, HEX_COLOURS_BY_NAME[colour.removeprefix("bright")], bold))
         lines.append(spans)
     return lines
 
 
-def draw(lines: list[list[Span]]) -> str:
-    """Returns an SVG with its own background. Each span has a fixed position and width, so the columns align in any font."""
+def draw_svg(lines: list[list[StyledSpan]]) -> str:
+    """Returns an SVG image of the terminal lines. Each text span has a fixed position and width, so the columns align in any font."""
     width, height = COLUMNS * CELL_WIDTH + 2 * MARGIN, len(lines) * LINE_HEIGHT + 2 * MARGIN
     elements = [
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{width}" viewBox="0 0 {width} {height}" role="img" '
         f'font-family="ui-monospace, Menlo, Consolas, monospace" font-size="{FONT_SIZE}">',
-        f"<title>{TITLE}</title>",
-        f'<rect x="0.5" y="0.5" width="{width - 1}" height="{height - 1}" rx="8" fill="{BACKGROUND}" stroke="#57606a"/>',
+        f"<title>{SVG_TITLE}</title>",
+        f'<rect x="0.5" y="0.5" width="{width - 1}" height="{height - 1}" rx="8" fill="{BACKGROUND_COLOUR}" stroke="#57606a"/>',
     ]
     for row, spans in enumerate(lines):
         for span in spans:
             position = f'x="{MARGIN + span.column * CELL_WIDTH}" y="{MARGIN + FONT_SIZE + row * LINE_HEIGHT}"'
             style = f'fill="{span.colour}"' + (' font-weight="bold"' if span.bold else "")
-            text = escape(span.text).replace(" ", "\N{NO-BREAK SPACE}")  # SVG collapses ordinary spaces.
+            text = escape(span.text).replace(" ", "\N{NO-BREAK SPACE}")  # SVG would collapse consecutive ordinary spaces.
             elements.append(f'<text {position} textLength="{len(span.text) * CELL_WIDTH}" {style}>{text}</text>')
     return "\n".join([*elements, "</svg>\n"])
 
@@ -130,12 +130,12 @@ def main() -> None:
     parser.add_argument("program", metavar="PROGRAM", nargs="?", default=str(CHECKOUT / "asaman"))
     name = parser.parse_args().program
     program = Path(shutil.which(name) or sys.exit(f"terminal_picture: cannot run {name}")).absolute()
-    lines = final_screen(record(program))
+    lines = render_final_screen(record_demo_session(program))
     text = "\n".join("".join(span.text for span in spans) for spans in lines)
     for directory in (Path(tempfile.gettempdir()), Path.home(), program.parent):
         if f"{directory}/" in text:
             sys.exit(f"{text}\nterminal_picture: the screen shows a path in {directory}")
-    PICTURE.write_text(draw(lines), encoding="utf-8")
+    OUTPUT_SVG.write_text(draw_svg(lines), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -1,12 +1,12 @@
-"""Finds a Java that is new enough, without starting one."""
+"""Finds an installed Java of a supported version, without starting a JVM."""
 
 from __future__ import annotations
 
 import os
 import sys
 
-OLDEST = 25
-USUAL_FOLDERS = (
+OLDEST = 25  # This is the oldest major version of Java that can run asaman.
+UNIX_JAVA_HOME_GLOBS = (
     "/usr/lib/jvm/*",
     "/usr/lib64/jvm/*",
     "/usr/java/*",
@@ -23,55 +23,59 @@ USUAL_FOLDERS = (
     "/opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home",
     "/usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home",
 )
-WINDOWS_FOLDERS = ("%ProgramFiles%/*/jdk*", "%ProgramFiles%/*/jre*", "%ProgramFiles%/Zulu/*", "~/.jdks/*")
+WINDOWS_JAVA_HOME_GLOBS = ("%ProgramFiles%/*/jdk*", "%ProgramFiles%/*/jre*", "%ProgramFiles%/Zulu/*", "~/.jdks/*")
 
 
-def tool(home: str, name: str = "java") -> str:
-    return os.path.join(home, "bin", name + ".exe" if os.name == "nt" else name)
+def tool(java_home: str, tool_name: str = "java") -> str:
+    """Returns the path of an executable, such as java or javac, in a Java installation."""
+    return os.path.join(java_home, "bin", tool_name + ".exe" if os.name == "nt" else tool_name)
 
 
-def fits(home: str, name: str = "java") -> bool:
-    """Whether the Java in this folder is new enough, and has the named tool."""
+def is_supported_java(java_home: str, tool_name: str = "java") -> bool:
+    """Returns true if `java_home` is the absolute path of a Java that is new enough for asaman and has the executable `tool_name`."""
     try:
-        with open(os.path.join(home, "release"), "rb") as release:
-            version = release.read().partition(b'JAVA_VERSION="')[2]
+        with open(os.path.join(java_home, "release"), "rb") as release_file:
+            version = release_file.read().partition(b'JAVA_VERSION="')[2]
     except OSError:
         return False
-    return os.path.isabs(home) and version[:2].isdigit() and int(version[:2]) >= OLDEST and os.access(tool(home, name), os.X_OK)
+    return os.path.isabs(java_home) and version[:2].isdigit() and int(version[:2]) >= OLDEST and os.access(tool(java_home, tool_name), os.X_OK)
 
 
-def download_folders() -> list[str]:
-    """Where a build from source keeps the tools that it downloads. It writes to the first."""
+def list_download_directories() -> list[str]:
+    """Returns the trusted cache directories for a downloaded JDK or Maven. New downloads go into the first directory."""
     if sys.platform == "win32":
-        usual = os.environ.get("LOCALAPPDATA") or os.path.expanduser("~/AppData/Local")
+        default_cache = os.environ.get("LOCALAPPDATA") or os.path.expanduser("~/AppData/Local")
     else:
-        usual = os.path.expanduser("~/Library/Caches" if sys.platform == "darwin" else "~/.cache")
-    chosen = os.environ.get("XDG_CACHE_HOME", "")
-    folders = [os.path.join(cache, "asaman-tools") for cache in ([chosen, usual] if os.path.isabs(chosen) else [usual])]
-    return list(filter(is_trusted, folders))
+        default_cache = os.path.expanduser("~/Library/Caches" if sys.platform == "darwin" else "~/.cache")
+    xdg_cache = os.environ.get("XDG_CACHE_HOME", "")
+    directories = [os.path.join(cache, "asaman-tools") for cache in ([xdg_cache, default_cache] if os.path.isabs(xdg_cache) else [default_cache])]
+    return list(filter(is_trusted_directory, directories))
 
 
-def is_trusted(folder: str) -> bool:
-    """Whether no other user can have put a program there."""
-    if sys.platform == "win32" or not os.path.exists(folder):
+def is_trusted_directory(directory: str) -> bool:
+    """Returns false if another user could have planted an executable in the directory, because they own it or it is world-writable."""
+    if sys.platform == "win32" or not os.path.exists(directory):
         return True
-    facts = os.stat(folder)
-    return facts.st_uid in (0, os.getuid()) and not facts.st_mode & 0o002
+    status = os.stat(directory)
+    return status.st_uid in (0, os.getuid()) and not status.st_mode & 0o002
 
 
-def find(name: str = "java") -> str | None:
-    """The first Java with the named tool: in JAVA_HOME, on PATH, in the usual folders, or among the downloads."""
-    chosen = os.environ.get("JAVA_HOME")
-    if chosen and fits(os.path.abspath(chosen), name):
-        return os.path.abspath(chosen)
-    for folder in filter(os.path.isabs, os.get_exec_path()):
-        program = os.path.join(folder, os.path.basename(tool("", name)))
-        home = os.path.dirname(os.path.dirname(os.path.realpath(program)))
-        if os.path.exists(program) and fits(home, name):
-            return home
+def find_java_home(tool_name: str = "java") -> str | None:
+    """Returns the home directory of the first supported Java that has the executable `tool_name`, or None.
+
+    The search order is JAVA_HOME, PATH, the common installation directories, and the JDKs that asaman downloaded.
+    """
+    configured_home = os.environ.get("JAVA_HOME")
+    if configured_home and is_supported_java(os.path.abspath(configured_home), tool_name):
+        return os.path.abspath(configured_home)
+    for directory in filter(os.path.isabs, os.get_exec_path()):
+        executable = os.path.join(directory, os.path.basename(tool("", tool_name)))
+        java_home = os.path.dirname(os.path.dirname(os.path.realpath(executable)))
+        if os.path.exists(executable) and is_supported_java(java_home, tool_name):
+            return java_home
 
     import glob
 
-    patterns = [os.path.expanduser(os.path.expandvars(pattern)) for pattern in (WINDOWS_FOLDERS if os.name == "nt" else USUAL_FOLDERS)]
-    patterns += [os.path.join(glob.escape(folder), "openjdk-*", "lib", "jvm") for folder in download_folders()]
-    return next((home for pattern in patterns for home in sorted(glob.glob(pattern)) if fits(home, name)), None)
+    patterns = [os.path.expanduser(os.path.expandvars(pattern)) for pattern in (WINDOWS_JAVA_HOME_GLOBS if os.name == "nt" else UNIX_JAVA_HOME_GLOBS)]
+    patterns += [os.path.join(glob.escape(directory), "openjdk-*", "lib", "jvm") for directory in list_download_directories()]
+    return next((java_home for pattern in patterns for java_home in sorted(glob.glob(pattern)) if is_supported_java(java_home, tool_name)), None)

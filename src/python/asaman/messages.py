@@ -1,10 +1,10 @@
-"""Formats errors and warnings like the Java program does: a summary, its cause, and one line for each hint."""
+"""Formats errors and warnings in the same layout as asaman's Java code: a summary, a cause, and one line for each hint."""
 
 from __future__ import annotations
 
 
 class Hint:
-    """One thing that the user can do. `lines` is a command to run or text to paste."""
+    """A suggestion that is printed below an error or warning. `lines` contains a command to run or text to paste."""
 
     def __init__(self, text: str, *lines: str) -> None:
         self.text, self.lines = text, lines
@@ -14,7 +14,7 @@ class Hint:
 
 
 class Message:
-    """The content of an error or a warning. `output` is quoted from another program, and `detail` is a further fact."""
+    """An error or a warning for the user. `output` is the quoted output of a subprocess, and `detail` is an extra line, such as a log's path."""
 
     def __init__(self, summary: str, *hints: Hint, cause: str = "", output: str = "", detail: str = "") -> None:
         self.summary, self.hints, self.cause, self.output, self.detail = summary, hints, cause, output, detail
@@ -27,9 +27,9 @@ class Message:
         if self.detail:
             lines.append("  " + self.detail)
         lines += [line for hint in self.hints for line in hint.format()]
-        return "\n".join(map(escape, lines))
+        return "\n".join(map(escape_control_characters, lines))
 
 
-def escape(line: str) -> str:
+def escape_control_characters(line: str) -> str:
     """Escapes control characters, so that a path or a server's response cannot forge a `hint:` line."""
     return "".join(character if character.isprintable() else ascii(character)[1:-1] for character in line)

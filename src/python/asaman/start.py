@@ -1,16 +1,20 @@
-"""The commands of an installed wheel. Importing this takes the caller's folders off Python's path, where a project may have put modules."""
+"""Defines the entry points of the `asaman` and `asaman-generate` commands in an installed wheel.
+
+Importing this module removes the current directory and PYTHONPATH from sys.path, so that a project's modules cannot shadow asaman's imports.
+"""
 
 import os
 import sys
 
 try:
-    named = [os.curdir, *os.environ.get("PYTHONPATH", "").split(os.pathsep)]
-    library = os.path.dirname(os.__file__)
-    needed = {os.path.dirname(os.path.dirname(os.path.abspath(__file__))), library, os.path.join(library, "lib-dynload")}
-    foreign = {os.path.abspath(folder) for folder in named} - needed
-    sys.path[:] = [folder for folder in sys.path if os.path.abspath(folder) not in foreign]
+    user_directories = [os.curdir, *os.environ.get("PYTHONPATH", "").split(os.pathsep)]
+    stdlib_directory = os.path.dirname(os.__file__)
+    site_packages = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+    required_directories = {site_packages, stdlib_directory, os.path.join(stdlib_directory, "lib-dynload")}
+    untrusted_directories = {os.path.abspath(directory) for directory in user_directories} - required_directories
+    sys.path[:] = [directory for directory in sys.path if os.path.abspath(directory) not in untrusted_directories]
 except FileNotFoundError:
-    # The import path is not safe yet, so asaman.messages cannot be used.
+    # Print the error by hand. Importing asaman.messages is unsafe while sys.path still contains the user's directories.
     print("error: the current directory does not exist\nhint: change to another directory", file=sys.stderr)
     sys.exit(2)
 
@@ -21,5 +25,5 @@ def main() -> None:
     launcher.main("asaman")
 
 
-def generate() -> None:
+def run_asaman_generate() -> None:
     launcher.main("asaman-generate")

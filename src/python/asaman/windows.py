@@ -1,4 +1,4 @@
-"""Runs the JVM on Windows, where no process can replace itself."""
+"""Runs the JVM on Windows, where a process cannot replace itself with exec()."""
 
 from __future__ import annotations
 
@@ -9,42 +9,51 @@ import signal
 import subprocess
 import sys
 
-UTF_8 = 65001
-ESCAPE_SEQUENCES = 4  # ENABLE_VIRTUAL_TERMINAL_PROCESSING
-EXTENDED_LIMITS, KILL_ON_JOB_CLOSE = 9, 0x2000
-OUTPUT_HANDLES = (-11, -12)
+UTF_8_CODE_PAGE = 65001
+ENABLE_VIRTUAL_TERMINAL_PROCESSING = 4
+JOB_OBJECT_EXTENDED_LIMIT_INFORMATION, JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE = 9, 0x2000
+STDOUT_AND_STDERR_HANDLE_IDS = (-11, -12)
 
-# The program decodes its arguments, and writes the same files as on other systems. Told the processors, the JVM does not ask its job for them,
-# which prints warnings under Wine.
-OPTIONS = ["-Dasaman.escaped=true", "-Dline.separator=\n", f"-XX:ActiveProcessorCount={os.cpu_count() or 1}"]
-
-
-def escape(arguments: list[str]) -> list[str]:
-    """Expands wildcards, as the shells of other systems do. Java would lose what the code page lacks, so only ASCII remains."""
-    words = [word for given in arguments for word in (set(given) & set("*?") and sorted(glob.glob(given))) or [given]]
-    return ["".join(chr(byte) if 32 < byte < 127 and byte not in b'%+*?"' else f"%{byte:02x}" for byte in os.fsencode(word)) for word in words]
+# The first option makes asaman decode its percent-encoded arguments. The second makes it write Unix line endings, as on other systems.
+# The third stops the JVM from querying its Windows job object for the processor count, because that query prints warnings under Wine.
+JVM_OPTIONS = ["-Dasaman.escaped=true", "-Dline.separator=\n", f"-XX:ActiveProcessorCount={os.cpu_count() or 1}"]
 
 
-def run(line: list[str], environment: dict[str, str]) -> int:
-    """Lets the console show UTF-8 and colours meanwhile. Ctrl-C reaches the JVM too, which then ends the run."""
-    console = vars(ctypes)["windll"].kernel32
-    console.GetStdHandle.restype = ctypes.c_void_p
-    for number in OUTPUT_HANDLES:
-        handle, mode = ctypes.c_void_p(console.GetStdHandle(number)), ctypes.c_uint32()
-        if console.GetConsoleMode(handle, ctypes.byref(mode)) and not console.SetConsoleMode(handle, mode.value | ESCAPE_SEQUENCES):
-            environment["TERM"] = "dumb"
-    environment["NoDefaultCurrentDirectoryInExePath"] = "1"  # the current folder may be a stranger's project
-    # The JVM is in this job too, and so ends if somebody ends this process.
-    console.CreateJobObjectW.restype = ctypes.c_void_p
-    job, limits = ctypes.c_void_p(console.CreateJobObjectW(None, None)), (ctypes.c_uint32 * 36)(0, 0, 0, 0, KILL_ON_JOB_CLOSE)
-    if console.SetInformationJobObject(job, EXTENDED_LIMITS, limits, ctypes.sizeof(limits)):
-        console.AssignProcessToJobObject(job, ctypes.c_void_p(-1))
-    # Many users have no Python on PATH.
+def expand_and_encode_arguments(arguments: list[str]) -> list[str]:
+    """Expands wildcards as a Unix shell would, and then percent-encodes each argument as ASCII.
+
+    Without the encoding, Java would lose every character that is missing from the Windows code page.
+    """
+    expanded = [match for argument in arguments for match in (set(argument) & set("*?") and sorted(glob.glob(argument))) or [argument]]
+    return ["".join(chr(byte) if 32 < byte < 127 and byte not in b'%+*?"' else f"%{byte:02x}" for byte in os.fsencode(text)) for text in expanded]
+
+
+def run_jvm(command_line: list[str], environment: dict[str, str]) -> int:
+    """Runs the JVM as a child process, with UTF-8 and colours enabled in the console, and returns its exit code.
+
+    This process ignores Ctrl-C, because the JVM also receives it and then exits.
+    """
+    kernel32 = vars(ctypes)["windll"].kernel32
+    kernel32.GetStdHandle.restype = ctypes.c_void_p
+    for handle_id in STDOUT_AND_STDERR_HANDLE_IDS:
+        handle, mode = ctypes.c_void_p(kernel32.GetStdHandle(handle_id)), ctypes.c_uint32()
+        if kernel32.GetConsoleMode(handle, ctypes.byref(mode)):
+            if not kernel32.SetConsoleMode(handle, mode.value | ENABLE_VIRTUAL_TERMINAL_PROCESSING):
+                environment["TERM"] = "dumb"
+    # Stop Windows from searching the current directory for executables, because it might contain an untrusted project.
+    environment["NoDefaultCurrentDirectoryInExePath"] = "1"
+    # Put this process into a job object, which the JVM inherits. Windows then kills the JVM if this process is killed.
+    kernel32.CreateJobObjectW.restype = ctypes.c_void_p
+    job = ctypes.c_void_p(kernel32.CreateJobObjectW(None, None))
+    limits = (ctypes.c_uint32 * 36)(0, 0, 0, 0, JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE)
+    if kernel32.SetInformationJobObject(job, JOB_OBJECT_EXTENDED_LIMIT_INFORMATION, limits, ctypes.sizeof(limits)):
+        kernel32.AssignProcessToJobObject(job, ctypes.c_void_p(-1))
+    # Add the running Python to PATH, because many Windows users have no Python there.
     environment["PATH"] = environment.get("PATH", "") + os.pathsep + sys.base_prefix
-    page = console.GetConsoleOutputCP()
-    console.SetConsoleOutputCP(UTF_8)
+    original_code_page = kernel32.GetConsoleOutputCP()
+    kernel32.SetConsoleOutputCP(UTF_8_CODE_PAGE)
     signal.signal(signal.SIGINT, lambda *_: None)
     try:
-        return subprocess.call(line, env=environment)
+        return subprocess.call(command_line, env=environment)
     finally:
-        console.SetConsoleOutputCP(page)
+        kernel32.SetConsoleOutputCP(original_code_page)
