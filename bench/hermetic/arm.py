@@ -1,12 +1,16 @@
-#!/usr/bin/env python3
-"""Measures `--platform linux-aarch64`. It needs mmdebstrap, and prints tables for docs/reference/survey.md and results.md.
+"""Tests and times `asaman build --platform linux-aarch64`, and prints tables for docs/reference/survey.md and bench/results.md.
 
-    arm.py sandboxes FOLDER   builds hermetic.txt in bubblewrap and in Landlock, and uses each wheel in Debian's Python for Arm
-    arm.py suites FOLDER      after that, runs the tests of three projects with these wheels and with the published ones
-    arm.py fresh FOLDER       builds each entry of arm-fresh.toml with no setting, and runs its job in that Python
-    arm.py speed FOLDER       times the same builds for x86-64 and for Arm, with the tools in the cache
+    python3 -m bench.hermetic.arm sandboxes FOLDER
+        Builds the releases in hermetic.txt in two sandboxes, bubblewrap and Landlock. Compares the wheels, and smoke-tests them on Arm.
+    python3 -m bench.hermetic.arm suites FOLDER
+        Runs the test suites of cffi, markupsafe and numpy with the built wheels and with the published wheels. Run `sandboxes` first.
+    python3 -m bench.hermetic.arm fresh FOLDER
+        Builds each entry of arm-fresh.toml with default settings, and runs the entry's smoke test on Arm.
+    python3 -m bench.hermetic.arm speed FOLDER
+        Times the builds of three releases for x86-64 and for Arm, with the build tools already in the cache.
 
-Programs for Arm run in Debian's qemu. FOLDER keeps what was built, so you can stop at any time.
+The tests run Debian's Python for Arm in the emulator qemu. The script needs mmdebstrap to download both.
+It saves the built wheels in FOLDER, so an interrupted run resumes where it stopped.
 """
 
 import argparse
@@ -22,130 +26,153 @@ from typing import Any
 from xml.etree import ElementTree
 
 import tomllib
-from hermetic import HERE, project, run
-from measure import Figures, in_turn, table
 
-ARM = "--platform linux-aarch64 --python 3.11 --no-hash".split()
-FOR_ARM = "--python /usr/bin/python3 --python-version 3.11 --python-platform aarch64-manylinux_2_36 --native-tls".split()
-# Most other tests of cffi need a compiler on Arm. Those of numpy are in its wheel.
-SUITES = {
+from bench.hermetic.hermetic import CHECKOUT, SCRIPT_DIR, run_command, write_project
+from bench.measure import Figures, in_turn, table
+
+ASAMAN_ARM_OPTIONS = "--platform linux-aarch64 --python 3.11 --no-hash".split()
+UV_ARM_OPTIONS = "--python /usr/bin/python3 --python-version 3.11 --python-platform aarch64-manylinux_2_36 --native-tls".split()
+# Only a part of cffi's tests runs, because most of the others need a compiler on Arm. numpy ships its tests in its wheel, so it needs --pyargs.
+PYTEST_ARGUMENTS_BY_PACKAGE = {
     "cffi": ["src/c/test_c.py", *(f"testing/cffi0/test_{name}.py" for name in ("function", "ffi_backend", "parsing", "model"))],
     "markupsafe": ["tests"],
     "numpy": ["--pyargs", "-m", "not slow", "numpy.fft", "numpy.linalg.tests.test_regression",
               *(f"numpy._core.tests.test_{name}" for name in ("half", "longdouble", "umath_complex"))],
 }
-TIMED = ["markupsafe==3.0.4", "cffi==2.1.1", "pyyaml==6.0.5"]
+RELEASES_TO_TIME = ["markupsafe==3.0.4", "cffi==2.1.1", "pyyaml==6.0.5"]
 
 
-def lacking(wheel: Any) -> str:
+def describe_missing_files(wheel: Any) -> str:
+    """Returns a table cell that lists the published wheel's files that the built wheel lacks. `wheel` is an entry of asaman's JSON report."""
     return ", ".join(wheel.get("lacks", ["not compared"])) or "none"
 
 
-def results(report: Path) -> dict[tuple[str, str], str]:
-    """The outcome of each test in a JUnit file, without the folder of its installation."""
+def read_test_outcomes(report: Path) -> dict[tuple[str, str], str]:
+    """Returns the outcome of each test in a JUnit XML report, keyed by class name and test name.
+
+    A class name can start with the installation directory, which is named like the report. That prefix is removed, so that reports are comparable.
+    """
     cases = ElementTree.parse(report).iter("testcase")
-    return {(case.attrib["classname"].removeprefix(report.stem), case.attrib["name"]): next((end.tag for end in case), "passed") for case in cases}
+    return {
+        (case.attrib["classname"].removeprefix(report.stem), case.attrib["name"]): next((child.tag for child in case), "passed") for case in cases
+    }
 
 
-class ArmBench:
+class ArmBenchmark:
     def __init__(self, asaman: Path, folder: Path) -> None:
         self.asaman, self.folder = asaman, folder
-        self.uv = next(HERE.parent.glob(".tools/uv-*/uv"))
+        self.uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
-    def debian(self, architecture: str, packages: str) -> Path:
+    def extract_debian_packages(self, architecture: str, packages: str) -> Path:
+        """Returns a directory with the comma-separated Debian packages for one architecture. Reuses the directory if it already exists."""
         root = self.folder / f"debian-{architecture}"
         if not root.exists():
-            run("mmdebstrap", "--variant=extract", f"--architectures={architecture}", f"--include={packages}", "bookworm", root)
+            run_command("mmdebstrap", "--variant=extract", f"--architectures={architecture}", f"--include={packages}", "bookworm", root)
         return root
 
-    def python(self, site: Path, *words: str | Path, cwd: Path | None = None) -> str:
-        """Runs Debian's Python for Arm, with these packages."""
-        qemu, root = self.debian("amd64", "qemu-user-static") / "usr/bin/qemu-aarch64-static", self.debian("arm64", "python3,libstdc++6")
-        variables = ["-E", f"PYTHONPATH={site}", "-E", f"TMPDIR={site}"]  # qemu would list the root's /tmp, and write to the machine's.
-        return run(qemu, "-cpu", "neoverse-n1", "-L", root, *variables, root / "usr/bin/python3", *words, cwd=cwd, check=False)
+    def run_arm_python(self, site: Path, *arguments: str | Path, cwd: Path | None = None) -> str:
+        """Runs Debian's Python for Arm in qemu with `site` on PYTHONPATH, and returns the output, even if Python fails."""
+        qemu = self.extract_debian_packages("amd64", "qemu-user-static") / "usr/bin/qemu-aarch64-static"
+        root = self.extract_debian_packages("arm64", "python3,libstdc++6")
+        # TMPDIR must not be /tmp, because under qemu a program lists the /tmp of the Debian root but writes to the /tmp of the host.
+        variables = ["-E", f"PYTHONPATH={site}", "-E", f"TMPDIR={site}"]
+        return run_command(qemu, "-cpu", "neoverse-n1", "-L", root, *variables, root / "usr/bin/python3", *arguments, cwd=cwd, check=False)
 
-    def install(self, site: Path, *words: str | Path) -> Path:
-        run(self.uv, "pip", "install", *FOR_ARM, "--reinstall", "--target", site, *words)
+    def install_arm_packages(self, site: Path, *arguments: str | Path) -> Path:
+        run_command(self.uv, "pip", "install", *UV_ARM_OPTIONS, "--reinstall", "--target", site, *arguments)
         return site
 
-    def build(self, own: Path, *options: str | Path) -> list[Any]:
-        if not (own / "result.json").exists():
-            (own / "log").write_text(run(self.asaman, "build", *ARM, "--json", "result.json", *options, cwd=own, check=False))
-        return list(json.loads((own / "result.json").read_text())["wheels"])
+    def build_arm_wheels(self, project_dir: Path, *options: str | Path) -> list[Any]:
+        """Runs `asaman build` for Arm unless the project already has a JSON report, and returns the report's entries for the wheels."""
+        if not (project_dir / "result.json").exists():
+            log = run_command(self.asaman, "build", *ASAMAN_ARM_OPTIONS, "--json", "result.json", *options, cwd=project_dir, check=False)
+            (project_dir / "log").write_text(log)
+        return list(json.loads((project_dir / "result.json").read_text())["wheels"])
 
-    def sandboxes(self) -> None:
+    def compare_sandboxes(self) -> None:
         print("| release | bubblewrap | Landlock | files that it lacks | job |\n| --- | --- | --- | --- | --- |")
-        releases = re.findall(r"(?m)^\w.*", (HERE / "hermetic.txt").read_text())
+        releases = re.findall(r"(?m)^\w.*", (SCRIPT_DIR / "hermetic.txt").read_text())
         for release in releases:
             name = release.partition("=")[0]
-            needed = [other for other in releases if name in ("cryptography", "pynacl") and re.match("cffi|pycparser", other)]
-            first, second = (project(self.folder / kind / name, "\n".join([release, *needed])) for kind in ("bwrap", "landlock"))
-            wheel = self.build(first, "--sandbox", "bwrap")[0]
+            dependencies = [other for other in releases if name in ("cryptography", "pynacl") and re.match("cffi|pycparser", other)]
+            requirements = "\n".join([release, *dependencies])
+            bwrap_project, landlock_project = (write_project(self.folder / sandbox / name, requirements) for sandbox in ("bwrap", "landlock"))
+            wheel = self.build_arm_wheels(bwrap_project, "--sandbox", "bwrap")[0]
             if wheel["result"] == "failed":
                 print(f"| {release} | {wheel['problem'][0]} | | | |", flush=True)
                 continue
-            shutil.copy(first / "requirements.build.toml", second)
-            self.build(second, "--sandbox", "landlock", "--cache-dir", self.folder / "landlock-cache")
-            hashes = (hashlib.sha256((side / "wheels" / wheel["filename"]).read_bytes()).hexdigest()[:12] for side in (first, second))
-            site = self.install(first / "site", *first.glob("wheels/*.whl"), *(["pycparser"] if name == "cffi" else []))
-            job = self.python(site, HERE / "hermetic_uses.py", "", "", name.replace("-", "_")).strip() or "works"
-            print(f"| {release} | {' | '.join(hashes)} | {lacking(wheel)} | {job} |", flush=True)
+            shutil.copy(bwrap_project / "requirements.build.toml", landlock_project)
+            self.build_arm_wheels(landlock_project, "--sandbox", "landlock", "--cache-dir", self.folder / "landlock-cache")
+            wheel_files = (directory / "wheels" / wheel["filename"] for directory in (bwrap_project, landlock_project))
+            hashes = (hashlib.sha256(file.read_bytes()).hexdigest()[:12] for file in wheel_files)
+            site = self.install_arm_packages(bwrap_project / "site", *bwrap_project.glob("wheels/*.whl"), *(["pycparser"] if name == "cffi" else []))
+            test_result = self.run_arm_python(site, SCRIPT_DIR / "hermetic_uses.py", "", "", name.replace("-", "_")).strip() or "works"
+            print(f"| {release} | {' | '.join(hashes)} | {describe_missing_files(wheel)} | {test_result} |", flush=True)
 
-    def suites(self) -> None:
+    def compare_test_suite_results(self) -> None:
         print("| release | own wheel | published wheel | tests with another result |\n| --- | --- | --- | --- |")
-        for name, words in SUITES.items():
+        for name, pytest_arguments in PYTEST_ARGUMENTS_BY_PACKAGE.items():
             (wheel,) = (self.folder / "bwrap" / name).glob("wheels/*.whl")
-            release, work = "==".join(wheel.name.split("-")[:2]), project(self.folder / "suites" / name, "")
-            source = work if name == "numpy" else self.source(wheel, work)
-            for side, wanted in ("own", str(wheel)), ("published", release):
-                site = self.install(work / side, "--only-binary", ":all:", wanted, "pytest", "hypothesis", "setuptools")
-                self.python(site, "-m", "pytest", "-q", "-p", "no:cacheprovider", f"--junitxml={work / side}.xml", *words, cwd=source)
-            own, published = results(work / "own.xml"), results(work / "published.xml")
-            counts = (", ".join(f"{count} {kind}" for kind, count in sorted(Counter(side.values()).items())) for side in (own, published))
-            others = sorted(test[1] for test in own | published if own.get(test) != published.get(test))
-            print(f"| {release} | {' | '.join(counts)} | {', '.join(others) or 'none'} |", flush=True)
+            release, work_dir = "==".join(wheel.name.split("-")[:2]), write_project(self.folder / "suites" / name, "")
+            source_dir = work_dir if name == "numpy" else self.download_and_unpack_sdist(wheel, work_dir)
+            for variant, requirement in ("own", str(wheel)), ("published", release):
+                site = self.install_arm_packages(work_dir / variant, "--only-binary", ":all:", requirement, "pytest", "hypothesis", "setuptools")
+                report_option = f"--junitxml={work_dir / variant}.xml"
+                self.run_arm_python(site, "-m", "pytest", "-q", "-p", "no:cacheprovider", report_option, *pytest_arguments, cwd=source_dir)
+            built, published = read_test_outcomes(work_dir / "own.xml"), read_test_outcomes(work_dir / "published.xml")
+            counts = (", ".join(f"{count} {kind}" for kind, count in sorted(Counter(variant.values()).items())) for variant in (built, published))
+            differing_tests = sorted(test[1] for test in built | published if built.get(test) != published.get(test))
+            print(f"| {release} | {' | '.join(counts)} | {', '.join(differing_tests) or 'none'} |", flush=True)
 
-    def source(self, wheel: Path, work: Path) -> Path:
-        """Unpacks the sdist that a wheel was built from."""
+    def download_and_unpack_sdist(self, wheel: Path, work_dir: Path) -> Path:
+        """Downloads and unpacks the sdist from which asaman built the wheel, and returns the source directory."""
         url = json.loads(Path(f"{wheel}.build.json").read_text())["run"]["sdist-url"]
-        run("curl", "-fsSL", "-o", work / "sdist.tar.gz", url)
-        with tarfile.open(work / "sdist.tar.gz") as archive:
-            archive.extractall(work / "source", filter="data")
-        return next((work / "source").iterdir())
+        run_command("curl", "-fsSL", "-o", work_dir / "sdist.tar.gz", url)
+        with tarfile.open(work_dir / "sdist.tar.gz") as archive:
+            archive.extractall(work_dir / "source", filter="data")
+        return next((work_dir / "source").iterdir())
 
-    def fresh(self) -> None:
+    def survey_random_sample(self) -> None:
         print("| release | load test | files that it lacks | job |\n| --- | --- | --- | --- |")
-        for release, entry in tomllib.loads((HERE / "arm-fresh.toml").read_text()).items():
-            others = entry.get("published", [])
-            own = project(self.folder / "fresh" / release, "\n".join([release, *others]))
-            wheel = self.build(own, *(f"--only-binary={other.partition('=')[0]}" for other in others))[0]
+        for release, entry in tomllib.loads((SCRIPT_DIR / "arm-fresh.toml").read_text()).items():
+            dependencies = entry.get("published", [])
+            project_dir = write_project(self.folder / "fresh" / release, "\n".join([release, *dependencies]))
+            wheel = self.build_arm_wheels(project_dir, *(f"--only-binary={dependency.partition('=')[0]}" for dependency in dependencies))[0]
             if wheel["result"] == "failed":
                 print(f"| {release} | {wheel['problem'][0]} | | |", flush=True)
                 continue
-            printed = self.python(self.install(own / "site", "--no-deps", *own.glob("wheels/*.whl")), "-c", entry["job"] + "\nprint('works')")
-            load = " ".join(wheel.get("load", {}).get(key, "") for key in ("status", "reason")).strip()
-            print(f"| {release} | {load} | {lacking(wheel)} | {(printed.splitlines() or ['crashes'])[-1]} |", flush=True)
+            site = self.install_arm_packages(project_dir / "site", "--no-deps", *project_dir.glob("wheels/*.whl"))
+            output = self.run_arm_python(site, "-c", entry["job"] + "\nprint('works')")
+            load_test = " ".join(wheel.get("load", {}).get(key, "") for key in ("status", "reason")).strip()
+            print(f"| {release} | {load_test} | {describe_missing_files(wheel)} | {(output.splitlines() or ['crashes'])[-1]} |", flush=True)
 
-    def speed(self) -> None:
-        """Another SOURCE_DATE_EPOCH makes each run build, repair and load again."""
+    def compare_build_times(self) -> None:
+        """Times the build of each release for x86-64 and for Arm, with the build tools already in the cache."""
 
-        def measure(own: Path, platform: str, turn: int) -> Figures:
-            epoch = 1_400_000_000 + 2 * len(list(own.glob("wheels-*"))) + 2 * turn
-            words = [self.asaman, "build", "--no-hash", "--platform", platform, "--source-date-epoch", epoch, "-o", f"wheels-{platform}-{epoch}"]
-            return Figures([(own, words)])
+        def measure_build(project_dir: Path, platform: str, run_number: int) -> Figures:
+            # A new SOURCE_DATE_EPOCH prevents a cache hit, so asaman builds, repairs and load-tests the wheel in every run.
+            epoch = 1_400_000_000 + 2 * len(list(project_dir.glob("wheels-*"))) + 2 * run_number
+            command = [self.asaman, "build", "--no-hash", "--platform", platform, "--source-date-epoch", epoch, "-o", f"wheels-{platform}-{epoch}"]
+            return Figures([(project_dir, command)])
 
-        for release in TIMED:
-            own = project(self.folder / "speed" / release, release + ("\npycparser==3.12" if release.startswith("cffi") else ""))
-            run(self.asaman, "build", *ARM, "--platform", "linux-x86_64", cwd=own)
-            rows = {f"{release}, {platform}": partial(measure, own, platform) for platform in ("linux-x86_64", "linux-aarch64")}
+        for release in RELEASES_TO_TIME:
+            project_dir = write_project(self.folder / "speed" / release, release + ("\npycparser==3.12" if release.startswith("cffi") else ""))
+            run_command(self.asaman, "build", *ASAMAN_ARM_OPTIONS, "--platform", "linux-x86_64", cwd=project_dir)
+            rows = {f"{release}, {platform}": partial(measure_build, project_dir, platform) for platform in ("linux-x86_64", "linux-aarch64")}
             print(table(in_turn(3, rows), next(iter(rows))))
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.hermetic.arm", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("part", choices=("sandboxes", "suites", "fresh", "speed"))
     parser.add_argument("folder", type=Path)
-    parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
+    parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     options = parser.parse_args()
     options.folder.mkdir(parents=True, exist_ok=True)
-    getattr(ArmBench(options.asaman.resolve(), options.folder.resolve()), options.part)()
+    benchmark = ArmBenchmark(options.asaman.resolve(), options.folder.resolve())
+    {
+        "sandboxes": benchmark.compare_sandboxes,
+        "suites": benchmark.compare_test_suite_results,
+        "fresh": benchmark.survey_random_sample,
+        "speed": benchmark.compare_build_times,
+    }[options.part]()

@@ -1,13 +1,17 @@
-#!/usr/bin/env python3
-"""Measures `--hermetic`. It needs root, and prints tables for docs/reference/survey.md.
+"""Tests and times `asaman build --hermetic`, and prints tables for docs/reference/survey.md. The script must run as root.
 
-    hermetic.py systems FOLDER    builds hermetic.txt from one lock, here and on a bare Debian 13, and uses each wheel
-    hermetic.py python FOLDER     syncs hermetic.txt for --python, and uses each wheel in that Python of conda-forge
-    hermetic.py survey FOLDER     builds each entry of hermetic-fresh.toml with no setting, and runs its job in a bare Debian 12
-    hermetic.py known FOLDER      the same for hermetic-known.toml; this takes more than an hour
-    hermetic.py cost FOLDER       times a first build and an update of four small releases, beside uv
+    python3 -m bench.hermetic.hermetic systems FOLDER
+        Builds the releases in hermetic.txt from one build lock, on this machine and on a minimal Debian 13. Smoke-tests and compares the wheels.
+    python3 -m bench.hermetic.hermetic python FOLDER
+        Builds the releases in hermetic.txt for the Python version given by --python. Smoke-tests the wheels with conda-forge's Python.
+    python3 -m bench.hermetic.hermetic survey FOLDER
+        Builds each entry of hermetic-fresh.toml with default settings, and runs the entry's smoke test on a minimal Debian 12.
+    python3 -m bench.hermetic.hermetic known FOLDER
+        Works like `survey`, but reads hermetic-known.toml. This takes more than an hour.
+    python3 -m bench.hermetic.hermetic cost FOLDER
+        Times asaman and uv on a first build of four small releases, and on a version change of one of them.
 
-FOLDER keeps what was built, so you can stop at any time.
+The script saves the built wheels in FOLDER, so an interrupted run resumes where it stopped.
 """
 
 import argparse
@@ -24,154 +28,176 @@ from functools import partial
 from pathlib import Path
 
 import tomllib
-from measure import Figures, in_turn, table
 
-HERE = Path(__file__).resolve().parent
-SMALL = "cffi==2.1.1\nmarkupsafe==3.0.4\npsycopg2==2.9.13\npycparser==3.12\n"
+from bench.measure import Figures, in_turn, table
 
-
-def run(*words: str | Path, cwd: Path | None = None, check: bool = True) -> str:
-    ended = subprocess.run(words, cwd=cwd, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-    if check and ended.returncode:
-        raise SystemExit(ended.stdout)
-    return ended.stdout
+SCRIPT_DIR = Path(__file__).resolve().parent
+CHECKOUT = Path(__file__).resolve().parents[2]
+SMALL_NATIVE_REQUIREMENTS = "cffi==2.1.1\nmarkupsafe==3.0.4\npsycopg2==2.9.13\npycparser==3.12\n"
 
 
-def project(folder: Path, requirements: str) -> Path:
+def run_command(*command: str | Path, cwd: Path | None = None, check: bool = True) -> str:
+    """Runs a command, and returns its combined stdout and stderr. With `check`, a failure ends the script and prints that output."""
+    process = subprocess.run(command, cwd=cwd, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    if check and process.returncode:
+        raise SystemExit(process.stdout)
+    return process.stdout
+
+
+def write_project(folder: Path, requirements: str) -> Path:
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "requirements.txt").write_text(requirements)
     return folder
 
 
-def modules(wheel: Path) -> set[str]:
-    """The extension modules, without the tags and hashes in their names."""
+def list_extension_modules(wheel: Path) -> set[str]:
+    """Returns the names of the wheel's extension modules, without ABI tags and without the hash that mypyc puts in a name."""
     with zipfile.ZipFile(wheel) as archive:
         names = [name for name in archive.namelist() if name.endswith(".so") and ".libs/" not in name]
     return {re.sub(r"[0-9a-f]{20}__mypyc", "mypyc", name.partition(".")[0]) for name in names}
 
 
-def lacking(wheel: Path, folder: Path) -> str:
-    """The modules that only the published wheel has."""
+def describe_missing_modules(wheel: Path, folder: Path) -> str:
+    """Downloads the release's published wheel, and returns a table cell that lists the extension modules that the built wheel lacks."""
     name, version = wheel.name.split("-")[:2]
-    run("python3", "-m", "pip", "download", "--no-deps", "--only-binary", ":all:", "-d", folder / name, f"{name}=={version}", check=False)
-    published = list((folder / name).glob("*.whl"))
-    return ", ".join(sorted(modules(published[0]) - modules(wheel))) or "none" if published else "no published wheel for Linux"
+    run_command("python3", "-m", "pip", "download", "--no-deps", "--only-binary", ":all:", "-d", folder / name, f"{name}=={version}", check=False)
+    published_wheels = list((folder / name).glob("*.whl"))
+    if not published_wheels:
+        return "no published wheel for Linux"
+    return ", ".join(sorted(list_extension_modules(published_wheels[0]) - list_extension_modules(wheel))) or "none"
 
 
-def use(wheels: Path, folder: Path, python: str | Path = "/usr/bin/python3") -> None:
-    """Installs the wheels in a new environment, beside a PostgreSQL with TLS."""
-    run(python, "-m", "venv", "--clear", folder / "env")
-    run(folder / "env/bin/pip", "install", "--no-index", *wheels.glob("*.whl"))
-    programs = max(Path("/usr/lib/postgresql").glob("*/bin"))
-    nobody = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
-    with tempfile.TemporaryDirectory() as name, socket.create_server(("127.0.0.1", 0)) as free:
-        data, port = Path(name), str(free.getsockname()[1])
-        free.close()
-        os.chown(data, 65534, 65534)
-        run(*nobody, programs / "initdb", "-U", "postgres", data, cwd=data)
-        run(*nobody, *"openssl req -x509 -nodes -newkey rsa:2048 -subj /CN=localhost -keyout server.key -out server.crt".split(), cwd=data)
-        run(*nobody, programs / "pg_ctl", "-D", data, "-l", "log", "-w", "-o", f"-l -h 127.0.0.1 -p {port} -k {data}", "start", cwd=data)
+def smoke_test_wheels(wheels: Path, folder: Path, python: str | Path = "/usr/bin/python3") -> None:
+    """Installs the wheels in a new virtual environment, starts a PostgreSQL server with TLS for psycopg2, and runs hermetic_uses.py."""
+    run_command(python, "-m", "venv", "--clear", folder / "env")
+    run_command(folder / "env/bin/pip", "install", "--no-index", *wheels.glob("*.whl"))
+    postgres_bin = max(Path("/usr/lib/postgresql").glob("*/bin"))
+    as_nobody = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
+    with tempfile.TemporaryDirectory() as temporary, socket.create_server(("127.0.0.1", 0)) as port_probe:
+        data_dir, port = Path(temporary), str(port_probe.getsockname()[1])
+        port_probe.close()
+        os.chown(data_dir, 65534, 65534)
+        run_command(*as_nobody, postgres_bin / "initdb", "-U", "postgres", data_dir, cwd=data_dir)
+        certificate_command = "openssl req -x509 -nodes -newkey rsa:2048 -subj /CN=localhost -keyout server.key -out server.crt".split()
+        run_command(*as_nobody, *certificate_command, cwd=data_dir)
+        server_options = f"-l -h 127.0.0.1 -p {port} -k {data_dir}"
+        run_command(*as_nobody, postgres_bin / "pg_ctl", "-D", data_dir, "-l", "log", "-w", "-o", server_options, "start", cwd=data_dir)
         try:
-            print(run(folder / "env/bin/python", HERE / "hermetic_uses.py", port, data / "server.crt"), end="")
+            print(run_command(folder / "env/bin/python", SCRIPT_DIR / "hermetic_uses.py", port, data_dir / "server.crt"), end="")
         finally:
-            run(*nobody, programs / "pg_ctl", "-D", data, "stop", cwd=data)
+            run_command(*as_nobody, postgres_bin / "pg_ctl", "-D", data_dir, "stop", cwd=data_dir)
 
 
-def systems(asaman: Path, folder: Path) -> None:
-    here, there = (project(folder / name, (HERE / "hermetic.txt").read_text()) for name in ("here", "there"))
-    run(asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", cwd=here)
-    use(here / "wheels", folder)
-    (there / "requirements.build.toml").write_bytes((here / "requirements.build.toml").read_bytes())
-    run(asaman.parent / "tools/bare-debian.sh", folder / "debian", there, "build", "--no-hash")
+def compare_builds_on_two_systems(asaman: Path, folder: Path) -> None:
+    """Builds the releases in hermetic.txt on this machine and on a minimal Debian 13, and prints the hashes of the wheels from both."""
+    local_project, debian_project = (write_project(folder / name, (SCRIPT_DIR / "hermetic.txt").read_text()) for name in ("here", "there"))
+    run_command(asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", cwd=local_project)
+    smoke_test_wheels(local_project / "wheels", folder)
+    (debian_project / "requirements.build.toml").write_bytes((local_project / "requirements.build.toml").read_bytes())
+    run_command(asaman.parent / "tools/tests/bare-debian.sh", folder / "debian", debian_project, "build", "--no-hash")
     print("Every package does its work.\n\n| wheel | on both systems | modules that it lacks |\n| --- | --- | --- |")
-    for wheel in sorted(here.glob("wheels/*.whl")):
-        hashes = {hashlib.sha256((side / "wheels" / wheel.name).read_bytes()).hexdigest()[:12] for side in (here, there)}
-        print(f"| {wheel.name} | {' and '.join(hashes)} | {lacking(wheel, folder / 'published')} |")
+    for wheel in sorted(local_project.glob("wheels/*.whl")):
+        hashes = {hashlib.sha256((directory / "wheels" / wheel.name).read_bytes()).hexdigest()[:12] for directory in (local_project, debian_project)}
+        print(f"| {wheel.name} | {' and '.join(hashes)} | {describe_missing_modules(wheel, folder / 'published')} |")
 
 
-def other_python(asaman: Path, folder: Path, version: str) -> None:
-    own, prefix = project(folder / version, (HERE / "hermetic.txt").read_text()), folder / f"python{version}"
+def build_and_test_wheels_for_python(asaman: Path, folder: Path, version: str) -> None:
+    project_dir, prefix = write_project(folder / version, (SCRIPT_DIR / "hermetic.txt").read_text()), folder / f"python{version}"
     if not prefix.exists():
         name = "python-freethreading" if version.endswith("t") else "python"
-        run("micromamba", "create", "-y", "-p", prefix, "-c", "conda-forge", f"{name}={version.rstrip('t')}")
-    print(run(asaman, "sync", "--no-install", "--python", version, "--no-hash", cwd=own), end="")
-    use(own / "wheels", own, prefix / "bin/python")
+        run_command("micromamba", "create", "-y", "-p", prefix, "-c", "conda-forge", f"{name}={version.rstrip('t')}")
+    print(run_command(asaman, "sync", "--no-install", "--python", version, "--no-hash", cwd=project_dir), end="")
+    smoke_test_wheels(project_dir / "wheels", project_dir, prefix / "bin/python")
     print("Every package does its work.")
 
 
-def bare_debian(folder: Path, packages: list[str]) -> Path:
+def create_minimal_debian(folder: Path, packages: list[str]) -> Path:
+    """Returns a Debian root file system that has Python and the given Debian packages. Reuses the directory if it already exists."""
     root = folder / "-".join(["debian", *packages])
     if not root.exists():
-        run(HERE.parent / "tools/make-root.sh", folder / "root.tar", "python3", "libstdc++6", "ca-certificates", *packages)
+        run_command(CHECKOUT / "tools/make-root.sh", folder / "root.tar", "python3", "libstdc++6", "ca-certificates", *packages)
         root.mkdir()
-        run("tar", "-xf", folder / "root.tar", "-C", root)
+        run_command("tar", "-xf", folder / "root.tar", "-C", root)
     return root
 
 
-def survey(asaman: Path, folder: Path, sample: str, only: str) -> None:
-    """The dependencies of an entry are published wheels."""
-    uv = next(HERE.parent.glob(".tools/uv-*/uv"))
+def build_and_test_sample(asaman: Path, folder: Path, sample: str, name_pattern: str) -> None:
+    """Builds each entry of hermetic-<sample>.toml, runs the entry's smoke test on a minimal Debian, and prints a table.
+
+    The dependencies of an entry are not built, but installed from published wheels.
+    """
+    uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     print("| releases | build | load test | job |\n| --- | --- | --- | --- |")
-    for releases, entry in tomllib.loads((HERE / f"hermetic-{sample}.toml").read_text()).items():
-        if not re.search(only, releases):
+    for releases, entry in tomllib.loads((SCRIPT_DIR / f"hermetic-{sample}.toml").read_text()).items():
+        if not re.search(name_pattern, releases):
             continue
-        others = entry.get("published", [])
-        own = project(folder / releases, "\n".join([*releases.split(), *others]))
-        if not (own / "result.json").exists():
-            options = [f"--only-binary={release.partition('=')[0]}" for release in others]
-            log = run(asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--json", "result.json", *options, cwd=own, check=False)
-            (own / "log").write_text(log)
-        wheel = json.loads((own / "result.json").read_text())["wheels"][0]
-        load = " ".join(wheel.get("load", {}).get(key, "") for key in ("status", "reason")).strip()
+        dependencies = entry.get("published", [])
+        project_dir = write_project(folder / releases, "\n".join([*releases.split(), *dependencies]))
+        if not (project_dir / "result.json").exists():
+            options = [f"--only-binary={release.partition('=')[0]}" for release in dependencies]
+            log = run_command(
+                asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--json", "result.json", *options, cwd=project_dir, check=False
+            )
+            (project_dir / "log").write_text(log)
+        wheel = json.loads((project_dir / "result.json").read_text())["wheels"][0]
+        load_test = " ".join(wheel.get("load", {}).get(key, "") for key in ("status", "reason")).strip()
         if wheel["result"] == "failed":
-            print(f"| {releases} | {wheel['problem'][0]} | {load} | |", flush=True)
+            print(f"| {releases} | {wheel['problem'][0]} | {load_test} | |", flush=True)
             continue
-        run(uv, "pip", "install", "--python", "/usr/bin/python3", "--reinstall", "--no-deps", "--target", own / "site", *own.glob("wheels/*.whl"))
-        root = ("--ro-bind", bare_debian(folder, entry.get("debian", [])), "/", "--ro-bind", own / "site", "/opt")
-        box = "--unshare-all --as-pid-1 --clearenv --dev /dev --proc /proc --tmpfs /tmp --chdir /tmp".split()
-        box += "--setenv HOME /tmp --setenv PYTHONPATH /opt".split()
-        printed = run("bwrap", *root, *box, *entry.get("mounts", []), "/usr/bin/python3", "-c", entry["job"] + "\nprint('works')", check=False)
-        print(f"| {releases} | built | {load} | {(printed.splitlines() or ['crashes'])[-1]} |", flush=True)
+        built_wheels = project_dir.glob("wheels/*.whl")
+        run_command(uv, "pip", "install", "--python", "/usr/bin/python3", "--reinstall", "--no-deps", "--target", project_dir / "site", *built_wheels)
+        root_mounts = ("--ro-bind", create_minimal_debian(folder, entry.get("debian", [])), "/", "--ro-bind", project_dir / "site", "/opt")
+        sandbox_options = "--unshare-all --as-pid-1 --clearenv --dev /dev --proc /proc --tmpfs /tmp --chdir /tmp".split()
+        sandbox_options += "--setenv HOME /tmp --setenv PYTHONPATH /opt".split()
+        smoke_test = entry["job"] + "\nprint('works')"
+        output = run_command("bwrap", *root_mounts, *sandbox_options, *entry.get("mounts", []), "/usr/bin/python3", "-c", smoke_test, check=False)
+        print(f"| {releases} | built | {load_test} | {(output.splitlines() or ['crashes'])[-1]} |", flush=True)
 
 
-def cost(asaman: Path, folder: Path) -> None:
-    own = folder / "cost"
-    ours = [asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--cache-dir", "cache"]
-    peer = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt",
-            "--python", "/usr/bin/python3", "--target", "target", "--cache-dir", "uv"]
+def benchmark_against_uv(asaman: Path, folder: Path) -> None:
+    """Times asaman and uv on a first build of four small releases, and then on a change of psycopg2's version."""
+    project_dir = folder / "cost"
+    asaman_build = [asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--cache-dir", "cache"]
+    uv_install = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt",
+                  "--python", "/usr/bin/python3", "--target", "target", "--cache-dir", "uv"]
 
-    def measure(words: Sequence[object], requirements: str, removed: str, _run: int) -> Figures:
-        run("rm", "-rf", *removed.split(), cwd=project(own, requirements))
+    def measure_clean_run(command: Sequence[object], requirements: str, paths_to_delete: str, _run: int) -> Figures:
+        run_command("rm", "-rf", *paths_to_delete.split(), cwd=write_project(project_dir, requirements))
         os.sync()
-        figures = Figures([(own, words)])
-        if "cache" in removed:
-            files = {(facts := path.lstat()).st_ino: facts.st_size for path in (own / "cache").rglob("*") if path.is_file()}
-            print(f"the cache has {sum(files.values()) / 1e6:.0f} MB in {len(files)} files")
+        figures = Figures([(project_dir, command)])
+        if "cache" in paths_to_delete:
+            size_by_inode = {(stat := path.lstat()).st_ino: stat.st_size for path in (project_dir / "cache").rglob("*") if path.is_file()}
+            print(f"the cache has {sum(size_by_inode.values()) / 1e6:.0f} MB in {len(size_by_inode)} files")
         return figures
 
-    updated = SMALL.replace("2.9.13", "2.9.11")
-    first = {"uv, empty cache": partial(measure, peer, SMALL, "uv target"),
-             "no lock, empty cache": partial(measure, ours, SMALL, "cache wheels requirements.build.toml verified-requirements.txt"),
-             "a lock, empty cache": partial(measure, ours, SMALL, "cache wheels")}
-    later = {"uv, another psycopg2": partial(measure, peer, updated, ""),
-             "tools in the cache, another psycopg2": partial(measure, [asaman, "sync", "--no-install", *ours[2:]], updated, "")}
-    measured = in_turn(3, first | later)
-    for rows in (first, later):
-        print(table({name: measured[name] for name in rows}, next(iter(rows))))
+    changed_pins = SMALL_NATIVE_REQUIREMENTS.replace("2.9.13", "2.9.11")
+    cache_and_outputs = "cache wheels requirements.build.toml verified-requirements.txt"
+    first_builds = {
+        "uv, empty cache": partial(measure_clean_run, uv_install, SMALL_NATIVE_REQUIREMENTS, "uv target"),
+        "no lock, empty cache": partial(measure_clean_run, asaman_build, SMALL_NATIVE_REQUIREMENTS, cache_and_outputs),
+        "a lock, empty cache": partial(measure_clean_run, asaman_build, SMALL_NATIVE_REQUIREMENTS, "cache wheels"),
+    }
+    updates = {
+        "uv, another psycopg2": partial(measure_clean_run, uv_install, changed_pins, ""),
+        "tools in the cache, another psycopg2": partial(measure_clean_run, [asaman, "sync", "--no-install", *asaman_build[2:]], changed_pins, ""),
+    }
+    figures_by_label = in_turn(3, first_builds | updates)
+    for rows in (first_builds, updates):
+        print(table({name: figures_by_label[name] for name in rows}, next(iter(rows))))
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.hermetic.hermetic", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("part", choices=("systems", "python", "survey", "known", "cost"))
     parser.add_argument("folder", type=Path)
-    parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
+    parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     parser.add_argument("--python", default="3.14")
     parser.add_argument("--only", default="", help="a pattern for the entries of a survey")
     options = parser.parse_args()
-    places = options.asaman.resolve(), options.folder.resolve()
+    paths = options.asaman.resolve(), options.folder.resolve()
     if options.part in ("survey", "known"):
-        survey(*places, options.part.replace("survey", "fresh"), options.only)
+        build_and_test_sample(*paths, options.part.replace("survey", "fresh"), options.only)
     elif options.part == "python":
-        other_python(*places, options.python)
+        build_and_test_wheels_for_python(*paths, options.python)
     else:
-        (systems if options.part == "systems" else cost)(*places)
+        (compare_builds_on_two_systems if options.part == "systems" else benchmark_against_uv)(*paths)

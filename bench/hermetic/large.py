@@ -1,12 +1,13 @@
-#!/usr/bin/env python3
-"""Builds large packages with no setting, and compares them with their published wheels.
+"""Builds large packages with default settings, and compares the built wheels with the published wheels.
 
-Each package is a project of its own in FOLDER, whose dependencies are taken as published. The steps, in their order:
-  build     `asaman sync`, after `asaman lock` has filled the cache with the toolchain and the build tools
-  jobs      the jobs of large_jobs.py with the built and the published wheel, in turn
-  uv        uv builds the package with this machine's compilers. Its cache keeps only the build tools of an earlier run
-  rebuild   one `asaman sync` of all the packages together, at another path and with an empty cache
-It needs python3.14 and uv on PATH. Each step prints a row for each package, and its output goes to FOLDER/NAME.log.
+    python3 -m bench.hermetic.large FOLDER STEP [PACKAGE...]
+
+The script creates a project in FOLDER for each package, and uses published wheels for the package's dependencies. Run the steps in this order:
+  build     Times `asaman sync`, after `asaman lock` has downloaded the compilers and the build dependencies into the cache.
+  jobs      Runs the benchmarks of large_jobs.py alternately with the built wheel and with the published wheel.
+  uv        Times uv as it builds the package with this machine's compilers. uv reuses cached build dependencies, but no cached wheel.
+  rebuild   Builds all the packages again in one `asaman sync`, in another directory and with an empty cache, and compares the hashes.
+The script needs python3.14 and uv on PATH. Each step prints a table row for each package, and appends its commands' output to FOLDER/NAME.log.
 """
 
 import argparse
@@ -22,20 +23,20 @@ import zipfile
 from collections.abc import Callable
 from pathlib import Path
 
-from measure import Figures
+from bench.measure import Figures
 
-BENCH = Path(__file__).resolve().parent
-ASAMAN = BENCH.parent / "asaman"
-COMPILERS = {"cc1", "cc1plus", "f951", "lto1", "rustc", "rustc.real"}
-ROUNDS = 5
+SCRIPT_DIR = Path(__file__).resolve().parent
+ASAMAN = Path(__file__).resolve().parents[2] / "asaman"
+COMPILER_PROCESS_NAMES = {"cc1", "cc1plus", "f951", "lto1", "rustc", "rustc.real"}
+RUNS_PER_WHEEL = 5
 
 
-class CompilerWatch(threading.Thread):
-    """The most compilers that ran at once on this machine, and the most memory that they had together."""
+class CompilerMonitor(threading.Thread):
+    """A thread that records the peak number of compiler processes on this machine, and the peak of their total resident memory."""
 
     def __init__(self) -> None:
         super().__init__(daemon=True)
-        self.count = self.megabytes = 0
+        self.peak_count = self.peak_megabytes = 0
         self.done = threading.Event()
 
     def run(self) -> None:
@@ -43,109 +44,126 @@ class CompilerWatch(threading.Thread):
             pages = []
             for process in Path("/proc").glob("[0-9]*"):
                 with contextlib.suppress(OSError):
-                    if (process / "comm").read_text().strip() in COMPILERS:
+                    if (process / "comm").read_text().strip() in COMPILER_PROCESS_NAMES:
                         pages.append(int((process / "statm").read_text().split()[1]))
-            self.count = max(self.count, len(pages))
-            self.megabytes = max(self.megabytes, sum(pages) * os.sysconf("SC_PAGE_SIZE") // 10**6)
+            self.peak_count = max(self.peak_count, len(pages))
+            self.peak_megabytes = max(self.peak_megabytes, sum(pages) * os.sysconf("SC_PAGE_SIZE") // 10**6)
 
 
-def name_of(pin: str) -> str:
+def parse_package_name(pin: str) -> str:
     return pin.partition("==")[0]
 
 
-def shell(project: Path, script: str) -> Figures:
+def run_shell_script(project: Path, script: str) -> Figures:
+    """Runs and times a shell script in the project directory, and appends the output to a log file next to that directory."""
     project.mkdir(parents=True, exist_ok=True)
     return Figures([(project, ["sh", "-ec", f"exec >>../{project.name}.log 2>&1; set -x; {script}"])])
 
 
-def timed(project: Path, script: str) -> str:
-    watch = CompilerWatch()
-    watch.start()
-    figures = shell(project, script)
-    watch.done.set()
+def measure_build_script(project: Path, script: str) -> str:
+    """Runs a shell script, and returns table cells with its result, wall time, CPU time, peak compiler count and peak compiler memory."""
+    monitor = CompilerMonitor()
+    monitor.start()
+    figures = run_shell_script(project, script)
+    monitor.done.set()
     result = "failed" if figures.failed else "passed"
-    return f"{result} | {figures.wall / 60:.2f} min | {figures.cpu / 60:.1f} min of CPU | {watch.count} compilers | {watch.megabytes} MB"
+    time_cells = f"{figures.wall / 60:.2f} min | {figures.cpu / 60:.1f} min of CPU"
+    return f"{result} | {time_cells} | {monitor.peak_count} compilers | {monitor.peak_megabytes} MB"
 
 
-def new_project(project: Path, pins: list[str]) -> str:
-    """Returns the options that take all other packages as published."""
+def create_project(project: Path, pins: list[str]) -> str:
+    """Creates an empty project, and resolves the pins into its requirements.txt.
+
+    Returns the `--only-binary` options that make asaman use published wheels for the dependencies of the pinned packages.
+    """
     shutil.rmtree(project, ignore_errors=True)
-    shell(project, f"printf '%s\\n' {' '.join(pins)} | uv pip compile -q --generate-hashes --python python3.14 - -o requirements.txt")
-    locked = re.findall(r"(?m)^([\w.-]+)==", (project / "requirements.txt").read_text())
-    return " ".join(f"--only-binary {name}" for name in locked if name not in map(name_of, pins))
+    run_shell_script(project, f"printf '%s\\n' {' '.join(pins)} | uv pip compile -q --generate-hashes --python python3.14 - -o requirements.txt")
+    locked_names = re.findall(r"(?m)^([\w.-]+)==", (project / "requirements.txt").read_text())
+    return " ".join(f"--only-binary {name}" for name in locked_names if name not in map(parse_package_name, pins))
 
 
-def build(project: Path, pin: str) -> str:
-    options = new_project(project, [pin])
-    shell(project, f"{ASAMAN} lock requirements.txt --hermetic --python 3.14 {options}; rm requirements.build.toml")
-    return timed(project, f"{ASAMAN} sync --python 3.14 --no-install {options}")
+def measure_asaman_build(project: Path, pin: str) -> str:
+    options = create_project(project, [pin])
+    run_shell_script(project, f"{ASAMAN} lock requirements.txt --hermetic --python 3.14 {options}; rm requirements.build.toml")
+    return measure_build_script(project, f"{ASAMAN} sync --python 3.14 --no-install {options}")
 
 
-def wheel_in(folder: Path, pin: str) -> Path:
-    (wheel,) = folder.glob(name_of(pin).replace("-", "_") + "-*.whl")
+def find_wheel(folder: Path, pin: str) -> Path:
+    (wheel,) = folder.glob(parse_package_name(pin).replace("-", "_") + "-*.whl")
     return wheel
 
 
-def unpacked_size(wheel: Path) -> int:
+def read_unpacked_size(wheel: Path) -> int:
     with zipfile.ZipFile(wheel) as archive:
         return sum(member.file_size for member in archive.infolist())
 
 
-def jobs(project: Path, pin: str) -> str:
-    """The ratio of the best CPU times for each job, and the features that only the published wheel has."""
-    trial = project.with_name(project.name + "-jobs")
-    shell(trial, f"""uv venv -q --clear --seed --python python3.14 published; uv venv -q --clear --python python3.14 built
+def compare_with_published_wheel(project: Path, pin: str) -> str:
+    """Returns table cells that compare the built wheel with the published wheel.
+
+    The cells have the ratios of the sizes, the ratio of the best CPU times for each benchmark, and the features that the built wheel lacks.
+    """
+    work_dir = project.with_name(project.name + "-jobs")
+    run_shell_script(work_dir, f"""uv venv -q --clear --seed --python python3.14 published; uv venv -q --clear --python python3.14 built
         published/bin/pip download -q --no-deps --only-binary :all: -d download {pin}
         uv pip install -q --python published --only-binary :all: -r {project}/requirements.txt
         uv pip install -q --python built --no-index -f {project}/wheels --require-hashes -r {project}/verified-requirements.txt""")
+    pythons = [work_dir / variant / "bin/python" for variant in ("built", "published")]
     runs = [
-        [json.loads(subprocess.check_output([trial / side / "bin/python", BENCH / "large_jobs.py", name_of(pin)])) for side in ("built", "published")]
-        for _ in range(ROUNDS)
+        [json.loads(subprocess.check_output([python, SCRIPT_DIR / "large_jobs.py", parse_package_name(pin)])) for python in pythons]
+        for _ in range(RUNS_PER_WHEEL)
     ]
     built, published = zip(*runs, strict=True)
     ratios = {job: min(run["seconds"][job] for run in built) / min(run["seconds"][job] for run in published) for job in built[0]["seconds"]}
-    ours, theirs = wheel_in(project / "wheels", pin), wheel_in(trial / "download", pin)
+    built_wheel, published_wheel = find_wheel(project / "wheels", pin), find_wheel(work_dir / "download", pin)
+    built_size, published_size = built_wheel.stat().st_size, published_wheel.stat().st_size
     return " | ".join([
-        f"{ours.stat().st_size / 1e6:.1f} / {theirs.stat().st_size / 1e6:.1f} MB = {ours.stat().st_size / theirs.stat().st_size:.2f}",
-        f"unpacked {unpacked_size(ours) / unpacked_size(theirs):.2f}",
+        f"{built_size / 1e6:.1f} / {published_size / 1e6:.1f} MB = {built_size / published_size:.2f}",
+        f"unpacked {read_unpacked_size(built_wheel) / read_unpacked_size(published_wheel):.2f}",
         ", ".join(f"{job} {ratio:.2f}" for job, ratio in ratios.items()),
         "lacks " + (", ".join(sorted(set(published[0]["features"]) - set(built[0]["features"]))) or "nothing"),
     ])
 
 
-def rebuild(folder: Path, pins: list[str]) -> None:
+def rebuild_and_compare_hashes(folder: Path, pins: list[str]) -> None:
+    """Builds all the pins in one new project with an empty cache, and prints whether each wheel equals the one from the `build` step."""
     project = folder / "rebuild"
-    options = new_project(project, pins)
-    print(f"| all | rebuild | {timed(project, f'{ASAMAN} sync --python 3.14 --no-install --cache-dir cache --jobs 8 {options}')} |")
+    options = create_project(project, pins)
+    print(f"| all | rebuild | {measure_build_script(project, f'{ASAMAN} sync --python 3.14 --no-install --cache-dir cache --jobs 8 {options}')} |")
     for pin in pins:
-        first, second = (hashlib.sha256(wheel_in(path / "wheels", pin).read_bytes()).hexdigest() for path in (folder / name_of(pin), project))
-        print(f"| {pin} | rebuild | {'same' if first == second else 'differs'} | {second[:12]} |")
+        wheels = (find_wheel(path / "wheels", pin) for path in (folder / parse_package_name(pin), project))
+        first_hash, rebuild_hash = (hashlib.sha256(wheel.read_bytes()).hexdigest() for wheel in wheels)
+        print(f"| {pin} | rebuild | {'same' if first_hash == rebuild_hash else 'differs'} | {rebuild_hash[:12]} |")
 
 
-def uv(project: Path, pin: str) -> str:
-    trial = project.with_name(project.name + "-uv")
-    shell(trial, f"uv venv -q --clear --python python3.14 venv; uv cache clean {name_of(pin)}")
-    return timed(trial, f"uv pip install --python venv --no-deps --no-binary {name_of(pin)} {pin}")
+def measure_uv_build(project: Path, pin: str) -> str:
+    work_dir = project.with_name(project.name + "-uv")
+    run_shell_script(work_dir, f"uv venv -q --clear --python python3.14 venv; uv cache clean {parse_package_name(pin)}")
+    return measure_build_script(work_dir, f"uv pip install --python venv --no-deps --no-binary {parse_package_name(pin)} {pin}")
 
 
-STEPS: dict[str, Callable[[Path, str], str]] = {step.__name__: step for step in (build, jobs, uv)}
+PER_PACKAGE_STEPS: dict[str, Callable[[Path, str], str]] = {
+    "build": measure_asaman_build,
+    "jobs": compare_with_published_wheel,
+    "uv": measure_uv_build,
+}
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.hermetic.large", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("folder", type=Path)
-    parser.add_argument("step", choices=[*STEPS, "rebuild"])
+    parser.add_argument("step", choices=[*PER_PACKAGE_STEPS, "rebuild"])
     parser.add_argument("packages", nargs="*", help="names in large.txt, or NAME==VERSION; default: all of large.txt")
     options = parser.parse_args()
     folder = options.folder.resolve()
-    listed = {name_of(pin): pin for pin in (BENCH / "large.txt").read_text().splitlines() if not pin.startswith("#")}
-    pins = [listed.get(package, package) for package in options.packages or listed]
+    pin_by_name = {parse_package_name(pin): pin for pin in (SCRIPT_DIR / "large.txt").read_text().splitlines() if not pin.startswith("#")}
+    pins = [pin_by_name.get(package, package) for package in options.packages or pin_by_name]
     os.environ |= {"XDG_CACHE_HOME": str(folder / "cache"), "UV_PYTHON_DOWNLOADS": "never"}
     if options.step == "rebuild":
-        rebuild(folder, pins)
+        rebuild_and_compare_hashes(folder, pins)
         return
     for pin in pins:
-        print(f"| {pin} | {options.step} | {STEPS[options.step](folder / name_of(pin), pin)} |", flush=True)
+        print(f"| {pin} | {options.step} | {PER_PACKAGE_STEPS[options.step](folder / parse_package_name(pin), pin)} |", flush=True)
 
 
 if __name__ == "__main__":

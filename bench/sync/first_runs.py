@@ -1,16 +1,16 @@
-#!/usr/bin/env python3
-"""Runs `asaman sync` in the applications of first-runs.toml, and prints a table for docs/reference/survey.md.
+"""Runs `asaman sync` in each application of first-runs.toml, and prints a table for docs/reference/survey.md.
 
-    first_runs.py FOLDER [--only PATTERN] [--step sync]
+    python3 -m bench.sync.first_runs FOLDER [--only PATTERN] [--step sync]
 
-FOLDER has a checkout of each, under its name in lower case. It keeps the result of each step, so you can stop at any time.
+FOLDER must contain a checkout of each application, in a directory that has the repository's name in lower case.
+The script saves the result of each step in FOLDER, so an interrupted survey resumes where it stopped. The steps are:
 
-sync    The first command is the one that `--dry-run` suggests, if any. After a failure, the command that asaman prints runs too.
-start   The application must start.
-verify  `asaman verify wheels` must pass.
-test    The application's tests run with asaman's wheels, and then with the published ones.
+sync    Runs the command that `asaman sync --dry-run` suggests, or else `asaman sync`. After a failure, runs the command that asaman suggests next.
+start   Checks that the application starts.
+verify  Checks that `asaman verify wheels` passes.
+test    Runs the application's tests with the wheels that asaman built, and then with the published wheels.
 
-The application's own code runs without a network. You need bubblewrap, uv, Poetry and Redis, and a PostgreSQL whose socket is in $PGHOST.
+The applications run without network access. You need bubblewrap, uv, Poetry, Redis, and a PostgreSQL server whose socket is in $PGHOST.
 """
 
 import argparse
@@ -21,13 +21,14 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import tomllib
-from packages import sync
 
-HERE = Path(__file__).resolve().parent
-STEPS = ("sync", "start", "verify", "test")
-OFFLINE = ["bwrap", "--dev-bind", "/", "/", "--unshare-net", "--unshare-pid", "--proc", "/proc", "--die-with-parent"]
-INSTALLERS = {"uv.lock": ["uv", "sync", "--frozen", "--inexact"], "poetry.lock": ["poetry", "install"]}
-TEST_COUNTS = re.compile(r"\d+ (?:passed|failed|errors?)\b|(?<=^Ran )\d+ tests?|(?:failures|errors)=\d+", re.MULTILINE)
+from bench.sync.packages import run_asaman
+
+SCRIPT_DIR = Path(__file__).resolve().parent
+CHECKOUT = Path(__file__).resolve().parents[2]
+NO_NETWORK_COMMAND_PREFIX = ["bwrap", "--dev-bind", "/", "/", "--unshare-net", "--unshare-pid", "--proc", "/proc", "--die-with-parent"]
+INSTALL_COMMAND_BY_LOCK_FILE = {"uv.lock": ["uv", "sync", "--frozen", "--inexact"], "poetry.lock": ["poetry", "install"]}
+TEST_COUNT_PATTERN = re.compile(r"\d+ (?:passed|failed|errors?)\b|(?<=^Ran )\d+ tests?|(?:failures|errors)=\d+", re.MULTILINE)
 
 
 @dataclass
@@ -36,71 +37,88 @@ class Application:
     project: Path
     commands: dict[str, str]
 
-    def run(self, words: list[str]) -> subprocess.CompletedProcess[str]:
-        process = subprocess.run(words, cwd=self.project, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    def run_and_log(self, command: list[str]) -> subprocess.CompletedProcess[str]:
+        process = subprocess.run(command, cwd=self.project, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         with (self.project / "log").open("a") as log:
-            log.write(f"$ {words[-1]}\n{process.stdout}")
+            log.write(f"$ {command[-1]}\n{process.stdout}")
         return process
 
-    def run_offline(self, step: str) -> subprocess.CompletedProcess[str]:
-        return self.run([*OFFLINE, "bash", "-ec", f". .venv/bin/activate\n{self.commands.get('setup', '')}\n{self.commands[step]}"])
+    def run_step_offline(self, step: str) -> subprocess.CompletedProcess[str]:
+        """Runs the application's `start` or `test` command from first-runs.toml, with .venv activated and without network access."""
+        script = f". .venv/bin/activate\n{self.commands.get('setup', '')}\n{self.commands[step]}"
+        return self.run_and_log([*NO_NETWORK_COMMAND_PREFIX, "bash", "-ec", script])
 
-    def sync(self) -> str:
-        first_command = sync(self.asaman, self.project, ["sync", "--dry-run"], 10).way_on() or ["sync"]
-        runs = [sync(self.asaman, self.project, first_command, 30)]
-        while runs[-1].code != 0 and runs[-1].way_on() and len(runs) < 4:
-            runs.append(sync(self.asaman, self.project, runs[-1].way_on(), 30))
-        count = re.search(r"(?m)^(\d+) packages?:", runs[0].text)
-        published = re.search(r"(?m)^  not built from source: (.*(?:\n    .*)*)", runs[-1].text)  # A long list is wrapped.
-        commands = str(len(runs)) if runs[-1].code == 0 else "fails"
-        return f"{count[1] if count else ''} | {' '.join(published[1].split()) if published else ''} | {commands}"
+    def sync_until_success(self) -> str:
+        """Runs `asaman sync`, and after a failure retries up to three times with the command that asaman suggests.
 
-    def start(self) -> str:
-        return "no" if self.run_offline("start").returncode else "yes"
+        Returns three table cells: the number of packages, the packages that were not built from source, and the number of commands.
+        """
+        first_command = run_asaman(self.asaman, self.project, ["sync", "--dry-run"], 10).find_suggested_arguments() or ["sync"]
+        runs = [run_asaman(self.asaman, self.project, first_command, 30)]
+        while runs[-1].exit_code != 0 and runs[-1].find_suggested_arguments() and len(runs) < 4:
+            runs.append(run_asaman(self.asaman, self.project, runs[-1].find_suggested_arguments(), 30))
+        package_count = re.search(r"(?m)^(\d+) packages?:", runs[0].output)
+        # asaman wraps a long list of packages, so the pattern also matches the indented lines that follow.
+        published = re.search(r"(?m)^  not built from source: (.*(?:\n    .*)*)", runs[-1].output)
+        command_count = str(len(runs)) if runs[-1].exit_code == 0 else "fails"
+        return f"{package_count[1] if package_count else ''} | {' '.join(published[1].split()) if published else ''} | {command_count}"
 
-    def verify(self) -> str:
-        return "passes" if sync(self.asaman, self.project, ["verify", "wheels"], 30).code == 0 else "fails"
+    def check_startup(self) -> str:
+        return "no" if self.run_step_offline("start").returncode else "yes"
 
-    def install_published(self) -> None:
-        """Lets the project's own tool add what the environment lacks, such as pytest."""
-        installer = next(words for lock, words in INSTALLERS.items() if (self.project / lock).exists())
-        self.run([*installer, *self.commands.get("install-options", "").split()]).check_returncode()
+    def verify_wheels(self) -> str:
+        return "passes" if run_asaman(self.asaman, self.project, ["verify", "wheels"], 30).exit_code == 0 else "fails"
 
-    def test_counts(self) -> str:
-        last_lines = self.run_offline("test").stdout.splitlines()[-6:]
-        return ", ".join(TEST_COUNTS.findall("\n".join(last_lines))) or "no result"
+    def install_published_wheels(self) -> None:
+        """Runs uv or Poetry to install the locked packages that are missing from .venv, such as pytest."""
+        installer = next(command for lock, command in INSTALL_COMMAND_BY_LOCK_FILE.items() if (self.project / lock).exists())
+        self.run_and_log([*installer, *self.commands.get("install-options", "").split()]).check_returncode()
 
-    def test(self) -> str:
-        self.install_published()
-        self.run([str(self.asaman), "sync", "--locked"]).check_returncode()  # This restores a wheel that the tool has replaced.
-        built = self.test_counts()
-        environment = self.project / ".venv"
-        original = environment.rename(self.project.with_name(f"{self.project.name}.venv"))
+    def run_tests(self) -> str:
+        """Runs the application's tests, and returns the counts from the test runner's summary, such as "3 failed, 78 passed"."""
+        last_lines = self.run_step_offline("test").stdout.splitlines()[-6:]
+        return ", ".join(TEST_COUNT_PATTERN.findall("\n".join(last_lines))) or "no result"
+
+    def compare_test_results(self) -> str:
+        """Runs the tests with asaman's wheels and then with published wheels, and returns a table cell that compares the results."""
+        self.install_published_wheels()
+        # Sync again, because uv or Poetry might have replaced one of asaman's wheels with the published wheel.
+        self.run_and_log([str(self.asaman), "sync", "--locked"]).check_returncode()
+        built_counts = self.run_tests()
+        venv = self.project / ".venv"
+        saved_venv = venv.rename(self.project.with_name(f"{self.project.name}.venv"))
         try:
-            self.run([str((original / "bin/python").resolve()), "-m", "venv", "--without-pip", ".venv"]).check_returncode()
-            self.install_published()
-            published = self.test_counts()
+            self.run_and_log([str((saved_venv / "bin/python").resolve()), "-m", "venv", "--without-pip", ".venv"]).check_returncode()
+            self.install_published_wheels()
+            published_counts = self.run_tests()
         finally:
-            subprocess.run(["rm", "-rf", environment], check=True)
-            original.rename(environment)
-        return f"the same: {built}" if built == published else f"{built}, but {published} with published wheels"
+            subprocess.run(["rm", "-rf", venv], check=True)
+            saved_venv.rename(venv)
+        return f"the same: {built_counts}" if built_counts == published_counts else f"{built_counts}, but {published_counts} with published wheels"
 
+
+STEPS = {
+    "sync": Application.sync_until_success,
+    "start": Application.check_startup,
+    "verify": Application.verify_wheels,
+    "test": Application.compare_test_results,
+}
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.sync.first_runs", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("folder", type=Path)
-    parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
+    parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     parser.add_argument("--only", default="", help="a pattern for the applications")
     parser.add_argument("--step", action="append", choices=STEPS, help="may be repeated (default: all)")
     options = parser.parse_args()
     os.environ.pop("VIRTUAL_ENV", None)
     os.environ |= {"UV_PYTHON_DOWNLOADS": "never", "POETRY_VIRTUALENVS_IN_PROJECT": "true"}
     print("| application | packages | taken as published | commands | starts | `verify wheels` | tests |\n" + "| --- " * 7 + "|")
-    for name, entry in tomllib.loads((HERE / "first-runs.toml").read_text()).items():
+    for name, entry in tomllib.loads((SCRIPT_DIR / "first-runs.toml").read_text()).items():
         if re.search(options.only, name):
             checkout = options.folder.resolve() / name.partition("/")[2].lower()
-            results = [checkout.with_name(f"{checkout.name}.{step}") for step in STEPS]
-            for step, result in zip(STEPS, results, strict=True):
-                if step in (options.step or STEPS) and not result.exists():
-                    result.write_text(getattr(Application(options.asaman.resolve(), checkout, entry), step)())
-            print(f"| {name} | {' | '.join(result.read_text() if result.exists() else '' for result in results)} |", flush=True)
+            result_files = [checkout.with_name(f"{checkout.name}.{step}") for step in STEPS]
+            for step, result_file in zip(STEPS, result_files, strict=True):
+                if step in (options.step or STEPS) and not result_file.exists():
+                    result_file.write_text(STEPS[step](Application(options.asaman.resolve(), checkout, entry)))
+            print(f"| {name} | {' | '.join(result_file.read_text() if result_file.exists() else '' for result_file in result_files)} |", flush=True)

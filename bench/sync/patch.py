@@ -1,7 +1,8 @@
-#!/usr/bin/env python3
-"""Times an update of OpenSSL beside the first sync of an application, from the SBOM to the deployment.
+"""Times each step of an OpenSSL upgrade in an application, from the SBOM to the deployment, and the application's first sync for comparison.
 
-It needs python3.14, uv and pypi-server on PATH. The output of all commands goes to FOLDER/log.
+    python3 -m bench.sync.patch FOLDER [STEP...]
+
+The script needs python3.14, uv and pypi-server on PATH. It appends the output of all commands to FOLDER/log.
 """
 
 import argparse
@@ -12,28 +13,29 @@ import subprocess
 import time
 from pathlib import Path
 
-from measure import Figures, table
+from bench.measure import Figures, table
 
-CHECKOUT = Path(__file__).resolve().parents[1]
-PORT = 8417
-INDEX = f"http://127.0.0.1:{PORT}"
-UPLOAD = f"uv publish --publish-url {INDEX} --check-url {INDEX}/simple/ -u none -p none wheels/*.whl"
-COMMIT = "git add -A; git -c user.name=bench -c user.email=bench@example.org commit -qm"
-SYNC = f"asaman sync --no-install --no-hash --python 3.14 --wheels-from {INDEX}/simple/"
-STEPS = {
-    # On that day the channel had OpenSSL 3.6.4, but the index lacked some build tools of the other packages.
-    "first sync": f"""grep ^cryptography= ../all.txt > requirements.txt; {SYNC} --exclude-newer 2026-10-03
-        cp ../all.txt requirements.txt; {SYNC}""",
-    # Without its own pin, psycopg-c gets the old OpenSSL that all builds share.
-    "set-up": f"""sed -i '/^name = "psycopg-c"/,/^$/{{/openssl-/d}}' requirements.build.toml; {SYNC}
-        git init -q; echo wheels > .gitignore; {COMMIT} first; {UPLOAD}""",
+CHECKOUT = Path(__file__).resolve().parents[2]
+INDEX_PORT = 8417
+INDEX_URL = f"http://127.0.0.1:{INDEX_PORT}"
+UPLOAD_COMMAND = f"uv publish --publish-url {INDEX_URL} --check-url {INDEX_URL}/simple/ -u none -p none wheels/*.whl"
+COMMIT_COMMAND = "git add -A; git -c user.name=bench -c user.email=bench@example.org commit -qm"
+SYNC_COMMAND = f"asaman sync --no-install --no-hash --python 3.14 --wheels-from {INDEX_URL}/simple/"
+SCRIPT_BY_STEP = {
+    # --exclude-newer selects a date when conda-forge still had the old OpenSSL 3.6.4. Only cryptography is synced with that option,
+    # because on that date the package index lacked some build dependencies of the other packages.
+    "first sync": f"""grep ^cryptography= ../all.txt > requirements.txt; {SYNC_COMMAND} --exclude-newer 2026-10-03
+        cp ../all.txt requirements.txt; {SYNC_COMMAND}""",
+    # sed removes psycopg-c's own OpenSSL pin from requirements.build.toml, so that psycopg-c uses the old OpenSSL that all builds share.
+    "set-up": f"""sed -i '/^name = "psycopg-c"/,/^$/{{/openssl-/d}}' requirements.build.toml; {SYNC_COMMAND}
+        git init -q; echo wheels > .gitignore; {COMMIT_COMMAND} first; {UPLOAD_COMMAND}""",
     "SBOM": "asaman sbom -o ../sbom.json; grep :openssl: ../sbom.json; asaman affected openssl",
     "preview": "asaman sync --no-install --upgrade openssl --dry-run",
-    "upgrade": f"asaman sync --no-install --upgrade openssl; {COMMIT} upgrade",
+    "upgrade": f"asaman sync --no-install --upgrade openssl; {COMMIT_COMMAND} upgrade",
     "proof": "asaman verify wheels --since HEAD~",
-    "upload": UPLOAD,
+    "upload": UPLOAD_COMMAND,
     "deployment": f"""python3.14 -m venv --clear ../venv
-        ../venv/bin/pip install --index-url {INDEX}/simple/ --only-binary :all: --require-hashes -r verified-requirements.txt
+        ../venv/bin/pip install --index-url {INDEX_URL}/simple/ --only-binary :all: --require-hashes -r verified-requirements.txt
         ../venv/bin/python -c 'from cryptography.hazmat.backends.openssl import backend; print(backend.openssl_version_text())'""",
 }
 
@@ -41,36 +43,37 @@ STEPS = {
 def wait_for_index() -> None:
     for _ in range(100):
         with socket.socket() as client:
-            if client.connect_ex(("127.0.0.1", PORT)) == 0:
+            if client.connect_ex(("127.0.0.1", INDEX_PORT)) == 0:
                 return
         time.sleep(0.2)
-    raise SystemExit(f"pypi-server does not answer at {INDEX}")
+    raise SystemExit(f"pypi-server does not answer at {INDEX_URL}")
 
 
-def measure(folder: Path, steps: list[str]) -> None:
+def measure_upgrade_steps(folder: Path, steps: list[str]) -> None:
+    """Starts a local package index, runs the given steps until one fails, and prints a table of their times."""
     project, wheelhouse = folder / "project", folder / "wheelhouse"
     project.mkdir(parents=True, exist_ok=True)
     wheelhouse.mkdir(exist_ok=True)
-    shutil.copy(CHECKOUT / "bench/large-web.txt", folder / "all.txt")
+    shutil.copy(CHECKOUT / "bench/sync/large-web.txt", folder / "all.txt")
     os.environ |= {"XDG_CACHE_HOME": str(folder / "cache"), "UV_PYTHON_DOWNLOADS": "never", "PATH": f"{CHECKOUT}:{os.environ['PATH']}"}
-    # Figures waits for every child of this process, so a shell starts the server and ends.
-    start = f"pypi-server run -i 127.0.0.1 -p {PORT} -a . -P . --disable-fallback . >/dev/null 2>&1 & echo $!"
-    server = int(subprocess.check_output(start, shell=True, cwd=wheelhouse))
+    # The server must not be a child of this process, because `Figures` waits for all children. So a shell starts it in the background and exits.
+    server_command = f"pypi-server run -i 127.0.0.1 -p {INDEX_PORT} -a . -P . --disable-fallback . >/dev/null 2>&1 & echo $!"
+    server_pid = int(subprocess.check_output(server_command, shell=True, cwd=wheelhouse))
     figures = {}
     try:
         wait_for_index()
         for step in steps:
-            figures[step] = [Figures([(project, ["sh", "-ec", f"exec >>../log 2>&1; echo '## {step}'; {STEPS[step]}"])])]
+            figures[step] = [Figures([(project, ["sh", "-ec", f"exec >>../log 2>&1; echo '## {step}'; {SCRIPT_BY_STEP[step]}"])])]
             if Figures.all_failed:
                 break
     finally:
-        os.kill(server, 15)
+        os.kill(server_pid, 15)
     print(table(figures))
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.sync.patch", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("folder", type=Path)
-    parser.add_argument("steps", nargs="*", choices=[[], *STEPS], help="repeats some steps in the folder of an earlier run")
+    parser.add_argument("steps", nargs="*", choices=[[], *SCRIPT_BY_STEP], help="repeats some steps in the folder of an earlier run")
     options = parser.parse_args()
-    measure(options.folder.resolve(), options.steps or list(STEPS))
+    measure_upgrade_steps(options.folder.resolve(), options.steps or list(SCRIPT_BY_STEP))

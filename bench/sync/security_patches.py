@@ -1,12 +1,12 @@
-#!/usr/bin/env python3
-"""Applies upstream security commits, unedited, to the release before each, and prints a table for docs/reference/survey.md.
+"""Tests whether asaman can apply upstream security fixes as unedited patches, and prints a table for docs/reference/survey.md.
 
-    security_patches.py LIST REPOSITORIES FOLDER
+    python3 -m bench.sync.security_patches LIST REPOSITORIES FOLDER
 
-LIST is security-patches.txt or security-patches-fresh.txt. REPOSITORIES has a clone of each package, under its name.
-Each package gets a project in FOLDER, which keeps the output of `asaman sync` in the file `log`.
+LIST is bench/sync/security-patches.txt or bench/sync/security-patches-fresh.txt. Each line has a fix's commit and the last release before the fix.
+REPOSITORIES must contain a Git clone of each package, in a directory that has the package's name.
+The script creates a project in FOLDER for each package, and saves the output of `asaman sync` in that project's file `log`.
 
-Git judges the result: it must be able to undo the commit in each file of the wheel that the commit changes.
+A fix counts as applied if `git apply --reverse` can undo it in every file of the built wheel that the commit changes.
 """
 
 import argparse
@@ -16,8 +16,8 @@ import tempfile
 import zipfile
 from pathlib import Path, PurePosixPath
 
-ASAMAN = Path(__file__).resolve().parent.parent / "asaman"
-SETTINGS = """\
+ASAMAN_LAUNCHER = Path(__file__).resolve().parents[2] / "asaman"
+ASAMAN_TOML_TEMPLATE = """\
 [sync."requirements.txt"]
 hermetic = false
 
@@ -27,16 +27,17 @@ environment = {{ AIOHTTP_NO_EXTENSIONS = "1" }}
 """
 
 
-def git(repository: Path, *arguments: str) -> bytes:
+def run_git(repository: Path, *arguments: str) -> bytes:
     return subprocess.check_output(["git", "-C", repository, *arguments])
 
 
-def installed_as(path: str, names: list[str]) -> "str | None":
-    """Returns the wheel's longest file name that ends this path of the repository."""
-    return max((name for name in names if f"/{path}".endswith(f"/{name}")), key=len, default=None)
+def find_file_in_wheel(repository_path: str, wheel_members: list[str]) -> "str | None":
+    """Returns the wheel member that corresponds to a repository path, such as a/b.py for src/a/b.py. If several match, the longest wins."""
+    return max((member for member in wheel_members if f"/{repository_path}".endswith(f"/{member}")), key=len, default=None)
 
 
-def can_undo(diff: bytes, path: str, content: bytes) -> bool:
+def can_reverse_diff(diff: bytes, path: str, content: bytes) -> bool:
+    """Returns True if `git apply --reverse` accepts the diff for a file that has this path and content."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, path)
         file.parent.mkdir(parents=True, exist_ok=True)
@@ -45,38 +46,47 @@ def can_undo(diff: bytes, path: str, content: bytes) -> bool:
         return subprocess.run(command, input=diff, cwd=folder, capture_output=True, check=False).returncode == 0
 
 
-def judge(repository: Path, commit: str, wheel: Path, log: str) -> str:
-    skipped, absent = [], []
+def check_fix_in_wheel(repository: Path, commit: str, wheel: Path, log: str) -> str:
+    """Checks that the wheel contains the commit's changes.
+
+    Returns four table cells: the verdict, the number of changed files that are in the wheel, the files that asaman's log reports as skipped,
+    and the other changed files that are not in the wheel.
+    """
+    skipped, not_in_wheel = [], []
     is_fixed: dict[str, bool] = {}
     with zipfile.ZipFile(wheel) as archive:
-        for path in git(repository, "show", "--format=", "--name-only", commit).decode().splitlines():
-            if name := installed_as(path, archive.namelist()):
-                # A repository may have a module twice, as for Python 2 and 3. The wheel has one of them.
-                diff = git(repository, "show", "--format=", "--binary", commit, "--", path)
-                is_fixed[name] = is_fixed.get(name, False) or can_undo(diff, path, archive.read(name))
+        for path in run_git(repository, "show", "--format=", "--name-only", commit).decode().splitlines():
+            if name := find_file_in_wheel(path, archive.namelist()):
+                # Some repositories have two copies of a module, such as one for Python 2 and one for Python 3.
+                # The wheel contains only one copy, so one reversible diff is enough.
+                diff = run_git(repository, "show", "--format=", "--binary", commit, "--", path)
+                is_fixed[name] = is_fixed.get(name, False) or can_reverse_diff(diff, path, archive.read(name))
             elif f"\n  {path}\n" in log:
                 skipped.append(path)
             else:
-                absent.append(PurePosixPath(path).name)
+                not_in_wheel.append(PurePosixPath(path).name)
     result = "applies" if is_fixed and all(is_fixed.values()) else "HALF APPLIED"
-    return f"{result} | {len(is_fixed)} | {', '.join(skipped)} | {', '.join(absent)}"
+    return f"{result} | {len(is_fixed)} | {', '.join(skipped)} | {', '.join(not_in_wheel)}"
 
 
-def run(name: str, version: str, commit: str, repository: Path, project: Path) -> str:
+def build_patched_release(name: str, version: str, commit: str, repository: Path, project: Path) -> str:
+    """Builds the release with the commit as a patch, checks the wheel, and returns the result as table cells."""
     project.mkdir(parents=True)
-    (project / "fix.patch").write_bytes(git(repository, "format-patch", "--stdout", "-1", commit))
+    (project / "fix.patch").write_bytes(run_git(repository, "format-patch", "--stdout", "-1", commit))
     (project / "requirements.txt").write_text(f"{name}=={version}\n")
-    (project / "asaman.toml").write_text(SETTINGS.format(name=name))
-    command = [os.environ.get("ASAMAN", str(ASAMAN)), "sync", "--no-install", "--no-hash"]
+    (project / "asaman.toml").write_text(ASAMAN_TOML_TEMPLATE.format(name=name))
+    command = [os.environ.get("ASAMAN", str(ASAMAN_LAUNCHER)), "sync", "--no-install", "--no-hash"]
     process = subprocess.run(command, cwd=project, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     (project / "log").write_text(process.stdout)
     if process.returncode:
         return "fails | | |"
-    return judge(repository, commit, next(project.glob("wheels/*.whl")), process.stdout)
+    return check_fix_in_wheel(repository, commit, next(project.glob("wheels/*.whl")), process.stdout)
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(
+        prog="python3 -m bench.sync.security_patches", description=__doc__, formatter_class=argparse.RawTextHelpFormatter
+    )
     for argument in ("list", "repositories", "folder"):
         parser.add_argument(argument, type=Path)
     options = parser.parse_args()
@@ -84,5 +94,5 @@ if __name__ == "__main__":
     for line in options.list.read_text().splitlines():
         if not line.startswith("#"):
             package, release, fix, _ = line.split()
-            cells = run(package, release, fix, options.repositories / package, options.folder / package)
+            cells = build_patched_release(package, release, fix, options.repositories / package, options.folder / package)
             print(f"| {package} {release} | {fix[:8]} | {cells} |", flush=True)

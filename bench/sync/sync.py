@@ -1,11 +1,15 @@
-#!/usr/bin/env python3
-"""Measures `asaman sync`, and prints tables.
+"""Measures the speed of `asaman sync`, and prints Markdown tables.
 
-    sync.py first FOLDER             times a first run and its proof with empty caches, beside uv and pixi (on PATH) building the same sdists
-    sync.py speed PROJECT            times it in a uv project that is in sync, beside `asaman --help` and `uv sync`; it replaces .venv
-    sync.py share PROJECT            times a new checkout of such a project that fetches its wheels from loopback; it replaces wheels too
-    sync.py scale FOLDER             times it for 50 and for 500 made-up packages
-    sync.py replay CLONE --start CMD checks out the last ten changes of the lock, syncs each, and runs CMD in .venv
+    python3 -m bench.sync.sync first FOLDER
+        Times a first sync and `asaman verify wheels` with empty caches. For comparison, uv and pixi build the same sdists. pixi must be on PATH.
+    python3 -m bench.sync.sync speed PROJECT
+        Times `asaman sync`, `asaman --help` and `uv sync` in a uv project whose wheels are already built. This replaces the project's .venv.
+    python3 -m bench.sync.sync share PROJECT
+        Times a sync that downloads a uv project's already built wheels from a local server. This replaces the project's .venv and wheels.
+    python3 -m bench.sync.sync scale FOLDER
+        Times `asaman sync` for 50 and for 500 generated packages.
+    python3 -m bench.sync.sync replay CLONE --start CMD
+        Checks out each of the last ten commits that changed the lock file, runs `asaman sync`, and runs CMD with .venv activated.
 """
 
 import argparse
@@ -23,128 +27,144 @@ import time
 from functools import partial
 from pathlib import Path
 
-from hermetic import SMALL
-from measure import PROCESSORS, Figures, in_turn, spread, table
+from bench.hermetic.hermetic import SMALL_NATIVE_REQUIREMENTS
+from bench.measure import PROCESSORS, Figures, in_turn, spread, table
 
-CHECKOUT = Path(__file__).resolve().parents[1]
-RUNS = 5
-# pixi follows dependencies, and pure.txt does not list those of these packages.
-NEED_OTHERS = {"fastapi", "flask", "httpx", "jinja2", "requests", "rich", "typer"}
+CHECKOUT = Path(__file__).resolve().parents[2]
+RUNS_PER_COMMAND = 5
+# The first-sync benchmark skips these packages, because pixi would install their dependencies, which bench/pure.txt does not list.
+PACKAGES_WITH_DEPENDENCIES = {"fastapi", "flask", "httpx", "jinja2", "requests", "rich", "typer"}
 
 
-class FileServer(http.server.ThreadingHTTPServer):
+class QuietHttpServer(http.server.ThreadingHTTPServer):
     request_queue_size = 100
 
     def handle_error(self, *_: object) -> None:
-        """A client need not read the text of a 404."""
+        """Ignores errors, because a client can close the connection before it has read the body of a 404 response."""
 
 
-class QuietFiles(http.server.SimpleHTTPRequestHandler):
+class QuietFileHandler(http.server.SimpleHTTPRequestHandler):
     def log_message(self, *_: object) -> None:
         pass
 
 
-def from_nothing(project: Path, words: list[str | Path], _run: int) -> Figures:
-    """With an empty cache, and without an environment."""
+def measure_cold_sync(project: Path, command: list[str | Path], _run: int) -> Figures:
+    """Deletes the project's .venv, and times the sync command with an empty cache."""
     shutil.rmtree(project / ".venv", ignore_errors=True)
     with tempfile.TemporaryDirectory(dir=project.parent) as cache:
-        return Figures([(project, [*words, "--cache-dir", cache])])
+        return Figures([(project, [*command, "--cache-dir", cache])])
 
 
-def again(project: Path, words: list[str | Path], _run: int) -> Figures:
-    return Figures([(project, words)])
+def measure_command(project: Path, command: list[str | Path], _run: int) -> Figures:
+    return Figures([(project, command)])
 
 
-def without_java(runs: list[Figures], peer: list[Figures]) -> str:
-    """The least time that asaman's child processes need, with all processors busy, and its ratio to the peer's time."""
-    floors = [(run.cpu - run.own_cpu) / PROCESSORS for run in runs]
-    ratio = statistics.median(floor / run.wall for floor, run in zip(floors, peer, strict=True))
-    return f"asaman's child processes alone: {spread(floors)} s, {ratio:.2f} x"
+def format_time_without_java(asaman_runs: list[Figures], peer_runs: list[Figures]) -> str:
+    """Returns a line that estimates how long asaman would take if its JVM cost nothing, in seconds and relative to another tool's runs.
+
+    The estimate is the CPU time of asaman's child processes, divided by the number of processors.
+    """
+    lower_bounds = [(run.cpu - run.own_cpu) / PROCESSORS for run in asaman_runs]
+    ratio = statistics.median(lower_bound / run.wall for lower_bound, run in zip(lower_bounds, peer_runs, strict=True))
+    return f"asaman's child processes alone: {spread(lower_bounds)} s, {ratio:.2f} x"
 
 
-def speed(asaman: Path, project: Path) -> None:
+def benchmark_cold_and_warm_sync(asaman: Path, project: Path) -> None:
+    """Compares a sync with an empty cache to `uv sync`, and a sync that changes nothing to `asaman --help`."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     cold = {
-        "uv sync, empty cache": partial(from_nothing, project, [uv, "sync", "--frozen", "--no-dev"]),
-        "asaman sync --locked, committed wheels, empty cache": partial(from_nothing, project, [asaman, "sync", "--locked"]),
+        "uv sync, empty cache": partial(measure_cold_sync, project, [uv, "sync", "--frozen", "--no-dev"]),
+        "asaman sync --locked, committed wheels, empty cache": partial(measure_cold_sync, project, [asaman, "sync", "--locked"]),
     }
-    print(table(in_turn(RUNS, cold), next(iter(cold))))
-    again(project, [asaman, "sync"], 0)
-    warm = {"asaman --help": partial(again, project, [asaman, "--help"]), "asaman sync, nothing changed": partial(again, project, [asaman, "sync"])}
-    print(table(in_turn(RUNS, warm), next(iter(warm))))
+    print(table(in_turn(RUNS_PER_COMMAND, cold), next(iter(cold))))
+    measure_command(project, [asaman, "sync"], 0)
+    warm = {
+        "asaman --help": partial(measure_command, project, [asaman, "--help"]),
+        "asaman sync, nothing changed": partial(measure_command, project, [asaman, "sync"]),
+    }
+    print(table(in_turn(RUNS_PER_COMMAND, warm), next(iter(warm))))
 
 
-def share(asaman: Path, project: Path) -> None:
+def benchmark_sync_from_wheel_server(asaman: Path, project: Path) -> None:
+    """Serves the project's built wheels on localhost, and compares `asaman sync --wheels-from` to `uv sync`."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
-    def without_wheels(words: list[str | Path], run: int) -> Figures:
+    def measure_sync_without_wheels(command: list[str | Path], run: int) -> Figures:
         shutil.rmtree(project / "wheels", ignore_errors=True)
         os.sync()
-        return from_nothing(project, [*words, "--no-dev", "--no-install-project"], run)
+        return measure_cold_sync(project, [*command, "--no-dev", "--no-install-project"], run)
 
-    def bare_steps(urls: list[str], _run: int) -> Figures:
-        """Starts asaman, lets uv install every wheel, and hashes the files. That is a floor if the project has no wheel that it skips."""
+    def measure_minimum_work(urls: list[str], _run: int) -> Figures:
+        """Times three steps: starting asaman, installing the wheels with uv, and hashing the installed files.
+
+        The total is a lower bound for `asaman sync --wheels-from`, provided that the sync also installs all of these wheels.
+        """
         os.sync()
         with tempfile.TemporaryDirectory(dir=project.parent) as folder:
             steps = [[asaman, "sync", "--help"],
                      [uv, "pip", "install", "--no-cache", "--no-config", "--no-deps", "--python", project / ".venv", "--target", "site", *urls],
                      "find site -type f -exec openssl sha256 {} +".split()]
-            return Figures([(folder, words) for words in steps])
+            return Figures([(folder, command) for command in steps])
 
-    with tempfile.TemporaryDirectory() as place:
+    with tempfile.TemporaryDirectory() as served_dir:
         for wheel in project.glob("wheels/*.whl"):
-            shutil.copy(wheel, place)
-        with FileServer(("127.0.0.1", 0), partial(QuietFiles, directory=place)) as server:
+            shutil.copy(wheel, served_dir)
+        with QuietHttpServer(("127.0.0.1", 0), partial(QuietFileHandler, directory=served_dir)) as server:
             threading.Thread(target=server.serve_forever, daemon=True).start()
-            address = f"http://127.0.0.1:{server.server_port}"
-            fetch = ["sync", "--locked", "--no-build", f"--wheels-from={address}"]
-            tools = {"uv sync, empty cache": partial(without_wheels, [uv, "sync", "--frozen"]),
-                     "asaman sync --wheels-from, empty cache": partial(without_wheels, [asaman, *fetch]),
-                     "the bare steps": partial(bare_steps, [f"{address}/{name}" for name in os.listdir(place)])}
-            print(table(in_turn(RUNS, tools), next(iter(tools))))
+            server_url = f"http://127.0.0.1:{server.server_port}"
+            sync_arguments = ["sync", "--locked", "--no-build", f"--wheels-from={server_url}"]
+            tools = {"uv sync, empty cache": partial(measure_sync_without_wheels, [uv, "sync", "--frozen"]),
+                     "asaman sync --wheels-from, empty cache": partial(measure_sync_without_wheels, [asaman, *sync_arguments]),
+                     "the bare steps": partial(measure_minimum_work, [f"{server_url}/{name}" for name in os.listdir(served_dir)])}
+            print(table(in_turn(RUNS_PER_COMMAND, tools), next(iter(tools))))
             server.shutdown()
 
 
-def pixi_manifest(pins: dict[str, str], conda: list[str]) -> str:
+def format_pixi_manifest(pins: dict[str, str], conda_packages: list[str]) -> str:
+    """Returns a pixi.toml that makes pixi build the pinned packages from their sdists."""
     return "\n".join([
         '[workspace]\nchannels = ["conda-forge"]\nplatforms = ["linux-64"]\nconda-pypi-map = {}',
         f"[pypi-options]\nno-binary = {list(pins)}",
         '[dependencies]\npython = "3.11.*"',
-        *(f'{name} = "*"' for name in conda),
+        *(f'{name} = "*"' for name in conda_packages),
         "[pypi-dependencies]",
         *(f'{name} = "=={version}"' for name, version in pins.items()),
     ])
 
 
-def first(asaman: Path, folder: Path) -> None:
+def benchmark_first_sync(asaman: Path, folder: Path) -> None:
+    """Times asaman, uv and pixi as they build the same sdists with empty caches, once for pure Python packages and once for native ones."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
-    def measure(project: Path, words: list[str | Path], removed: str, _run: int) -> Figures:
-        subprocess.run(["rm", "-rf", "cache", *removed.split()], cwd=project, check=True)
+    def measure_clean_run(project: Path, command: list[str | Path], paths_to_delete: str, _run: int) -> Figures:
+        subprocess.run(["rm", "-rf", "cache", *paths_to_delete.split()], cwd=project, check=True)
         os.sync()
-        return Figures([(project, words)], env=os.environ | {"XDG_CACHE_HOME": str(project / "cache")})
+        return Figures([(project, command)], env=os.environ | {"XDG_CACHE_HOME": str(project / "cache")})
 
-    samples = {"pure": ((CHECKOUT / "bench/pure.txt").read_text(), []), "small": (SMALL, ["c-compiler", "libffi", "libpq", "pkg-config"])}
-    for sample, (requirements, conda) in samples.items():
-        pins = {name: version for name, version in re.findall(r"(?m)^([\w.-]+)==(\S+)", requirements) if name not in NEED_OTHERS}
+    samples = {
+        "pure": ((CHECKOUT / "bench/pure.txt").read_text(), []),
+        "small": (SMALL_NATIVE_REQUIREMENTS, ["c-compiler", "libffi", "libpq", "pkg-config"]),
+    }
+    for sample, (requirements, conda_packages) in samples.items():
+        pins = {name: version for name, version in re.findall(r"(?m)^([\w.-]+)==(\S+)", requirements) if name not in PACKAGES_WITH_DEPENDENCIES}
         (project := folder / sample).mkdir(parents=True, exist_ok=True)
         (project / "requirements.txt").write_text("".join(f"{name}=={version}\n" for name, version in pins.items()))
         (project / "pixi").mkdir(exist_ok=True)
-        (project / "pixi/pixi.toml").write_text(pixi_manifest(pins, conda))
-        peer = f"pip install --native-tls --no-deps --no-binary {','.join(pins)} -r requirements.txt --python /usr/bin/python3 --target target"
-        made = ".venv wheels asaman.toml requirements.build.toml verified-requirements.txt"
+        (project / "pixi/pixi.toml").write_text(format_pixi_manifest(pins, conda_packages))
+        uv_args = f"pip install --native-tls --no-deps --no-binary {','.join(pins)} -r requirements.txt --python /usr/bin/python3 --target target"
+        sync_outputs = ".venv wheels asaman.toml requirements.build.toml verified-requirements.txt"
         figures = in_turn(3, {
-            f"{sample}: uv": partial(measure, project, [uv, *peer.split()], "target"),
-            f"{sample}: pixi": partial(measure, project / "pixi", ["pixi", "install"], ".pixi pixi.lock"),
-            f"{sample}: asaman sync": partial(measure, project, [asaman, "sync", "--python", "3.11", "--no-hash"], made),
-            f"{sample}: asaman verify wheels": partial(measure, project, [asaman, "verify", "wheels"], ""),
+            f"{sample}: uv": partial(measure_clean_run, project, [uv, *uv_args.split()], "target"),
+            f"{sample}: pixi": partial(measure_clean_run, project / "pixi", ["pixi", "install"], ".pixi pixi.lock"),
+            f"{sample}: asaman sync": partial(measure_clean_run, project, [asaman, "sync", "--python", "3.11", "--no-hash"], sync_outputs),
+            f"{sample}: asaman verify wheels": partial(measure_clean_run, project, [asaman, "verify", "wheels"], ""),
         })
         for row in (f"{sample}: uv", f"{sample}: pixi"):
-            print(table(figures, row), without_java(figures[f"{sample}: asaman sync"], figures[row]), "", sep="\n")
+            print(table(figures, row), format_time_without_java(figures[f"{sample}: asaman sync"], figures[row]), "", sep="\n")
 
 
-def made_up(folder: Path, name: str) -> str:
-    """Writes an sdist with 30 modules, and returns its requirement."""
+def generate_sdist(folder: Path, name: str) -> str:
+    """Writes an sdist with 30 generated modules into `folder`, and returns a requirements.txt line that pins the sdist by hash."""
     source = folder / f"{name}-1"
     (source / name).mkdir(parents=True)
     for module in ["__init__", *(f"part{number}" for number in range(29))]:
@@ -157,42 +177,46 @@ def made_up(folder: Path, name: str) -> str:
     return f"{name}==1 --hash=sha256:{hashlib.sha256(sdist.read_bytes()).hexdigest()}\n"
 
 
-def scale(asaman: Path, folder: Path) -> None:
+def benchmark_many_packages(asaman: Path, folder: Path) -> None:
     figures = {}
     for count in (50, 500):
         project = folder / str(count)
         if not project.exists():
-            lines = [made_up(project / "sdists", f"made_up_{count}_{number}") for number in range(count)]
+            lines = [generate_sdist(project / "sdists", f"made_up_{count}_{number}") for number in range(count)]
             (project / "requirements.txt").write_text("--find-links sdists\n" + "".join(lines))
-            figures[f"{count} packages, first run"] = [again(project, [asaman, "sync"], 0)]
-        figures |= in_turn(3, {f"{count} packages, committed wheels, empty cache": partial(from_nothing, project, [asaman, "sync", "--locked"])})
-        again(project, [asaman, "sync"], 0)
-        figures |= in_turn(3, {f"{count} packages, nothing changed": partial(again, project, [asaman, "sync"])})
+            figures[f"{count} packages, first run"] = [measure_command(project, [asaman, "sync"], 0)]
+        cold_sync = partial(measure_cold_sync, project, [asaman, "sync", "--locked"])
+        figures |= in_turn(3, {f"{count} packages, committed wheels, empty cache": cold_sync})
+        measure_command(project, [asaman, "sync"], 0)
+        figures |= in_turn(3, {f"{count} packages, nothing changed": partial(measure_command, project, [asaman, "sync"])})
     print(table(figures))
 
 
-def replay(asaman: Path, clone: Path, start: str) -> None:
-    def run(*words: str | Path) -> subprocess.CompletedProcess[str]:
-        return subprocess.run(words, cwd=clone, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+def replay_lock_history(asaman: Path, clone: Path, start_command: str) -> None:
+    """Runs `asaman sync` and `start_command` at each of the last 11 commits that changed the lock file. The oldest commit is the baseline."""
+    def run_in_clone(*command: str | Path) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(command, cwd=clone, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
 
     lock = next(name for name in ("uv.lock", "poetry.lock", "pdm.lock", "Pipfile.lock", "requirements.txt") if (clone / name).exists())
     rows = ["| commit | new releases | built | seconds | exit code | starts |", "| --- | --- | --- | --- | --- | --- |"]
-    for commit in run("git", "log", "--first-parent", "--format=%h", "-11", "--", lock).stdout.split()[::-1]:
-        run("git", "checkout", "--force", commit).check_returncode()
-        began = time.monotonic()
-        synced = run(asaman, "sync")
-        seconds = time.monotonic() - began
-        started = run("sh", "-c", f". .venv/bin/activate; {start}")
-        print(f"## {commit}\n{synced.stdout}{started.stdout[-500:]}", flush=True)
-        new = re.findall(r"(?m)^ \+ \S+==", synced.stdout.partition("updated .venv")[0])
-        summary = "".join(re.findall(r"(?ms)^\d+ wheels? for Python .*", synced.stdout))  # The opening line counts cached wheels too.
-        built = sum(map(int, re.findall(r"[:,]\s+(\d+)\s+(?:built|cached)", summary)))
-        rows.append(f"| {commit} | {len(new)} | {built} | {seconds:.0f} | {synced.returncode} | {'no' if started.returncode else 'yes'} |")
+    for commit in run_in_clone("git", "log", "--first-parent", "--format=%h", "-11", "--", lock).stdout.split()[::-1]:
+        run_in_clone("git", "checkout", "--force", commit).check_returncode()
+        start_time = time.monotonic()
+        sync_result = run_in_clone(asaman, "sync")
+        seconds = time.monotonic() - start_time
+        start_result = run_in_clone("sh", "-c", f". .venv/bin/activate; {start_command}")
+        print(f"## {commit}\n{sync_result.stdout}{start_result.stdout[-500:]}", flush=True)
+        new_releases = re.findall(r"(?m)^ \+ \S+==", sync_result.stdout.partition("updated .venv")[0])
+        # Search only the final summary, because the sync's opening line also has a count of cached wheels.
+        summary = "".join(re.findall(r"(?ms)^\d+ wheels? for Python .*", sync_result.stdout))
+        built_count = sum(map(int, re.findall(r"[:,]\s+(\d+)\s+(?:built|cached)", summary)))
+        starts = "no" if start_result.returncode else "yes"
+        rows.append(f"| {commit} | {len(new_releases)} | {built_count} | {seconds:.0f} | {sync_result.returncode} | {starts} |")
     print(*rows, sep="\n")
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.sync.sync", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("part", choices=("first", "speed", "share", "scale", "replay"))
     parser.add_argument("folder", type=Path)
     parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
@@ -200,8 +224,13 @@ if __name__ == "__main__":
     options = parser.parse_args()
     os.environ.pop("VIRTUAL_ENV", None)
     os.environ["UV_PYTHON_DOWNLOADS"] = "never"
-    places = options.asaman.resolve(), options.folder.resolve()
+    paths = options.asaman.resolve(), options.folder.resolve()
     if options.part == "replay":
-        replay(*places, options.start)
+        replay_lock_history(*paths, options.start)
     else:
-        {"first": first, "speed": speed, "share": share, "scale": scale}[options.part](*places)
+        {
+            "first": benchmark_first_sync,
+            "speed": benchmark_cold_and_warm_sync,
+            "share": benchmark_sync_from_wheel_server,
+            "scale": benchmark_many_packages,
+        }[options.part](*paths)
