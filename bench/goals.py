@@ -1,4 +1,7 @@
-"""The four speed goals of builds, each beside its yardstick: the default part of run.py. Its --released adds a row for verify."""
+"""Measures asaman's build speed against its four speed goals. bench/run.py runs these benchmarks by default.
+
+With `bench/run.py --released`, this module also compares `asaman verify` with a released version of asaman.
+"""
 
 import json
 import os
@@ -19,64 +22,67 @@ import projects
 from builds import Builds
 from measure import EPOCH, PROCESSORS, Figures, in_turn, spread
 
-# The packages of the two default lists whose wheels hold machine code.
-NATIVE = {"charset-normalizer", "greenlet", "markupsafe", "msgpack", "propcache", "pydantic-core", "pyyaml", "rpds-py", "sqlalchemy", "wrapt"}
-PASSING = ["match", "repacked", "equivalent", "compiled"]  # the best one first
+# These packages from examples/requirements.txt and bench/web-app.txt contain machine code, so the benchmarks skip them.
+NATIVE_PACKAGES = {
+    "charset-normalizer", "greenlet", "markupsafe", "msgpack", "propcache", "pydantic-core", "pyyaml", "rpds-py", "sqlalchemy", "wrapt",
+}
+# A wheel passes `asaman verify` with any of these results. They are ordered from best to worst.
+PASSING_RESULTS = ["match", "repacked", "equivalent", "compiled"]
 
-Runs = dict[str, list[Figures]]
+RunsByCommand = dict[str, list[Figures]]
 
 
 @dataclass
-class Row:
-    what: str
+class GoalResult:
+    description: str
     goal: str
     measured: str
     met: bool
-    runs: Runs
+    runs: RunsByCommand
     note: str = ""
 
-    def line(self) -> str:
+    def format_table_row(self) -> str:
         failed = sum(run.failed for runs in self.runs.values() for run in runs)
         verdict = f"**invalid: {failed} of its commands failed**" if failed else "yes" if self.met else "no"
-        return f"| {self.what} | {self.goal} | {self.measured} | {verdict if self.runs else ''} |"
+        return f"| {self.description} | {self.goal} | {self.measured} | {verdict if self.runs else ''} |"
 
 
-def pure(requirements: Path, copy: Path) -> Path:
-    """Copy a file of pinned requirements without the packages that have machine code."""
+def copy_pure_requirements(requirements: Path, destination: Path) -> Path:
+    """Copies a file of pinned requirements to `destination`, omitting the packages that contain machine code. Returns `destination`."""
     lines = requirements.read_text().replace("\\\n", " ").splitlines(keepends=True)
-    copy.write_text("".join(line for line in lines if re.match(r"\w", line) and line.partition("==")[0] not in NATIVE))
-    return copy
+    destination.write_text("".join(line for line in lines if re.match(r"\w", line) and line.partition("==")[0] not in NATIVE_PACKAGES))
+    return destination
 
 
-def walls(runs: Runs) -> list[float]:
-    return [statistics.median(run.wall for run in each) for each in runs.values()]
+def get_median_wall_times(runs: RunsByCommand) -> list[float]:
+    return [statistics.median(run.wall for run in command_runs) for command_runs in runs.values()]
 
 
 def count_files(folder: Path) -> int:
     return sum(len(files) for _, _, files in os.walk(folder))
 
 
-def results(report: Path) -> dict[str, str]:
+def read_verify_results(report: Path) -> dict[str, str]:
     return {wheel["name"]: wheel["result"] for wheel in json.loads(report.read_text())["wheels"]} if report.exists() else {}
 
 
-def worse(before: dict[str, str], now: dict[str, str]) -> list[str]:
-    """List the results that changed for the worse. A change between two failing results counts too."""
+def list_regressions(before: dict[str, str], now: dict[str, str]) -> list[str]:
+    """Returns a message for each package whose `asaman verify` result got worse. A change from one failing result to another also counts."""
     changes = []
     for name, old in before.items():
         new = now.get(name, "missing")
-        better = PASSING[: PASSING.index(old)] if old in PASSING else PASSING
+        better = PASSING_RESULTS[: PASSING_RESULTS.index(old)] if old in PASSING_RESULTS else PASSING_RESULTS
         if new != old and new not in better:
             changes.append(f"{name} went from `{old}` to `{new}`")
     return changes
 
 
-def totals(found: dict[str, str]) -> str:
-    return ", ".join(f"{count} `{result}`" for result, count in Counter(found.values()).most_common()) or "no results"
+def format_result_counts(results: dict[str, str]) -> str:
+    return ", ".join(f"{count} `{result}`" for result, count in Counter(results.values()).most_common()) or "no results"
 
 
-def page(rows: list[Row]) -> str:
-    lines = ["| | goal | measured | met |", "| --- | --- | --- | --- |", *(row.line() for row in rows)]
+def format_goal_tables(rows: list[GoalResult]) -> str:
+    lines = ["| | goal | measured | met |", "| --- | --- | --- | --- |", *(row.format_table_row() for row in rows)]
     lines += ["", "| | runs | wall, s | CPU, s | asaman's own share of the CPU | largest process, MB |", "| --- " * 6 + "|"]
     for row in rows:
         for name, runs in row.runs.items():
@@ -88,102 +94,122 @@ def page(rows: list[Row]) -> str:
 
 
 class Goals:
+    """Runs the benchmark for each of asaman's speed goals, and compares the result with the goal."""
+
     def __init__(self, work: Path, asaman: Path, tool: Callable[[str], Path], requirements: Path, runs: int) -> None:
         self.work, self.asaman, self.uv, self.runs = work, asaman, tool("uv"), runs
         self.sdists = work / "sdists"
         self.sdists.mkdir(parents=True)
-        self.requirements = pure(requirements, work / "build.txt")
+        self.requirements = copy_pure_requirements(requirements, work / "build.txt")
         self.builds = Builds(SimpleNamespace(work=work, asaman=asaman, tool=tool), self.requirements)
         for sdist in self.builds.sdists:
             shutil.copy(sdist, self.sdists)
 
-    def pages(self, released: Path | None, to_verify: Path, few: int) -> Iterator[str]:
-        """Yield the page after each row."""
+    def pages(self, released: Path | None, to_verify: Path, package_count: int) -> Iterator[str]:
+        """Measures the speed goals one by one. After each goal, yields a Markdown report of all results so far."""
         rows = []
-        compared: list[Callable[[], Row]] = [partial(self.verify, released, to_verify)] if released else []
-        measures: list[Callable[[], Row]] = [self.cold, self.warm, self.unchanged, *compared, partial(self.many, few)]
+        verify_goal: list[Callable[[], GoalResult]] = [partial(self.measure_verify_speedup, released, to_verify)] if released else []
+        measures: list[Callable[[], GoalResult]] = [
+            self.measure_cold_build, self.measure_warm_build, self.measure_no_op_build, *verify_goal, partial(self.measure_scaling, package_count),
+        ]
         for measure in measures:
             rows.append(measure())
-            yield page(rows)
+            yield format_goal_tables(rows)
 
-    def build(self, *options: object, cache: int = 0) -> Figures:
+    def measure_asaman_build(self, *options: object, cache: int = 0) -> Figures:
         return Figures([(self.work, [self.asaman, "-q", "--python", sys.executable, "--cache-dir", f"cache-{cache}", *options])])
 
-    def uv_build(self, run: int) -> Figures:
+    def measure_uv_build(self, run: int) -> Figures:
         command = [self.uv, "build", "--wheel", "-q", "--no-config", "--python", sys.executable, "--cache-dir", f"uv-{run}", "-o", f"uv-wheels-{run}"]
         return Figures([(self.work, [*command, sdist]) for sdist in self.builds.sdists], PROCESSORS)
 
-    def cold(self) -> Row:
+    def measure_cold_build(self) -> GoalResult:
+        """Compares asaman's build time with that of `uv build`, when both start with an empty cache."""
         runs = in_turn(self.runs, {
-            "empty cache: asaman": lambda run: self.build("-d", self.sdists, "-o", f"wheels-{run}", cache=run),
-            "empty cache: `uv build`": self.uv_build,
+            "empty cache: asaman": lambda run: self.measure_asaman_build("-d", self.sdists, "-o", f"wheels-{run}", cache=run),
+            "empty cache: `uv build`": self.measure_uv_build,
         })
-        ours, theirs = walls(runs)
+        asaman_seconds, uv_seconds = get_median_wall_times(runs)
+        speedup = uv_seconds / asaman_seconds
         note = (f"The first three goals build {len(self.builds.sdists)} pure sdists from disk. After the first run, asaman's cache holds "
                 f"{count_files(self.work / 'cache-0'):,} files, and uv's holds {count_files(self.work / 'uv-0'):,}.")
-        what = f"empty cache, speed against `uv build`, {PROCESSORS} at a time"
-        return Row(what, "at least 1.3 x", f"{theirs / ours:.2f} x", theirs / ours >= 1.3, runs, note)
+        description = f"empty cache, speed against `uv build`, {PROCESSORS} at a time"
+        return GoalResult(description, "at least 1.3 x", f"{speedup:.2f} x", speedup >= 1.3, runs, note)
 
-    def warm(self) -> Row:
-        # One uncounted run compiles what the backends import. That is quicker than compiling all modules.
+    def measure_warm_build(self) -> GoalResult:
+        """Compares asaman's build time, when its build environments are cached, with the time of calling the build backends directly."""
         self.builds.prepare(compiled=False)
+        # Run the backends once, untimed, to write bytecode for the modules that they import. That is faster than compiling all modules.
         self.builds.floor(0, env=dict(os.environ, PYTHONDONTWRITEBYTECODE=""))
         runs = in_turn(self.runs, {
-            "environments at hand: asaman": lambda run: self.build("-d", self.sdists, "--sde", EPOCH + 1 + run),
+            "environments at hand: asaman": lambda run: self.measure_asaman_build("-d", self.sdists, "--sde", EPOCH + 1 + run),
             "environments at hand: the bare backends": self.builds.floor,
         })
-        ours, bare = walls(runs)
+        asaman_seconds, backend_seconds = get_median_wall_times(runs)
+        ratio = asaman_seconds / backend_seconds
         note = (f"The bare backends run `build_wheel` on unpacked sources, with the same build tools and no sandbox, {PROCESSORS} at a time. "
                 "Their sources keep bytecode and `.egg-info` between runs. asaman starts each build from the sdist.")
-        return Row("environments at hand, time against the bare backends", "at most 1.4 x", f"{ours / bare:.2f} x", ours / bare <= 1.4, runs, note)
+        return GoalResult("environments at hand, time against the bare backends", "at most 1.4 x", f"{ratio:.2f} x", ratio <= 1.4, runs, note)
 
-    def unchanged(self) -> Row:
+    def measure_no_op_build(self) -> GoalResult:
+        """Compares the time of a build whose wheels are all up to date with the time of `asaman --help`."""
         commands: dict[str, Callable[[int], Figures]] = {
-            "nothing changed: `asaman -d`": lambda _: self.build("-d", self.sdists, "-o", "of-folder"),
-            "nothing changed: `asaman -r`": lambda _: self.build("-r", self.requirements, "-o", "of-file"),
+            "nothing changed: `asaman -d`": lambda _: self.measure_asaman_build("-d", self.sdists, "-o", "of-folder"),
+            "nothing changed: `asaman -r`": lambda _: self.measure_asaman_build("-r", self.requirements, "-o", "of-file"),
             "`asaman --help`": lambda _: Figures([[self.asaman, "--help"]]),
         }
         for command in commands.values():
             command(0)
-        time.sleep(2)  # asaman reads a file again while it is younger than this
+        time.sleep(2)  # asaman rereads any file that was modified in the last two seconds, which would slow down the timed runs.
         runs = in_turn(self.runs, commands)
-        folder, file, start = walls(runs)
-        measured = f"{folder / start:.2f} x with `-d`, {file / start:.2f} x with `-r`"
-        return Row("nothing changed, time against `asaman --help`", "at most 2 x", measured, max(folder, file) <= 2 * start, runs)
+        directory_seconds, requirements_seconds, help_seconds = get_median_wall_times(runs)
+        measured = f"{directory_seconds / help_seconds:.2f} x with `-d`, {requirements_seconds / help_seconds:.2f} x with `-r`"
+        met = max(directory_seconds, requirements_seconds) <= 2 * help_seconds
+        return GoalResult("nothing changed, time against `asaman --help`", "at most 2 x", measured, met, runs)
 
-    def verify(self, released: Path, requirements: Path) -> Row:
-        file = pure(requirements, self.work / "verify.txt")
-        what = f"`verify` of the {len(file.read_text().splitlines())} pure packages of `{requirements.name}`, empty cache, speed against the release"
+    def measure_verify_speedup(self, released: Path, requirements: Path) -> GoalResult:
+        """Compares the speed and the results of `asaman verify` with those of the released asaman executable `released`."""
+        file = copy_pure_requirements(requirements, self.work / "verify.txt")
+        pure_count = len(file.read_text().splitlines())
+        description = f"`verify` of the {pure_count} pure packages of `{requirements.name}`, empty cache, speed against the release"
         goal = "at least 2 x, no worse result"
-        subprocess.run([released, "--version"], check=True)  # a checkout compiles itself on its first start
+        # If `released` is a checkout's ./asaman script, it builds its jar on the first run, so run it once before measuring.
+        subprocess.run([released, "--version"], check=True)
 
-        def run(program: Path, name: str) -> Figures:
+        def measure_verify(program: Path, name: str) -> Figures:
             command = [program, "verify", "-q", file, "--cache-dir", name, "--json", f"{name}.json"]
-            # Exit code 1 with a report means that a wheel did not pass. That is a result.
+            # If asaman exits with 1 but writes a report, a wheel failed verification. The timing of such a run is still valid.
             return Figures([(self.work, command)], fine=lambda code: code in (0, 1) and (self.work / f"{name}.json").exists())
 
         runs = in_turn(1, {
-            "`verify`: the released asaman": lambda _: run(released, "before"),
-            "`verify`: asaman": lambda _: run(self.asaman, "now"),
+            "`verify`: the released asaman": lambda _: measure_verify(released, "before"),
+            "`verify`: asaman": lambda _: measure_verify(self.asaman, "now"),
         })
-        old, new = walls(runs)
-        before, now = results(self.work / "before.json"), results(self.work / "now.json")
-        changes = worse(before, now)
-        measured = f"{old / new:.2f} x, {', '.join(changes) or 'no worse result'}"
-        return Row(what, goal, measured, old / new >= 2 and not changes, runs, f"`verify` gives {totals(now)}. The release gives {totals(before)}.")
+        released_seconds, current_seconds = get_median_wall_times(runs)
+        before, now = read_verify_results(self.work / "before.json"), read_verify_results(self.work / "now.json")
+        regressions = list_regressions(before, now)
+        measured = f"{released_seconds / current_seconds:.2f} x, {', '.join(regressions) or 'no worse result'}"
+        note = f"`verify` gives {format_result_counts(now)}. The release gives {format_result_counts(before)}."
+        return GoalResult(description, goal, measured, released_seconds / current_seconds >= 2 and not regressions, runs, note)
 
-    def many(self, few: int) -> Row:
-        lines = projects.write_index(self.work / "index", 10 * few)
+    def measure_scaling(self, package_count: int) -> GoalResult:
+        """Compares the time to build `package_count` generated packages with the time to build ten times as many."""
+        lines = projects.write_index(self.work / "index", 10 * package_count)
         with projects.served(self.work / "index") as url:
 
-            def run(count: int) -> Figures:
+            def time_package_builds(count: int) -> Figures:
                 folder = self.work / f"many-{count}"
                 folder.mkdir()
                 (folder / "r.txt").write_text("".join(lines[:count]))
                 return Figures([(folder, [self.asaman, "-q", "-i", url, "--exclude-newer", "2025-01-01", "--cache-dir", "cache", "-r", "r.txt"])])
 
-            runs = in_turn(1, {f"{few:,} packages: asaman": lambda _: run(few), f"{10 * few:,} packages: asaman": lambda _: run(10 * few)})
-        small, large = walls(runs)
-        memory = max(each[0].memory for each in runs.values())
-        return Row(f"{10 * few:,} packages, time against {few:,}", "at most 10 x, 300 MB", f"{large / small:.2f} x, {memory:.0f} MB",
-                   large <= 10 * small and memory <= 300, runs, "The last goal builds tiny generated packages from a local index.")
+            runs = in_turn(1, {
+                f"{package_count:,} packages: asaman": lambda _: time_package_builds(package_count),
+                f"{10 * package_count:,} packages: asaman": lambda _: time_package_builds(10 * package_count),
+            })
+        small_seconds, large_seconds = get_median_wall_times(runs)
+        memory = max(command_runs[0].memory for command_runs in runs.values())
+        description = f"{10 * package_count:,} packages, time against {package_count:,}"
+        met = large_seconds <= 10 * small_seconds and memory <= 300
+        return GoalResult(description, "at most 10 x, 300 MB", f"{large_seconds / small_seconds:.2f} x, {memory:.0f} MB", met, runs,
+                          "The last goal builds tiny generated packages from a local index.")

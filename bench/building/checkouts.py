@@ -1,7 +1,7 @@
-"""Build checkouts with `asaman build --release` and `uv build`, and compare versions and files.
+"""Builds git repositories with both `asaman build --release` and `uv build`, and compares the resulting versions and file lists.
 
-Each tool gets its own clone, and both get the build tools of one date.
-Prints a Markdown table, and fails if a project differs or cannot be built.
+Each tool builds in a separate clone, and both resolve their build dependencies as of the same date.
+The script prints a Markdown table. It fails if a project cannot be built, or if the two builds of a project differ.
 """
 
 import argparse
@@ -13,43 +13,46 @@ import zipfile
 from pathlib import Path
 
 
-def build(repository: str, clone: Path, command: list[str]) -> bool:
-    """Run a command in a new clone. Its log lies beside the clone."""
+def build_in_new_clone(repository: str, clone: Path, command: list[str]) -> bool:
+    """Clones `repository`, runs the build `command` in the clone, and returns True if it succeeds. The output goes to CLONE.log."""
     subprocess.run(["git", "clone", "--quiet", repository, clone], check=True)
     with clone.with_suffix(".log").open("w") as log:
-        ended = subprocess.run(command, cwd=clone, stdout=log, stderr=log, check=False)
-    return ended.returncode == 0
+        process = subprocess.run(command, cwd=clone, stdout=log, stderr=log, check=False)
+    return process.returncode == 0
 
 
-def members(dist: Path) -> set[str]:
-    """Every file of the release, after the name of its archive, which has the version."""
+def list_archive_members(dist: Path) -> set[str]:
+    """Returns "ARCHIVE:PATH" for each file in the wheel and the sdist in `dist`.
+
+    An archive's name includes the version, so comparing two of these sets also compares the versions.
+    """
     (wheel,), (sdist,) = dist.glob("*.whl"), dist.glob("*.tar.gz")
-    with zipfile.ZipFile(wheel) as built, tarfile.open(sdist) as source:
-        names = {f"{wheel.name}:{one.filename}" for one in built.infolist() if not one.is_dir()}
-        return names | {f"{sdist.name}:{one.name}" for one in source if not one.isdir()}
+    with zipfile.ZipFile(wheel) as wheel_archive, tarfile.open(sdist) as sdist_archive:
+        names = {f"{wheel.name}:{entry.filename}" for entry in wheel_archive.infolist() if not entry.is_dir()}
+        return names | {f"{sdist.name}:{entry.name}" for entry in sdist_archive if not entry.isdir()}
 
 
-def compare(repository: str, work: Path, asaman: str, uv: str) -> list[str]:
-    """One row of the table."""
-    ours, theirs = work / "asaman", work / "uv"
-    python = ["--python", sys.executable]
-    if not build(repository, ours, [asaman, "build", ".", "--release", *python]):
-        both = not build(repository, theirs, [uv, "build", *python])
-        return [repository, "", "", "both fail" if both else "asaman fails"]
-    record = json.loads(next(ours.glob("dist/.records/*.json")).read_text())
+def compare_with_uv_build(repository: str, work: Path, asaman: str, uv: str) -> list[str]:
+    """Builds `repository` with asaman and with uv, and returns the cells of a table row that compares the two builds' file lists."""
+    asaman_clone, uv_clone = work / "asaman", work / "uv"
+    python_option = ["--python", sys.executable]
+    if not build_in_new_clone(repository, asaman_clone, [asaman, "build", ".", "--release", *python_option]):
+        both_fail = not build_in_new_clone(repository, uv_clone, [uv, "build", *python_option])
+        return [repository, "", "", "both fail" if both_fail else "asaman fails"]
+    record = json.loads(next(asaman_clone.glob("dist/.records/*.json")).read_text())
     date = record["run"].get("as-of")
-    files = members(ours / "dist")
+    files = list_archive_members(asaman_clone / "dist")
     backend = record["inputs"]["build-system"]["build-backend"]
     row = [record["wheel"]["filename"], backend, str(len(files))]
-    dated = ["--exclude-newer", date] if date else []
-    if not build(repository, theirs, [uv, "build", *python, *dated]):
+    exclude_newer_option = ["--exclude-newer", date] if date else []
+    if not build_in_new_clone(repository, uv_clone, [uv, "build", *python_option, *exclude_newer_option]):
         return [*row, "uv fails"]
-    different = sorted(files ^ members(theirs / "dist"))
-    return [*row, f"{len(different)} differ, such as {different[0]}" if different else "same"]
+    differing_files = sorted(files ^ list_archive_members(uv_clone / "dist"))
+    return [*row, f"{len(differing_files)} differ, such as {differing_files[0]}" if differing_files else "same"]
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.building.checkouts", description=__doc__)
     parser.add_argument("work", type=Path, help="a new folder for the clones and the logs")
     parser.add_argument("repositories", nargs="+", help="addresses or paths for git clone")
     parser.add_argument("--asaman", default="asaman")
@@ -58,7 +61,7 @@ def main() -> None:
     print("| wheel | backend | files in sdist and wheel | beside uv build |\n" + "| --- " * 4 + "|")
     results = set()
     for number, repository in enumerate(args.repositories, 1):
-        row = compare(repository, args.work / str(number), args.asaman, args.uv)
+        row = compare_with_uv_build(repository, args.work / str(number), args.asaman, args.uv)
         print("|", " | ".join(row), "|", flush=True)
         results.add(row[-1])
     sys.exit(results != {"same"})

@@ -1,9 +1,10 @@
-#!/usr/bin/env python3
-"""Measures what an option of the JVM wins, in alternating runs of the checkout's program.
+"""Measures how JVM options affect asaman's speed, by alternating runs of this checkout with and without each option.
 
-Usage: options.py RUNS WORK OPTION...
-Each OPTION is compared with the launcher's options. If the launcher has it already, it is left out instead.
-WORK is `start` (--help), `quick` (verify --quick of web-app.txt), or a folder of sdists to build. The last two get an empty cache.
+Usage: python3 -m bench.building.options RUNS WORKLOAD OPTION...
+
+The script adds each OPTION to the JVM options of asaman's launcher. If the launcher already passes OPTION, the script removes it instead.
+WORKLOAD is `start` (asaman --help), `quick` (asaman verify --quick bench/web-app.txt), or a directory of sdists to build.
+The last two workloads start each run with an empty cache.
 """
 
 import statistics
@@ -13,39 +14,44 @@ import tempfile
 from functools import partial
 from pathlib import Path
 
-from measure import Figures, in_turn
+from bench.measure import Figures, in_turn
 
-HOME = Path(__file__).resolve().parent.parent
-sys.path.insert(0, str(HOME / "src/python"))
+CHECKOUT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(CHECKOUT / "src/python"))
 
 from asaman import launcher  # noqa: E402
 
 
-def arguments(work: str) -> list[str]:
-    named = {"start": ["--help"], "quick": ["verify", "--quick", str(HOME / "bench/web-app.txt")]}
-    return named.get(work, ["build", "-d", str(Path(work).resolve())])
+def get_workload_arguments(workload: str) -> list[str]:
+    named_workloads = {"start": ["--help"], "quick": ["verify", "--quick", str(CHECKOUT / "bench/web-app.txt")]}
+    return named_workloads.get(workload, ["build", "-d", str(Path(workload).resolve())])
 
 
-def measure(line: list[str], work: str, _run: int) -> Figures:
+def measure_workload(java_command: list[str], workload: str, _run: int) -> Figures:
     with tempfile.TemporaryDirectory(prefix="asaman-bench-") as folder:
-        more = [] if work == "start" else ["--cache-dir", "cache", "--python", sys.executable]
-        return Figures([(folder, line + arguments(work) + more)], fine=1 if work == "quick" else 0, env=launcher.environment())
+        extra_options = [] if workload == "start" else ["--cache-dir", "cache", "--python", sys.executable]
+        return Figures([(folder, java_command + get_workload_arguments(workload) + extra_options)],
+                       fine=1 if workload == "quick" else 0, env=launcher.environment())
 
 
-def main(runs: str, work: str, *options: str) -> None:
-    subprocess.run([HOME / "asaman", "--version"], check=True)
-    app, uv, java = (HOME / ".tools/current").read_text().splitlines()
-    usual = launcher.jvm(java, str(HOME / ".tools" / app), f"-Dasaman.uv={HOME}/.tools/{uv}/uv", arguments=tuple(arguments(work)))
-    lines = {"the launcher's": usual}
+def main(runs: str, workload: str, *options: str) -> None:
+    subprocess.run([CHECKOUT / "asaman", "--version"], check=True)
+    app, uv, java = (CHECKOUT / ".tools/current").read_text().splitlines()
+    default_command = launcher.jvm(java, str(CHECKOUT / ".tools" / app), f"-Dasaman.uv={CHECKOUT}/.tools/{uv}/uv",
+                                   arguments=tuple(get_workload_arguments(workload)))
+    java_commands = {"the launcher's": default_command}
     for option in options:
-        without = [word for word in usual if not word.startswith(option)]
-        lines.update({f"without {option}": without} if without != usual else {f"with {option}": [*usual[:-1], option, usual[-1]]})
-    figures = in_turn(int(runs), {name: partial(measure, line, work) for name, line in lines.items()})
+        without_option = [argument for argument in default_command if not argument.startswith(option)]
+        if without_option != default_command:
+            java_commands[f"without {option}"] = without_option
+        else:
+            java_commands[f"with {option}"] = [*default_command[:-1], option, default_command[-1]]
+    figures = in_turn(int(runs), {name: partial(measure_workload, java_command, workload) for name, java_command in java_commands.items()})
     for name, rows in figures.items():
         pairs = list(zip(rows, figures["the launcher's"], strict=True))
         wall, cpu = statistics.median(a.wall / b.wall for a, b in pairs), statistics.median(a.cpu / b.cpu for a, b in pairs)
-        own = statistics.median(a.own_cpu / b.own_cpu for a, b in pairs)
-        print(f"{name}: wall {wall - 1:+.1%}, CPU {cpu - 1:+.1%}, CPU of the JVM alone {own - 1:+.1%}")
+        jvm_cpu = statistics.median(a.own_cpu / b.own_cpu for a, b in pairs)
+        print(f"{name}: wall {wall - 1:+.1%}, CPU {cpu - 1:+.1%}, CPU of the JVM alone {jvm_cpu - 1:+.1%}")
 
 
 if __name__ == "__main__":

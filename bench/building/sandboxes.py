@@ -1,7 +1,9 @@
-#!/usr/bin/env python3
-"""Builds examples/requirements.txt with bubblewrap and, without user namespaces, with Landlock. Prints times and compares all hashes.
+"""Builds examples/requirements.txt in two sandboxes, bubblewrap and Landlock, and compares the build times and the wheels' hashes.
 
-Usage: sandboxes.py PAIRS. Run it as an ordinary user. Each run starts from a cache that has only the downloads and the build tools.
+Usage: python3 -m bench.building.sandboxes PAIRS
+
+PAIRS is the number of builds in each sandbox. Run the script as a non-root user.
+The Landlock builds run with user namespaces disabled. Each build starts with a cache that contains only downloads and build tools.
 """
 
 import hashlib
@@ -14,32 +16,35 @@ import tempfile
 import time
 from pathlib import Path
 
-HOME = Path(__file__).resolve().parent.parent
-EXAMPLE = HOME / "examples/requirements.txt"
+CHECKOUT = Path(__file__).resolve().parents[2]
+EXAMPLE_REQUIREMENTS = CHECKOUT / "examples/requirements.txt"
 
 
-def build(folder: Path, *line: object) -> tuple[float, dict[str, str]]:
+def measure_build(folder: Path, *command: object) -> tuple[float, dict[str, str]]:
+    """Runs a build command with a fresh copy of the prefilled cache, and returns the elapsed seconds and each wheel's SHA-256 hash."""
     for name in ("cache", "wheels"):
         shutil.rmtree(folder / name, ignore_errors=True)
     shutil.copytree(folder / "filled", folder / "cache", symlinks=True)
-    os.sync()  # or the run would pay for writing that copy
-    began = time.monotonic()
-    subprocess.run([*map(str, line), "-q", "--cache-dir", "cache"], cwd=folder, check=True)
-    return time.monotonic() - began, {file.name: hashlib.sha256(file.read_bytes()).hexdigest() for file in folder.glob("wheels/*.whl")}
+    os.sync()  # Flush the copied cache to disk now, so that those writes do not slow down the timed build.
+    start = time.monotonic()
+    subprocess.run([*map(str, command), "-q", "--cache-dir", "cache"], cwd=folder, check=True)
+    return time.monotonic() - start, {file.name: hashlib.sha256(file.read_bytes()).hexdigest() for file in folder.glob("wheels/*.whl")}
 
 
 def main(pairs: int) -> None:
-    asaman = (HOME / "asaman", "build", EXAMPLE)
+    build_command = (CHECKOUT / "asaman", "build", EXAMPLE_REQUIREMENTS)
+    without_user_namespaces = (sys.executable, CHECKOUT / "src/test/python/deny.py", "namespaces")
     with tempfile.TemporaryDirectory(prefix="asaman-bench-") as name:
         folder = Path(name)
-        # No build in a sandbox takes the results of one without.
-        subprocess.run([*map(str, asaman), "-q", "--sandbox", "none", "--cache-dir", "filled"], cwd=folder, check=True)
+        # Fill the cache with an unsandboxed build. Sandboxed builds reuse its downloads and build tools, but never its wheels.
+        subprocess.run([*map(str, build_command), "-q", "--sandbox", "none", "--cache-dir", "filled"], cwd=folder, check=True)
         ratios = []
         for _ in range(pairs):
-            usual, expected = build(folder, *asaman, "--sandbox", "bwrap")
-            confined, built = build(folder, sys.executable, HOME / "src/test/python/deny.py", "namespaces", *asaman)
-            ratios.append(confined / usual)
-            print(f"bubblewrap {usual:.1f} s, Landlock {confined:.1f} s; {len(built.items() & expected.items())} of {len(expected)} wheels equal")
+            bwrap_seconds, bwrap_hashes = measure_build(folder, *build_command, "--sandbox", "bwrap")
+            landlock_seconds, landlock_hashes = measure_build(folder, *without_user_namespaces, *build_command)
+            ratios.append(landlock_seconds / bwrap_seconds)
+            equal_count = len(landlock_hashes.items() & bwrap_hashes.items())
+            print(f"bubblewrap {bwrap_seconds:.1f} s, Landlock {landlock_seconds:.1f} s; {equal_count} of {len(bwrap_hashes)} wheels equal")
         print(f"Landlock takes {statistics.median(ratios):.2f} times as long")
 
 

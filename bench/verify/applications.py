@@ -1,7 +1,7 @@
-#!/usr/bin/env python3
-"""Runs `asaman verify --quick` on the pins or locks of applications, and counts what fails.
+"""Runs `asaman verify --quick` on the requirements files or lock files of applications, and counts the releases that fail.
 
-With --runs, it times the first input, which must pin requests, beside uv's first install of the same pins.
+With --runs, the script instead times that command on the first input file, and compares it with `uv pip install` with an empty cache.
+That file must pin the package `requests`, because the script changes this pin to simulate an update.
 """
 
 import argparse
@@ -13,75 +13,83 @@ import tempfile
 from collections import defaultdict
 from pathlib import Path
 
-from measure import Figures, table
+from bench.measure import Figures, table
+
+CHECKOUT = Path(__file__).resolve().parents[2]
 
 Release = tuple[str, str]
 
 
-def survey(verify: list[str | Path], inputs: list[Path], work: Path) -> None:
+def survey_applications(verify_command: list[str | Path], inputs: list[Path], work: Path) -> None:
+    """Verifies each requirements file or lock file in `inputs`, and prints a table of failure counts and the reason for each failure."""
     print("| application | releases | fail | with notes | lines of the report | memory, MB |\n| --- | --- | --- | --- | --- | --- |")
-    everything: set[Release] = set()
-    failing: dict[Release, str] = {}
+    all_releases: set[Release] = set()
+    all_failures: dict[Release, str] = {}
     for path in inputs:
-        command = [*verify, path, *([] if path.suffix == ".txt" else ["--all-groups"])]
+        command = [*verify_command, path, *([] if path.suffix == ".txt" else ["--all-groups"])]
         run = Figures([command], fine=lambda code: code in (0, 1))
-        done = subprocess.run([*command, "--json", work / "report.json"], capture_output=True, text=True, check=False)
+        process = subprocess.run([*command, "--json", work / "report.json"], capture_output=True, text=True, check=False)
         wheels = [wheel for wheel in json.loads((work / "report.json").read_text())["wheels"] if wheel["decision"] != "not-counted"]
         releases = {(wheel["name"], wheel["version"]) for wheel in wheels}
-        noted = {wheel["name"] for wheel in wheels if wheel["notes"]}
-        failed = {(wheel["name"], wheel["version"]): wheel.get("contents", wheel)["summary"] for wheel in wheels if wheel["decision"] == "fails"}
-        everything |= releases
-        failing |= failed
+        packages_with_notes = {wheel["name"] for wheel in wheels if wheel["notes"]}
+        failures = {(wheel["name"], wheel["version"]): wheel.get("contents", wheel)["summary"] for wheel in wheels if wheel["decision"] == "fails"}
+        all_releases |= releases
+        all_failures |= failures
         name = path.stem if path.suffix == ".txt" else path.parent.name
-        print(f"| {name} | {len(releases)} | {len(failed)} | {len(noted)} | {len(done.stdout.splitlines())} | {run.memory:.0f} |", flush=True)
-    print(f"| all, each release once | {len(everything)} | {len(failing)} | | | |\n")
-    for (name, version), why in sorted(failing.items()):
-        print(f"{name}=={version}: {why}")
+        print(f"| {name} | {len(releases)} | {len(failures)} | {len(packages_with_notes)} | {len(process.stdout.splitlines())} | {run.memory:.0f} |",
+              flush=True)
+    print(f"| all, each release once | {len(all_releases)} | {len(all_failures)} | | | |\n")
+    for (name, version), summary in sorted(all_failures.items()):
+        print(f"{name}=={version}: {summary}")
 
 
-def race(asaman: Path, python: str, pins: Path, runs: int, work: Path) -> None:
-    cache, hashed = work / "cache", work / "hashed.txt"
-    subprocess.run(["uv", "pip", "compile", "-q", "--no-deps", "--generate-hashes", "--no-cache", "--python", python, pins, "-o", hashed], check=True)
+def compare_speed_with_uv(asaman: Path, python: str, pins: Path, runs: int, work: Path) -> None:
+    """Prints a table that compares the time of `asaman verify --quick` with that of `uv pip install` with an empty cache."""
+    cache, hashed_pins = work / "cache", work / "hashed.txt"
+    subprocess.run(["uv", "pip", "compile", "-q", "--no-deps", "--generate-hashes", "--no-cache", "--python", python, pins, "-o", hashed_pins],
+                   check=True)
 
-    def quick(*words: str | Path) -> Figures:
-        return Figures([[asaman, "verify", "--quick", *words, "--python", python, "--cache-dir", cache]], fine=lambda code: code in (0, 1))
+    def measure_quick_check(*arguments: str | Path) -> Figures:
+        return Figures([[asaman, "verify", "--quick", *arguments, "--python", python, "--cache-dir", cache]],
+                       fine=lambda code: code in (0, 1))
 
-    def update(listed: Path) -> Figures:
+    def measure_one_changed_pin(requirements: Path) -> Figures:
         shutil.rmtree(cache)
-        (work / "before.txt").write_text(re.sub(r"(?m)^requests==.*\n( .*\n)*", "requests==2.31.0\n", listed.read_text()))
-        return quick(listed, "--since", work / "before.txt")
+        (work / "before.txt").write_text(re.sub(r"(?m)^requests==.*\n( .*\n)*", "requests==2.31.0\n", requirements.read_text()))
+        return measure_quick_check(requirements, "--since", work / "before.txt")
 
-    install = ["uv", "pip", "install", "--no-deps", "-r", pins, "--python", python, "--target", cache / "target", "--cache-dir", cache / "uv"]
+    uv_install = ["uv", "pip", "install", "--no-deps", "-r", pins, "--python", python, "--target", cache / "target", "--cache-dir", cache / "uv"]
     rows: dict[str, list[Figures]] = defaultdict(list)
     for _ in range(runs):
-        rows["uv's first install"].append(Figures([install]))
+        rows["uv's first install"].append(Figures([uv_install]))
         shutil.rmtree(cache)
-        rows["empty cache"].append(quick(pins))
-        rows["again"].append(quick(pins))
-        quick(hashed)
-        rows["again, with hashes"].append(quick(hashed))
-        rows["`--since` with one changed pin, empty cache"].append(update(pins))
-        rows["the same with hashes"].append(update(hashed))
+        rows["empty cache"].append(measure_quick_check(pins))
+        rows["again"].append(measure_quick_check(pins))
+        measure_quick_check(hashed_pins)
+        rows["again, with hashes"].append(measure_quick_check(hashed_pins))
+        rows["`--since` with one changed pin, empty cache"].append(measure_one_changed_pin(pins))
+        rows["the same with hashes"].append(measure_one_changed_pin(hashed_pins))
         shutil.rmtree(cache)
     print(table(rows, floor="uv's first install"))
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.verify.applications", description=__doc__)
     parser.add_argument("inputs", type=Path, nargs="+")
-    parser.add_argument("--asaman", type=Path, default=Path(__file__).resolve().parents[1] / "asaman")
+    parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     parser.add_argument("--python", default="python3")
     parser.add_argument("--cache-dir", type=Path, help="keep the downloads here; by default the cache starts empty")
     parser.add_argument("--runs", type=int, help="only compare the time with uv's, so often")
     options = parser.parse_args()
-    subprocess.run([options.asaman, "--version"], check=True)  # the first start builds the program
+    # ./asaman builds its jar on the first run, so run it once before measuring.
+    subprocess.run([options.asaman, "--version"], check=True)
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
         if options.runs:
-            race(options.asaman, options.python, options.inputs[0], options.runs, work)
+            compare_speed_with_uv(options.asaman, options.python, options.inputs[0], options.runs, work)
         else:
             cache = options.cache_dir or work / "cache"
-            survey([options.asaman, "verify", "--quick", "--python", options.python, "--cache-dir", cache], options.inputs, work)
+            survey_applications([options.asaman, "verify", "--quick", "--python", options.python, "--cache-dir", cache], options.inputs, work)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,7 @@
-#!/usr/bin/env python3
-"""Counts what `asaman verify --quick --repository` asks of a code host, with git's own server on loopback."""
+"""Measures the load that `asaman verify --quick --repository` puts on a code host such as GitHub: connections, requests and bytes.
+
+The script redirects git to a local server that runs `git http-backend` on copies of the repositories.
+"""
 
 import argparse
 import json
@@ -11,29 +13,33 @@ from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-COUNTING = threading.Lock()
+CHECKOUT = Path(__file__).resolve().parents[2]
+TRAFFIC_LOCK = threading.Lock()
 
 
 @dataclass
 class Traffic:
     connections: int = 0
     requests: int = 0
-    sent: int = 0
+    bytes_sent: int = 0
 
 
-class Host(ThreadingHTTPServer):
-    def __init__(self, copies: Path) -> None:
-        super().__init__(("127.0.0.1", 0), Backend)
-        self.copies = copies.resolve()
+class GitServer(ThreadingHTTPServer):
+    """Serves local git repositories over HTTP on loopback, and counts the traffic for each repository."""
+
+    def __init__(self, repositories_directory: Path) -> None:
+        super().__init__(("127.0.0.1", 0), GitRequestHandler)
+        self.repositories_directory = repositories_directory.resolve()
         self.traffic: dict[str, Traffic] = {}
 
 
-class Backend(BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-    server: Host
+class GitRequestHandler(BaseHTTPRequestHandler):
+    """Answers each HTTP request by running `git http-backend` as a CGI program."""
 
-    def body(self) -> bytes:
+    protocol_version = "HTTP/1.1"
+    server: GitServer
+
+    def read_request_body(self) -> bytes:
         if "Transfer-Encoding" not in self.headers:
             return self.rfile.read(int(self.headers.get("Content-Length", 0)))
         content = b""
@@ -45,19 +51,20 @@ class Backend(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         path, _, query = self.path.partition("?")
         headers = {"CONTENT_TYPE": "Content-Type", "GIT_PROTOCOL": "Git-Protocol", "HTTP_CONTENT_ENCODING": "Content-Encoding"}
-        variables = {name: self.headers.get(header, "") for name, header in headers.items()}
-        variables |= {"PATH": os.environ["PATH"], "GIT_PROJECT_ROOT": str(self.server.copies), "GIT_HTTP_EXPORT_ALL": "1",
-                      "PATH_INFO": path.lower(), "QUERY_STRING": query, "REQUEST_METHOD": self.command}
-        answer = subprocess.run(["git", "-c", "uploadpack.allowFilter=true", "http-backend"],
-                                input=self.body(), env=variables, capture_output=True, check=False).stdout
-        head, _, content = answer.partition(b"\r\n\r\n")
-        with COUNTING:
+        cgi_environment = {name: self.headers.get(header, "") for name, header in headers.items()}
+        cgi_environment |= {"PATH": os.environ["PATH"], "GIT_PROJECT_ROOT": str(self.server.repositories_directory),
+                            "GIT_HTTP_EXPORT_ALL": "1", "PATH_INFO": path.lower(), "QUERY_STRING": query, "REQUEST_METHOD": self.command}
+        cgi_output = subprocess.run(["git", "-c", "uploadpack.allowFilter=true", "http-backend"],
+                                    input=self.read_request_body(), env=cgi_environment, capture_output=True, check=False).stdout
+        cgi_headers, _, content = cgi_output.partition(b"\r\n\r\n")
+        with TRAFFIC_LOCK:
             traffic = self.server.traffic.setdefault("/".join(path.lower().split("/")[2:4]), Traffic())
-            traffic.connections += self.command == "GET"  # each git command starts with one
+            # Each git command opens a connection and starts with one GET request, so the GET requests count the connections.
+            traffic.connections += self.command == "GET"
             traffic.requests += 1
-            traffic.sent += len(content)
-        self.send_response(404 if b"Status: 404" in head else 200)
-        for line in head.decode().splitlines():
+            traffic.bytes_sent += len(content)
+        self.send_response(404 if b"Status: 404" in cgi_headers else 200)
+        for line in cgi_headers.decode().splitlines():
             self.send_header(*line.split(": ", 1))
         self.send_header("Content-Length", str(len(content)))
         self.end_headers()
@@ -70,12 +77,12 @@ class Backend(BaseHTTPRequestHandler):
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.verify.hosts", description=__doc__)
     parser.add_argument("copies", type=Path, help="a folder with each repository as HOST/OWNER/NAME, in lower case")
     parser.add_argument("releases", nargs="+", metavar="NAME==VERSION")
-    parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
+    parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     options = parser.parse_args()
-    with Host(options.copies) as host, tempfile.TemporaryDirectory() as folder:
+    with GitServer(options.copies) as host, tempfile.TemporaryDirectory() as folder:
         threading.Thread(target=host.serve_forever, daemon=True).start()
         work = Path(folder)
         (work / "gitconfig").write_text(f'[url "http://127.0.0.1:{host.server_port}/"]\ninsteadOf = https://\n')
@@ -88,10 +95,11 @@ def main() -> None:
             verified = {(wheel["name"], wheel["version"]) for wheel in wheels if wheel["repository"]["result"] == "verified"}
             print(f"\n{cache} cache: {len(verified)} of {len(options.releases)} verified\n")
             print("| repository | connections | requests | MB |\n| --- | --- | --- | --- |")
-            each = host.traffic.values()
-            total = Traffic(sum(one.connections for one in each), sum(one.requests for one in each), sum(one.sent for one in each))
-            for name, one in [*sorted(host.traffic.items()), ("all", total)]:
-                print(f"| {name} | {one.connections} | {one.requests} | {one.sent / 1e6:.2f} |")
+            per_repository = host.traffic.values()
+            total = Traffic(sum(traffic.connections for traffic in per_repository), sum(traffic.requests for traffic in per_repository),
+                            sum(traffic.bytes_sent for traffic in per_repository))
+            for name, traffic in [*sorted(host.traffic.items()), ("all", total)]:
+                print(f"| {name} | {traffic.connections} | {traffic.requests} | {traffic.bytes_sent / 1e6:.2f} |")
         host.shutdown()
 
 

@@ -1,8 +1,10 @@
-#!/usr/bin/env python3
-"""Measures the proof for machine code on a generated module with 10 MB of code and data.
+"""Measures the CPU time and memory that asaman needs to prove two shared libraries equivalent, and compares that time with the build time.
 
-Run `mvn -Dquick package && mvn test-compile` first, or set CLASSPATH. JAVA_HOME must name a JDK 25.
-The module is compiled without optimisation: the fastest build is the hardest to beat.
+Usage: python3 -m bench.verify.machine_code
+Run `mvn -Dquick package && mvn test-compile` first, or set CLASSPATH. JAVA_HOME must point to a JDK 25.
+
+Both libraries are linked from the same generated C files, and contain 10 MB of code and data.
+gcc compiles the files without optimisation, because the fastest build is the strictest baseline for the proof's time.
 """
 
 import os
@@ -11,23 +13,23 @@ import sys
 import tempfile
 from pathlib import Path
 
-FILES = 20
-FUNCTIONS = 1200
-TARGET = Path(__file__).resolve().parent.parent / "target"
+C_FILE_COUNT = 20
+FUNCTIONS_PER_FILE = 1200
+MAVEN_TARGET = Path(__file__).resolve().parents[2] / "target"
 
 
-def source(file: int) -> str:
+def generate_c_source(file_number: int) -> str:
     lines = ["int puts(const char *); static int total; static int f0(int n) { return n; }"]
-    for i in range(1, FUNCTIONS):
+    for i in range(1, FUNCTIONS_PER_FILE):
         cases = " ".join(f"case {k}: n = n * {i + k} + f{i - 1}(n ^ total); break;" for k in range(7))
-        lines.append(f'static int f{i}(int n) {{ switch (n) {{ {cases} }} return n + puts("text {file} {i}"); }}')
-    names = ", ".join(f"f{i}" for i in range(FUNCTIONS))
-    lines.append(f"int (*table{file}[])(int) = {{{names}}};")
+        lines.append(f'static int f{i}(int n) {{ switch (n) {{ {cases} }} return n + puts("text {file_number} {i}"); }}')
+    names = ", ".join(f"f{i}" for i in range(FUNCTIONS_PER_FILE))
+    lines.append(f"int (*table{file_number}[])(int) = {{{names}}};")
     return "\n".join(lines)
 
 
-def measure(command: list[str], folder: str) -> tuple[float, int]:
-    """Returns the seconds of processor time and the peak memory in MB."""
+def measure_command(command: list[str], folder: str) -> tuple[float, int]:
+    """Runs `command`, and returns its CPU time in seconds and its peak memory in MB."""
     process = subprocess.Popen(command, cwd=folder)
     _, status, usage = os.wait4(process.pid, 0)
     if status:
@@ -36,18 +38,19 @@ def measure(command: list[str], folder: str) -> tuple[float, int]:
 
 
 def main() -> None:
-    classes = os.environ.get("CLASSPATH", f"{TARGET}/classes:{TARGET}/test-classes:{TARGET}/lib/*")
-    java = [f"{os.environ['JAVA_HOME']}/bin/java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes]
+    classpath = os.environ.get("CLASSPATH", f"{MAVEN_TARGET}/classes:{MAVEN_TARGET}/test-classes:{MAVEN_TARGET}/lib/*")
+    java = [f"{os.environ['JAVA_HOME']}/bin/java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classpath]
     with tempfile.TemporaryDirectory() as folder:
-        for file in range(FILES):
-            Path(folder, f"{file}.c").write_text(source(file))
-        build, _ = measure(["gcc", "-fPIC", "-c", *(f"{file}.c" for file in range(FILES))], folder)
-        link = ["gcc", "-shared", *(f"{file}.o" for file in range(FILES))]
-        build += measure([*link, "-Wl,--emit-relocs", "-o", "rebuilt.so"], folder)[0]
-        measure([*link, "-s", "-Wl,-z,ibtplt", "-o", "published.so"], folder)
-        seconds, memory = measure([*java, "org.asaman.proof.compare.machinecode.ElfEquivalenceBenchmarkMain", "published.so", "rebuilt.so"], folder)
+        for file_number in range(C_FILE_COUNT):
+            Path(folder, f"{file_number}.c").write_text(generate_c_source(file_number))
+        build_seconds, _ = measure_command(["gcc", "-fPIC", "-c", *(f"{file_number}.c" for file_number in range(C_FILE_COUNT))], folder)
+        link = ["gcc", "-shared", *(f"{file_number}.o" for file_number in range(C_FILE_COUNT))]
+        build_seconds += measure_command([*link, "-Wl,--emit-relocs", "-o", "rebuilt.so"], folder)[0]
+        measure_command([*link, "-s", "-Wl,-z,ibtplt", "-o", "published.so"], folder)
+        main_class = "org.asaman.proof.compare.machinecode.ElfEquivalenceBenchmarkMain"
+        proof_seconds, proof_memory = measure_command([*java, main_class, "published.so", "rebuilt.so"], folder)
         size = Path(folder, "published.so").stat().st_size / 10**6
-    print(f"{size:.1f} MB: build {build:.1f} s, proof {seconds:.1f} s ({seconds / build:.0%}) in {memory} MB")
+    print(f"{size:.1f} MB: build {build_seconds:.1f} s, proof {proof_seconds:.1f} s ({proof_seconds / build_seconds:.0%}) in {proof_memory} MB")
 
 
 if __name__ == "__main__":

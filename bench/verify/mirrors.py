@@ -1,9 +1,11 @@
-"""Verify a requirements file through devpi and through a plain folder, both on loopback.
+"""Checks that `asaman verify` works through two local mirrors of a package index: a devpi server and a static file server.
 
-First run: asaman verify FILE --cache-dir CACHE --json BASELINE
-Both mirrors get the wheels, sdists and build tools of that run, from its cache. So they lack
-the wheels of other platforms. The folder states neither hashes nor upload times.
-Run this with a Python that has devpi-server and requests. It fails if more wheels differ.
+First create a baseline report without a mirror: `asaman verify FILE --cache-dir CACHE --json BASELINE`.
+This script copies that run's wheels, sdists and build tools from CACHE into both mirrors, so the mirrors lack wheels for other platforms.
+The static file server provides neither hashes nor upload times.
+
+The script fails if a wheel differs from its rebuild through a mirror, but did not differ in the baseline.
+Run it with a Python that has devpi-server and requests installed.
 """
 
 import argparse
@@ -22,31 +24,34 @@ from pathlib import Path
 import requests
 
 
-def fill(folder: Path, baseline: Path, cache: Path) -> dict[Path, str]:
-    """Copy the baseline's files into one folder per project, and return their versions."""
-    stored = {path.name[:64]: path for path in (cache / "cas").rglob("*") if path.is_file()}
+def populate_static_mirror(folder: Path, baseline: Path, cache: Path) -> dict[Path, str]:
+    """Copies the wheels, sdists and build tools that the report `baseline` lists from asaman's cache into one directory per project.
+
+    Returns a dictionary that maps each copied file to its package's version.
+    """
+    cached_files_by_hash = {path.name[:64]: path for path in (cache / "cas").rglob("*") if path.is_file()}
     versions = {}
     for wheel in json.loads(baseline.read_text())["wheels"]:
         recipe = wheel.get("recipe")
         sources = [wheel | recipe["sdist"], *recipe["tools"]] if recipe else []
         for file in [wheel, *sources]:
-            if not recipe and file["sha256"] not in stored:
+            if not recipe and file["sha256"] not in cached_files_by_hash:
                 continue
             target = folder / re.sub(r"[-_.]+", "-", file["name"]).lower() / file["filename"]
             if target not in versions:
                 target.parent.mkdir(parents=True, exist_ok=True)
-                shutil.copyfile(stored[file["sha256"]], target)
+                shutil.copyfile(cached_files_by_hash[file["sha256"]], target)
                 versions[target] = file["version"]
     return versions
 
 
 @contextmanager
-def serving(command: list[str | Path], log: Path) -> Iterator[str]:
-    """Run a server whose last argument is its port, and yield its address."""
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
+def run_server(command: list[str | Path], log: Path) -> Iterator[str]:
+    """Starts a server on a free port, and yields its URL once it accepts connections. The port is appended to `command`."""
+    with socket.create_server(("127.0.0.1", 0)) as port_finder:
+        port = port_finder.getsockname()[1]
     command = [*command, str(port)]
-    with log.open("w") as out, subprocess.Popen(command, stdout=out, stderr=out) as server:
+    with log.open("w") as log_file, subprocess.Popen(command, stdout=log_file, stderr=log_file) as server:
         try:
             while server.poll() is None:
                 with socket.socket() as probe:
@@ -61,35 +66,36 @@ def serving(command: list[str | Path], log: Path) -> Iterator[str]:
 
 
 @contextmanager
-def devpi(work: Path, versions: dict[Path, str]) -> Iterator[str]:
-    programs = Path(sys.executable).parent
-    state = ["--serverdir", str(work / "devpi")]
-    subprocess.run([programs / "devpi-init", *state, "--no-root-pypi"], check=True)
-    server = programs / "devpi-server"
-    command: list[str | Path] = [server, *state, "--offline-mode", "--host", "127.0.0.1", "--port"]
-    with serving(command, work / "devpi.log") as address:
-        index = address + "root/mirror"
+def run_devpi_mirror(work: Path, versions: dict[Path, str]) -> Iterator[str]:
+    """Starts a devpi server, uploads the files in `versions` to it, and yields the URL of its package index."""
+    bin_directory = Path(sys.executable).parent
+    serverdir_option = ["--serverdir", str(work / "devpi")]
+    subprocess.run([bin_directory / "devpi-init", *serverdir_option, "--no-root-pypi"], check=True)
+    server = bin_directory / "devpi-server"
+    command: list[str | Path] = [server, *serverdir_option, "--offline-mode", "--host", "127.0.0.1", "--port"]
+    with run_server(command, work / "devpi.log") as server_url:
+        index_url = server_url + "root/mirror"
         settings = {"bases": [], "acl_upload": [":ANONYMOUS:"]}
-        requests.put(index, json=settings, auth=("root", ""), timeout=60).raise_for_status()
+        requests.put(index_url, json=settings, auth=("root", ""), timeout=60).raise_for_status()
         for file, version in versions.items():
             requests.post(
-                index + "/",
+                index_url + "/",
                 data={":action": "file_upload", "name": file.parent.name, "version": version},
                 files={"content": (file.name, file.read_bytes())},
                 timeout=60,
             ).raise_for_status()
-        yield index + "/+simple/"
+        yield index_url + "/+simple/"
 
 
-def differing(report: Path) -> set[str]:
-    """Print a report's totals, and return what differs."""
+def report_differing_wheels(report: Path) -> set[str]:
+    """Prints how many wheels in a JSON report have each result, and returns the names of the wheels that differ from their rebuilds."""
     wheels = json.loads(report.read_text())["wheels"]
     print(report.stem, dict(Counter(wheel["result"] for wheel in wheels)), flush=True)
-    return {one["filename"] or one["name"] for one in wheels if one["result"] == "differs"}
+    return {wheel["filename"] or wheel["name"] for wheel in wheels if wheel["result"] == "differs"}
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.verify.mirrors", description=__doc__)
     for name in ("requirements", "baseline", "cache"):
         parser.add_argument(name, type=Path)
     parser.add_argument("work", type=Path, help="a new folder for the mirrors and the reports")
@@ -97,21 +103,21 @@ def main() -> None:
     parser.add_argument("--only", choices=["folder", "devpi"])
     args = parser.parse_args()
     folder = args.work / "folder"
-    versions = fill(folder, args.baseline, args.cache)
-    web = [sys.executable, "-m", "http.server", "--bind", "127.0.0.1", "--directory", folder]
+    versions = populate_static_mirror(folder, args.baseline, args.cache)
+    http_server_command = [sys.executable, "-m", "http.server", "--bind", "127.0.0.1", "--directory", folder]
     mirrors = {
-        "folder": serving(web, args.work / "folder.log"),
-        "devpi": devpi(args.work, versions),
+        "folder": run_server(http_server_command, args.work / "folder.log"),
+        "devpi": run_devpi_mirror(args.work, versions),
     }
-    known = differing(args.baseline)
-    more = []
+    differing_in_baseline = report_differing_wheels(args.baseline)
+    new_differences = []
     for name in [args.only] if args.only else mirrors:
         report = args.work / f"{name}.json"
-        with mirrors[name] as index:
-            options = ["-i", index, "--cache-dir", args.cache, "--json", report]
+        with mirrors[name] as index_url:
+            options = ["-i", index_url, "--cache-dir", args.cache, "--json", report]
             subprocess.run([args.asaman, "verify", args.requirements, *options], check=False)
-        more += [f"{file} differs through {name}" for file in sorted(differing(report) - known)]
-    sys.exit("\n".join(more) or 0)
+        new_differences += [f"{file} differs through {name}" for file in sorted(report_differing_wheels(report) - differing_in_baseline)]
+    sys.exit("\n".join(new_differences) or 0)
 
 
 if __name__ == "__main__":

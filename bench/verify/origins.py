@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
-"""Compare `asaman verify --quick` with the rebuilds of an earlier report.
+"""Checks that `asaman verify --quick`, which builds nothing, agrees with an earlier report in which asaman rebuilt the same wheels.
 
-Needs the package index. Exits 1 if more than 5 accepted wheels are not traced,
-or if a file that a rebuild found added or changed is missed.
+The script needs access to the package index. It exits with 1 if more than 5 wheels pass the rebuild but are not traced to their sdists
+by `--quick`, or if `--quick` misses a file that the rebuild reported as added or changed.
 """
 
 import argparse
@@ -13,24 +12,24 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parent.parent
-ACCEPTED = {"match", "repacked", "compiled"}
-ADDED_OR_CHANGED = {"not-in-sdist", "other-code", "more-files", "entry-points", "requirements"}
-MOST_UNEXPLAINED = 5
+CHECKOUT = Path(__file__).resolve().parents[2]
+PASSING_REBUILD_RESULTS = {"match", "repacked", "compiled"}
+ADDED_OR_CHANGED_FILE_CONCERNS = {"not-in-sdist", "other-code", "more-files", "entry-points", "requirements"}
+MAX_UNTRACED_WHEELS = 5
 
-Wheels = dict[str, Any]
+WheelsByHash = dict[str, Any]
 
 
-def read(report: Path) -> Wheels:
-    """Return the wheels of a JSON or HTML report, by hash."""
+def read_wheels_by_hash(report: Path) -> WheelsByHash:
+    """Returns the wheels in a JSON or HTML report of `asaman verify`, keyed by SHA-256 hash."""
     text = report.read_text(encoding="utf-8")
     if report.suffix == ".html":
         text = text.split('id="data">', 1)[1].split("</script>", 1)[0]
     return {wheel.get("sha256", ""): wheel for wheel in json.loads(text)["wheels"]}
 
 
-def check(asaman: str, wheels: Wheels, options: list[str]) -> Wheels:
-    """Run the quick check on exactly these wheels."""
+def run_quick_check(asaman: str, wheels: WheelsByHash, options: list[str]) -> WheelsByHash:
+    """Runs `asaman verify --quick` on `wheels`, pinned by hash, and returns the wheels in the new report."""
     pins: dict[str, str] = {}
     for digest, wheel in wheels.items():
         pin = f"{wheel['name']}=={wheel['version']}"
@@ -39,34 +38,34 @@ def check(asaman: str, wheels: Wheels, options: list[str]) -> Wheels:
         lock, report = Path(folder, "requirements.txt"), Path(folder, "quick.json")
         lock.write_text("\n".join(pins.values()) + "\n", encoding="utf-8")
         command = [asaman, "verify", "--quick", "--all-platforms", "-r", str(lock), "--json", str(report)]
-        run = subprocess.run([*command, *options], capture_output=True, text=True, check=False)
+        process = subprocess.run([*command, *options], capture_output=True, text=True, check=False)
         if not report.exists():
-            sys.exit(run.stderr)
-        return read(report)
+            sys.exit(process.stderr)
+        return read_wheels_by_hash(report)
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, epilog="Other options go to asaman verify.")
-    parser.add_argument("--asaman", default=str(ROOT / "asaman"))
-    parser.add_argument("--report", type=Path, default=ROOT / "docs/reports/survey.json")
+    parser = argparse.ArgumentParser(prog="python3 -m bench.verify.origins", description=__doc__, epilog="Other options go to asaman verify.")
+    parser.add_argument("--asaman", default=str(CHECKOUT / "asaman"))
+    parser.add_argument("--report", type=Path, default=CHECKOUT / "docs/reports/survey.json")
     args, options = parser.parse_known_args()
-    rebuilt = read(args.report)
-    quick = check(args.asaman, rebuilt, options)
-    accepted = unexplained = changed = missed = 0
-    for digest, wheel in rebuilt.items():
-        contents = quick.get(digest, {}).get("contents") or {"result": "unknown"}
-        found = {member["member"] for member in contents.get("members", [])}
-        expected = {member["member"] for member in wheel["members"] if member["concern"] in ADDED_OR_CHANGED}
-        changed += len(expected)
-        missed += len(expected - found)
-        if wheel["result"] in ACCEPTED:
+    rebuild_results = read_wheels_by_hash(args.report)
+    quick_results = run_quick_check(args.asaman, rebuild_results, options)
+    accepted = untraced = changed = missed = 0
+    for digest, wheel in rebuild_results.items():
+        contents = quick_results.get(digest, {}).get("contents") or {"result": "unknown"}
+        reported_files = {member["member"] for member in contents.get("members", [])}
+        expected_files = {member["member"] for member in wheel["members"] if member["concern"] in ADDED_OR_CHANGED_FILE_CONCERNS}
+        changed += len(expected_files)
+        missed += len(expected_files - reported_files)
+        if wheel["result"] in PASSING_REBUILD_RESULTS:
             accepted += 1
-            unexplained += contents["result"] != "traced"
-        if contents["result"] != "traced" or wheel["result"] not in ACCEPTED:
-            print(f"{wheel['filename']}: rebuild {wheel['result']}, quick {contents['result']}", *sorted(found))
-    print(f"A rebuild accepts {accepted} of {len(rebuilt)} wheels. Not traced: {unexplained}.")
+            untraced += contents["result"] != "traced"
+        if contents["result"] != "traced" or wheel["result"] not in PASSING_REBUILD_RESULTS:
+            print(f"{wheel['filename']}: rebuild {wheel['result']}, quick {contents['result']}", *sorted(reported_files))
+    print(f"A rebuild accepts {accepted} of {len(rebuild_results)} wheels. Not traced: {untraced}.")
     print(f"Files that a rebuild finds added or changed: {changed}. Missed: {missed}.")
-    return int(unexplained > MOST_UNEXPLAINED or missed > 0)
+    return int(untraced > MAX_UNTRACED_WHEELS or missed > 0)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Measures the time and memory of `asaman verify --quick`, and writes its section of bench/results.md."""
+"""Measures the time and memory of `asaman verify --quick`, and writes the results to bench/results.md."""
 
 import argparse
 import base64
@@ -23,17 +22,22 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from measure import PROCESSORS, RESULTS, Figures, spread, write_section
+from bench.measure import PROCESSORS, RESULTS, Figures, spread, write_section
 
-HERE = Path(__file__).resolve().parent
-APP = HERE / "web-app.txt"
-BUMPED = "requests"
+CHECKOUT = Path(__file__).resolve().parents[2]
+WEB_APP_REQUIREMENTS = CHECKOUT / "bench/web-app.txt"
+UPDATED_PACKAGE = "requests"
 MEGABYTE = 1_000_000
-COLD, WARM, BUMP = "`--quick`, empty cache", "`--quick`, nothing changed", "`--quick`, one package updated"
+COLD_CACHE_ROW = "`--quick`, empty cache"
+WARM_CACHE_ROW = "`--quick`, nothing changed"
+ONE_UPDATE_ROW = "`--quick`, one package updated"
 
 
-def publish(index: Path, name: str, sources: dict[str, bytes], weights: Iterable[bytes] = ()) -> str:
-    """Writes a release into a folder index, and returns its requirement."""
+def publish_release(index: Path, name: str, sources: dict[str, bytes], unexplained_file_chunks: Iterable[bytes] = ()) -> str:
+    """Writes an sdist and a wheel into the package index in the directory `index`, and returns a requirements line with their hashes.
+
+    If `unexplained_file_chunks` is given, the wheel also contains a file with those bytes, which the sdist lacks.
+    """
     folder = index / name
     folder.mkdir(parents=True)
     metadata = f"Metadata-Version: 2.1\nName: {name}\nVersion: 1.0\n".encode()
@@ -42,12 +46,12 @@ def publish(index: Path, name: str, sources: dict[str, bytes], weights: Iterable
             entry = tarfile.TarInfo(f"{name}-1.0/{path}")
             entry.size = len(content)
             sdist.addfile(entry, io.BytesIO(content))
-    info = f"{name}-1.0.dist-info"
+    dist_info = f"{name}-1.0.dist-info"
     files: dict[str, Iterable[bytes]] = {path: [content] for path, content in sources.items()}
-    files[f"{info}/METADATA"] = [metadata]
-    files[f"{info}/WHEEL"] = [b"Wheel-Version: 1.0\nGenerator: bench\nRoot-Is-Purelib: true\nTag: py3-none-any\n"]
-    if weights:
-        files[f"{name}/weights.bin"] = weights
+    files[f"{dist_info}/METADATA"] = [metadata]
+    files[f"{dist_info}/WHEEL"] = [b"Wheel-Version: 1.0\nGenerator: bench\nRoot-Is-Purelib: true\nTag: py3-none-any\n"]
+    if unexplained_file_chunks:
+        files[f"{name}/weights.bin"] = unexplained_file_chunks
     record = ""
     with zipfile.ZipFile(folder / f"{name}-1.0-py3-none-any.whl", "w") as wheel:
         for path, chunks in files.items():
@@ -57,7 +61,7 @@ def publish(index: Path, name: str, sources: dict[str, bytes], weights: Iterable
                     digest.update(chunk)
                     size += member.write(chunk)
             record += f"{path},sha256={base64.urlsafe_b64encode(digest.digest()).decode().rstrip('=')},{size}\n"
-        wheel.writestr(f"{info}/RECORD", f"{record}{info}/RECORD,,\n")
+        wheel.writestr(f"{dist_info}/RECORD", f"{record}{dist_info}/RECORD,,\n")
     hashes = {}
     for file in sorted(folder.iterdir()):
         with file.open("rb") as stream:
@@ -66,94 +70,102 @@ def publish(index: Path, name: str, sources: dict[str, bytes], weights: Iterable
     return f"{name}==1.0" + "".join(f" --hash=sha256:{digest}" for digest in hashes.values()) + "\n"
 
 
-def compared(command: list[str | Path]) -> list[dict[str, Any]]:
-    """The wheels of a run. A run that compared too little must not give a figure."""
+def run_and_list_compared_wheels(command: list[str | Path]) -> list[dict[str, Any]]:
+    """Runs an `asaman verify --quick` command, and returns the wheels in its JSON report.
+
+    Exits if asaman did not compare every wheel with its sdist, because the timing of an incomplete run would be misleading.
+    """
     output = subprocess.run([*command, "-q", "--format", "json"], stdout=subprocess.PIPE, check=False).stdout
     wheels: list[dict[str, Any]] = json.loads(output)["wheels"]
-    if missed := [wheel["name"] for wheel in wheels if "contents" not in wheel]:
-        sys.exit(f"not compared: {missed}")
+    if not_compared := [wheel["name"] for wheel in wheels if "contents" not in wheel]:
+        sys.exit(f"not compared: {not_compared}")
     return wheels
 
 
-def addresses(index: str, wheels: list[dict[str, Any]], requirements: str) -> set[str]:
-    """Those of the wheels and of their source distributions."""
-    names, found = {wheel["filename"] for wheel in wheels}, set()
+def find_download_urls(index_url: str, wheels: list[dict[str, Any]], requirements: str) -> set[str]:
+    """Returns the download URLs of `wheels` and of their sdists. An sdist is included if its hash occurs in the text `requirements`."""
+    wheel_filenames, urls = {wheel["filename"] for wheel in wheels}, set()
     for project in {wheel["name"] for wheel in wheels}:
-        with urllib.request.urlopen(f"{index.rstrip('/')}/{project}/") as page:
+        with urllib.request.urlopen(f"{index_url.rstrip('/')}/{project}/") as page:
             for link, digest in re.findall(r'href="([^"#]+)#sha256=(\w+)"', page.read().decode()):
-                if link.rpartition("/")[2] in names or (not link.endswith(".whl") and digest in requirements):
-                    found.add(urllib.parse.urljoin(page.url, html.unescape(link)))
-    return found
+                if link.rpartition("/")[2] in wheel_filenames or (not link.endswith(".whl") and digest in requirements):
+                    urls.add(urllib.parse.urljoin(page.url, html.unescape(link)))
+    return urls
 
 
-def download(urls: set[str]) -> float:
-    """With curl, which keeps its connections open as asaman does."""
+def measure_curl_download(urls: set[str]) -> float:
+    """Downloads `urls` with curl, and returns the elapsed seconds. curl is a fair baseline, because it reuses connections as asaman does."""
     with tempfile.TemporaryDirectory() as folder:
-        began = time.monotonic()
+        start = time.monotonic()
         subprocess.run(["curl", "--parallel", "--parallel-max", "16", "--no-progress-meter", "--fail", "--location", "--remote-name-all", *urls],
                        cwd=folder, check=True)
-        return time.monotonic() - began
+        return time.monotonic() - start
 
 
-def application(options: argparse.Namespace, work: Path, rows: dict[str, list[Figures]]) -> list[float]:
-    """Adds the rows of web-app.txt, and returns the times of the bare download."""
-    app, before = Path(shutil.copy(APP, work)), work / "before.txt"
-    before.write_text(re.sub(rf"(?m)^{BUMPED}==.*\n(?: .*\n)*", "", APP.read_text()))
-    index = ["--index-url", options.index_url] if options.index_url else []
-    quick = [options.asaman, "verify", "--quick", *index, "--cache-dir"]
-    downloads = []
+def measure_web_app(options: argparse.Namespace, work: Path, rows: dict[str, list[Figures]]) -> list[float]:
+    """Times `asaman verify --quick` on web-app.txt, and appends the measurements to `rows`.
+
+    Returns the seconds that curl needs in each run to download the same files, or an empty list if --index-url is not set.
+    """
+    requirements, requirements_before_update = Path(shutil.copy(WEB_APP_REQUIREMENTS, work)), work / "before.txt"
+    requirements_before_update.write_text(re.sub(rf"(?m)^{UPDATED_PACKAGE}==.*\n(?: .*\n)*", "", WEB_APP_REQUIREMENTS.read_text()))
+    index_options = ["--index-url", options.index_url] if options.index_url else []
+    quick_command = [options.asaman, "verify", "--quick", *index_options, "--cache-dir"]
+    download_seconds = []
     for run in range(options.runs):
-        cache, older = work / f"cache{run}", work / f"older{run}"
-        # Exit code 1: two of its wheels hold files that are not in their source.
-        rows[COLD].append(Figures([[*quick, cache, app]], fine=1))
-        rows[WARM].append(Figures([[*quick, cache, app]], fine=1))
-        compared([*quick, older, before])
-        rows[BUMP].append(Figures([[*quick, older, app]], fine=1))
-        wheels = compared([*quick, cache, app])
+        cache, cache_before_update = work / f"cache{run}", work / f"older{run}"
+        # Exit code 1 is expected, because two wheels in web-app.txt contain files that are not in their sdists.
+        rows[COLD_CACHE_ROW].append(Figures([[*quick_command, cache, requirements]], fine=1))
+        rows[WARM_CACHE_ROW].append(Figures([[*quick_command, cache, requirements]], fine=1))
+        run_and_list_compared_wheels([*quick_command, cache_before_update, requirements_before_update])
+        rows[ONE_UPDATE_ROW].append(Figures([[*quick_command, cache_before_update, requirements]], fine=1))
+        wheels = run_and_list_compared_wheels([*quick_command, cache, requirements])
         if options.index_url:
-            downloads.append(download(addresses(options.index_url, wheels, APP.read_text())))
-    return downloads
+            download_seconds.append(measure_curl_download(find_download_urls(options.index_url, wheels, WEB_APP_REQUIREMENTS.read_text())))
+    return download_seconds
 
 
-def large_inputs(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> None:
-    index, many, huge = work / "index", work / "many.txt", work / "huge.txt"
+def measure_large_inputs(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> None:
+    """Times `asaman verify --quick` on 500 generated packages and on a wheel of 1 GB, and appends the measurements to `rows`."""
+    index, many_packages, huge_package = work / "index", work / "many.txt", work / "huge.txt"
     modules = {"__init__.py": b""} | {f"module_{number}.py": b"value = %d\n" % number * 100 for number in range(199)}
-    many.write_text("".join(publish(index, f"p{n}", {f"p{n}/{path}": code for path, code in modules.items()}) for n in range(500)))
-    huge.write_text(publish(index, "huge", {"huge/__init__.py": b""}, [random.Random(1).randbytes(MEGABYTE)] * 1000))
-    quick: list[str | Path] = [asaman, "verify", "--quick", "--index-url", index.as_uri(), "--cache-dir", work / "large"]
-    rows["500 generated packages of 200 files, empty cache"].append(Figures([[*quick, many]]))
-    rows["the same, nothing changed"].append(Figures([[*quick, many]]))
-    rows["the same, as JSON"].append(Figures([[*quick, many, "--format", "json"]]))
-    rows["a generated wheel with an unexplained file of 1 GB"].append(Figures([[*quick, huge]], fine=1))
-    compared([*quick, huge])
+    many_packages.write_text("".join(publish_release(index, f"p{n}", {f"p{n}/{path}": code for path, code in modules.items()}) for n in range(500)))
+    huge_package.write_text(publish_release(index, "huge", {"huge/__init__.py": b""}, [random.Random(1).randbytes(MEGABYTE)] * 1000))
+    quick_command: list[str | Path] = [asaman, "verify", "--quick", "--index-url", index.as_uri(), "--cache-dir", work / "large"]
+    rows["500 generated packages of 200 files, empty cache"].append(Figures([[*quick_command, many_packages]]))
+    rows["the same, nothing changed"].append(Figures([[*quick_command, many_packages]]))
+    rows["the same, as JSON"].append(Figures([[*quick_command, many_packages, "--format", "json"]]))
+    rows["a generated wheel with an unexplained file of 1 GB"].append(Figures([[*quick_command, huge_package]], fine=1))
+    run_and_list_compared_wheels([*quick_command, huge_package])
 
 
-def report(rows: dict[str, list[Figures]], downloads: list[float]) -> str:
+def format_results_section(rows: dict[str, list[Figures]], download_seconds: list[float]) -> str:
     lines = [
         "## Verification without a build\n",
-        f"Written by `bench/quick.py` on {PROCESSORS} processors, for the 48 packages of `web-app.txt`. Times are medians, with their range.",
-        f"For the update, the cache holds every package but {BUMPED}.\n",
+        f"Written by `bench/verify/quick.py` on {PROCESSORS} processors, for the 48 packages of `web-app.txt`. Times are medians, with their range.",
+        f"For the update, the cache holds every package but {UPDATED_PACKAGE}.\n",
         "| | wall, s | CPU, s | memory, MB |\n| --- | --- | --- | --- |",
         *(f"| {name} | {spread([run.wall for run in runs])} | {spread([run.cpu for run in runs])} | {max(run.memory for run in runs):.0f} |"
           for name, runs in rows.items()),
-        f"| curl, only downloading the files of `web-app.txt` | {spread(downloads) if downloads else 'not measured'} | | |",
+        f"| curl, only downloading the files of `web-app.txt` | {spread(download_seconds) if download_seconds else 'not measured'} | | |",
     ]
     return "\n".join(lines) + "\n"
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
+    parser = argparse.ArgumentParser(prog="python3 -m bench.verify.quick", description=__doc__)
+    parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     parser.add_argument("--index-url", help="use this index, and also time the bare download from it")
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--output", type=Path, default=RESULTS)
     options = parser.parse_args()
-    subprocess.run([options.asaman, "--version"], check=True)  # the first start builds the program
+    # ./asaman builds its jar on the first run, so run it once before measuring.
+    subprocess.run([options.asaman, "--version"], check=True)
     rows: dict[str, list[Figures]] = defaultdict(list)
     with tempfile.TemporaryDirectory() as work:
-        downloads = application(options, Path(work), rows)
-        large_inputs(options.asaman, Path(work), rows)
-    text = report(rows, downloads)
+        download_seconds = measure_web_app(options, Path(work), rows)
+        measure_large_inputs(options.asaman, Path(work), rows)
+    text = format_results_section(rows, download_seconds)
     print(text)
     if failed := [name for name, runs in rows.items() if any(run.failed for run in runs)]:
         sys.exit(f"unexpected exit code: {failed}")

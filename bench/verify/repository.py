@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Measures what `--repository` adds to `asaman verify --quick`, and writes its section of bench/results.md."""
+"""Measures the time and memory that `--repository` adds to `asaman verify --quick`, and writes the results to bench/results.md."""
 
 import argparse
 import statistics
@@ -8,56 +7,64 @@ import sys
 import tempfile
 from pathlib import Path
 
-from measure import EPOCH, PROCESSORS, RESULTS, Figures, write_section
-from quick import HERE, publish
+from bench.measure import EPOCH, PROCESSORS, RESULTS, Figures, write_section
+from bench.verify.quick import CHECKOUT, publish_release
 
-SIZES = (1_000, 10_000, 100_000)
+REPOSITORY_FILE_COUNTS = (1_000, 10_000, 100_000)
 
 
-def monorepo(folder: Path, size: int) -> None:
-    """Writes a repository of that many files, a release of 200 of them, and the settings that join both."""
+def create_monorepo(folder: Path, file_count: int) -> None:
+    """Creates a git repository with `file_count` files, and publishes 200 of them as the package `demo` in a local index.
+
+    Also writes a pyproject.toml that sets this repository as the source of `demo`.
+    """
     sources = {f"demo/module_{number}.py": b"value = %d\n" % number for number in range(199)}
     folder.mkdir()
-    (folder / "requirements.txt").write_text(publish(folder / "index", "demo", sources))
+    (folder / "requirements.txt").write_text(publish_release(folder / "index", "demo", sources))
     (folder / "pyproject.toml").write_text(f'[tool.asaman.verify.repositories]\ndemo = "{folder / "repository"}"\n')
     files = {f"libs/demo/{path}": code for path, code in sources.items()}
     files["libs/demo/setup.py"] = b"import setuptools\nsetuptools.setup()\n"
-    files |= {f"libs/other_{number // 100}/file_{number}.py": b"other = %d\n" % number for number in range(size - len(files))}
-    script = b"commit refs/heads/main\ncommitter bench <> %d +0000\ndata 0\n" % EPOCH
-    script += b"".join(b"M 644 inline %s\ndata %d\n%s" % (path.encode(), len(code), code) for path, code in files.items())
-    script += b"reset refs/tags/demo-1.0\nfrom refs/heads/main\n"
+    files |= {f"libs/other_{number // 100}/file_{number}.py": b"other = %d\n" % number for number in range(file_count - len(files))}
+    fast_import_script = b"commit refs/heads/main\ncommitter bench <> %d +0000\ndata 0\n" % EPOCH
+    fast_import_script += b"".join(b"M 644 inline %s\ndata %d\n%s" % (path.encode(), len(code), code) for path, code in files.items())
+    fast_import_script += b"reset refs/tags/demo-1.0\nfrom refs/heads/main\n"
     subprocess.run(["git", "init", "-q", folder / "repository"], check=True)
-    subprocess.run(["git", "-C", folder / "repository", "fast-import", "--quiet"], input=script, check=True)
+    subprocess.run(["git", "-C", folder / "repository", "fast-import", "--quiet"], input=fast_import_script, check=True)
 
 
-def memory(asaman: Path, work: Path) -> list[str]:
+def measure_large_repositories(asaman: Path, work: Path) -> list[str]:
+    """Measures the time and memory of `--repository` on git repositories of increasing size, and returns the lines of a Markdown table."""
     lines = ["The test release has 200 files, in a subfolder that asaman has to find. Memory is that of the largest process.\n",
              "| files in the repository | empty cache, s | MB | cached, s | MB |\n| --- | --- | --- | --- | --- |"]
-    for size in SIZES:
-        folder = work / str(size)
-        monorepo(folder, size)
+    for file_count in REPOSITORY_FILE_COUNTS:
+        folder = work / str(file_count)
+        create_monorepo(folder, file_count)
         command = [asaman, "verify", "--quick", "--repository", "--index-url", (folder / "index").as_uri(),
                    "--cache-dir", folder / "cache", folder / "requirements.txt"]
         cold, warm = Figures([command]), Figures([command])
         if cold.failed or warm.failed:
-            sys.exit(f"not verified in a repository of {size} files")
-        lines.append(f"| {size:,} | {cold.wall:.1f} | {cold.memory:.0f} | {warm.wall:.1f} | {warm.memory:.0f} |")
+            sys.exit(f"not verified in a repository of {file_count} files")
+        lines.append(f"| {file_count:,} | {cold.wall:.1f} | {cold.memory:.0f} | {warm.wall:.1f} | {warm.memory:.0f} |")
     return lines
 
 
-def cost(asaman: Path, work: Path, releases: list[str]) -> list[str]:
-    """The time that `--repository` adds, for each release alone and for all in one run."""
-    quick: list[str | Path] = [asaman, "verify", "--quick", "-q", "--cache-dir", work / "cache"]
-    subprocess.run([*quick, "--repository", *releases], check=True)
+def measure_repository_overhead(asaman: Path, work: Path, releases: list[str]) -> list[str]:
+    """Measures how much time `--repository` adds to `asaman verify --quick`, and returns the lines of a Markdown table.
 
-    def added(some: list[str]) -> tuple[float, float]:
-        before, after = Figures([[*quick, *some]]), Figures([[*quick, "--repository", *some]])
-        if before.failed or after.failed:
-            sys.exit(f"not verified: {some}")
-        return (after.wall - before.wall) / len(some), (after.cpu - before.cpu) / len(some)
+    The table compares one run for all releases with a separate run for each release.
+    """
+    quick_command: list[str | Path] = [asaman, "verify", "--quick", "-q", "--cache-dir", work / "cache"]
+    subprocess.run([*quick_command, "--repository", *releases], check=True)
 
-    rows = {"all in one run, mean": [added(releases) for _ in range(3)],
-            "a run for each, median": [added([release]) for release in releases]}
+    def measure_added_seconds(pins: list[str]) -> tuple[float, float]:
+        """Returns the wall-clock seconds and the CPU seconds that `--repository` adds per release."""
+        baseline, with_repository = Figures([[*quick_command, *pins]]), Figures([[*quick_command, "--repository", *pins]])
+        if baseline.failed or with_repository.failed:
+            sys.exit(f"not verified: {pins}")
+        return (with_repository.wall - baseline.wall) / len(pins), (with_repository.cpu - baseline.cpu) / len(pins)
+
+    rows = {"all in one run, mean": [measure_added_seconds(releases) for _ in range(3)],
+            "a run for each, median": [measure_added_seconds([release]) for release in releases]}
     return [f"\nThe next table shows the time that `--repository` adds with a warm cache, for {', '.join(releases)}.",
             "The published figures use local copies of the repositories, so they include no network time.\n",
             "| added per release | wall, s | CPU, s |\n| --- | --- | --- |",
@@ -66,17 +73,18 @@ def cost(asaman: Path, work: Path, releases: list[str]) -> list[str]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.verify.repository", description=__doc__)
     parser.add_argument("releases", nargs="*", metavar="NAME==VERSION", help="also time these; all must pass")
-    parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
+    parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     parser.add_argument("--output", type=Path, default=RESULTS)
     options = parser.parse_args()
-    subprocess.run([options.asaman, "--version"], check=True)  # the first start builds the program
-    lines = ["## Comparison with the repository\n", f"Written by `bench/repository.py` on {PROCESSORS} processors.\n"]
+    # ./asaman builds its jar on the first run, so run it once before measuring.
+    subprocess.run([options.asaman, "--version"], check=True)
+    lines = ["## Comparison with the repository\n", f"Written by `bench/verify/repository.py` on {PROCESSORS} processors.\n"]
     with tempfile.TemporaryDirectory() as work:
-        lines += memory(options.asaman, Path(work))
+        lines += measure_large_repositories(options.asaman, Path(work))
         if options.releases:
-            lines += cost(options.asaman, Path(work), options.releases)
+            lines += measure_repository_overhead(options.asaman, Path(work), options.releases)
     text = "\n".join(lines) + "\n"
     print(text)
     write_section(options.output, text)

@@ -1,0 +1,1 @@
+"""These scripts measure `asaman build`: its sandboxes, its JVM options, and whether it builds the same files as `uv build`."""
