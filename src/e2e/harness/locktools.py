@@ -1,6 +1,6 @@
 """Helpers for comparing how asaman and other package managers (pip, Poetry, PDM, Pipenv) read lock files.
 
-The benchmark bench/locks.py also imports this module.
+The benchmark bench/sync/locks.py also imports this module.
 """
 
 import json

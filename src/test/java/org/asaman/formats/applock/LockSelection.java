@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// reads one JSON query per line from standard input.
 ///
 /// Two scripts run this program. `./check lockfiles` checks that asaman selects the same packages
-/// as uv, Poetry and other tools. `bench/locks.py` is a benchmark.
+/// as uv, Poetry and other tools. `bench/sync/locks.py` is a benchmark.
 public final class LockSelection {
   /// A request to list the packages that a lock file such as `uv.lock` needs for the given groups
   /// and extras.

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Runs the ELF equivalence prover for `bench/machine_code.py`. The two arguments are the paths of
-/// the published and the rebuilt library.
+/// Runs the ELF equivalence prover for `bench/verify/machine_code.py`. The two arguments are the
+/// paths of the published and the rebuilt library.
 public final class ElfEquivalenceBenchmarkMain {
   private ElfEquivalenceBenchmarkMain() {}
 
