@@ -44,7 +44,7 @@ class HintsTest {
           mapFilesToCommands(
               "InstallInstructionsFormatter|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|PatchParser|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|cli/legacy/\\w+|CommandLineRunner",
               ""),
-          mapFilesToCommands("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
+          mapFilesToCommands("sync/(asamangenerate|verifiedfile)/\\w+|GenerateCommand", "generate"),
           mapFilesToCommands("apps/serve/\\w+|PackageIndexServerRunner|ServeCommand", "serve"),
           mapFilesToCommands("sync/verify/\\w+", "verify"),
           mapFilesToCommands("asaman/sync/.+|PackageInstallFilter", "sync"),
