@@ -1,6 +1,7 @@
-"""Runs a command in the Landlock sandbox, and stays outside as its supervisor. When this program ends, all that the command started has ended.
+"""Runs a build command in the Landlock sandbox, and supervises the build from outside. No process of the build outlives this script.
 
-The filter of all sandboxes is open as descriptor 9. This starts once for each build, so it imports only modules that load quickly.
+`SandboxLauncher` passes the seccomp filter that all sandboxes share as file descriptor 9.
+This script starts once for each build, so it imports only modules that load quickly.
 """
 
 from __future__ import annotations
@@ -13,184 +14,209 @@ import select
 import struct
 import sys
 import time
-import warnings  # noqa: F401  # os.execvpe imports it, when this Python's own files may be out of reach
+import warnings  # noqa: F401  # os.execvpe needs this module, but by then Landlock might block access to the standard library.
 
 import keeper
 import kernel
 import restrictions
 from supervisor import Supervisor
-from view import View
+from view import FileSystemView
 
-COMMON_FILTER = 9
-SET_SECURE_BITS, SET_NO_NEW_PRIVILEGES, AMBIENT, RAISE = 28, 38, 47, 2
-NO_SETUID_FIXUP, DAC_OVERRIDE = 4, 1
-LOOK_EVERY = 0.1
+SHARED_SECCOMP_FILTER_FD = 9
+PR_SET_SECUREBITS, PR_SET_NO_NEW_PRIVS, PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE = 28, 38, 47, 2
+SECBIT_NO_SETUID_FIXUP, CAP_DAC_OVERRIDE = 4, 1
+DISK_CHECK_INTERVAL_SECONDS = 0.1
 
 
-class Request:
+class SandboxRequest:
+    """The command to run, with its permissions and limits. The Java class `LandlockSandbox` writes them to a file as `key=value` entries."""
+
     def __init__(self, path: str) -> None:
         with open(path, "rb") as file:
             entries = [os.fsdecode(entry).partition("=")[::2] for entry in file.read().split(b"\0")]
-        lists = ("command", "readable", "passable", "variable")
-        self.command, self.readable, self.passable, variables = ([value for key, value in entries if key == name] for name in lists)
+        list_keys = ("command", "readable", "passable", "variable")
+        self.command, self.readable_paths, self.traversable_paths, variables = (
+            [value for key, value in entries if key == list_key] for list_key in list_keys
+        )
         self.environment = dict(variable.partition("=")[::2] for variable in variables)
-        one = dict(entries)
-        self.folder, self.host_name, self.network = one["folder"], one["host_name"], one["network"] == "true"
-        self.processors, self.processes, self.most_bytes = int(one["processors"]), int(one["processes"]), int(one["most_bytes"])
-        self.user, self.newest = int(one["user"]), int(one["newest"])
-        # Where the folder holds a root, the build starts in a folder of that.
-        self.start_in_root, self.user_in_root = one.get("start_in_root", ""), int(one.get("user_in_root", 0))
-        self.root = self.folder + "/root" if self.start_in_root else ""
+        settings = dict(entries)
+        self.build_dir, self.host_name, self.has_network = settings["folder"], settings["host_name"], settings["network"] == "true"
+        self.cpu_count, self.max_processes, self.max_bytes = int(settings["processors"]), int(settings["processes"]), int(settings["most_bytes"])
+        self.build_uid, self.max_landlock_version = int(settings["user"]), int(settings["newest"])
+        # Only a hermetic build has its own root file system (rootfs). These settings are its working directory and user ID in that rootfs.
+        self.cwd_in_rootfs, self.uid_in_rootfs = settings.get("start_in_root", ""), int(settings.get("user_in_root", 0))
+        self.rootfs = self.build_dir + "/root" if self.cwd_in_rootfs else ""
 
 
-def is_open_to_all(path: str) -> bool:
-    above = os.path.dirname(path)
-    return above == path or (os.stat(above).st_mode & 1 != 0 and is_open_to_all(above))
+def is_reachable_by_all_users(path: str) -> bool:
+    parent = os.path.dirname(path)
+    return parent == path or (os.stat(parent).st_mode & 1 != 0 and is_reachable_by_all_users(parent))
 
 
-def give_up_rights(user: int, folder: str, readable: list[str]) -> None:
-    """Root becomes a user that nobody else is. To reach a Python in root's home, it keeps passing file modes; Landlock still decides."""
-    kept = 0
-    if os.geteuid() == 0 and user:
+def drop_privileges(build_uid: int, build_dir: str, readable_paths: list[str]) -> None:
+    """Drops this process's capabilities. If the process runs as root, it also switches to `build_uid`, an otherwise unused user ID.
+
+    That user might be unable to reach a readable path, such as a Python in root's home directory. In that case the process
+    keeps CAP_DAC_OVERRIDE, which bypasses file permissions. Landlock still restricts which files the build can open.
+    """
+    capabilities = 0
+    if os.geteuid() == 0 and build_uid:
         try:
             os.setgroups([])
-            os.chown(folder, user, user)
-            if not all(is_open_to_all(form(path)) for path in readable if os.path.exists(path) for form in (os.path.abspath, os.path.realpath)):
-                kernel.prctl(SET_SECURE_BITS, NO_SETUID_FIXUP)
-                kept = 1 << DAC_OVERRIDE
-            os.setresgid(user, user, user)
-            os.setresuid(user, user, user)
+            os.chown(build_dir, build_uid, build_uid)
+            if not all(is_reachable_by_all_users(resolve(path))
+                       for path in readable_paths if os.path.exists(path) for resolve in (os.path.abspath, os.path.realpath)):
+                kernel.prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP)
+                capabilities = 1 << CAP_DAC_OVERRIDE
+            os.setresgid(build_uid, build_uid, build_uid)
+            os.setresuid(build_uid, build_uid, build_uid)
         except PermissionError:
-            os.chown(folder, 0, -1)  # in a container without capabilities, root is an ordinary user
-            kept = 0
-    kernel.call("capset", struct.pack("Ii", 0x20080522, 0), struct.pack("6I", kept, kept, kept, 0, 0, 0))
-    if kept:
-        kernel.prctl(AMBIENT, RAISE, DAC_OVERRIDE)
-    kernel.prctl(SET_NO_NEW_PRIVILEGES, 1)
+            os.chown(build_dir, 0, -1)  # In a container without capabilities, root cannot switch users, so the build runs as root.
+            capabilities = 0
+    kernel.syscall("capset", struct.pack("Ii", 0x20080522, 0), struct.pack("6I", capabilities, capabilities, capabilities, 0, 0, 0))
+    if capabilities:
+        kernel.prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_DAC_OVERRIDE)
+    kernel.prctl(PR_SET_NO_NEW_PRIVS, 1)
 
 
-def threads_of_user() -> int:
-    """The kernel counts them all against a build's limit."""
+def count_threads_of_current_user() -> int:
+    """Counts the threads that this user is already running. The kernel counts all of them toward the build's process limit."""
     count = 0
-    for process in kernel.processes():
+    for pid in kernel.list_pids():
         try:
-            threads = os.stat(f"/proc/{process}/task")
-            count += threads.st_nlink - 2 if threads.st_uid == os.getuid() else 0
+            task_dir_stat = os.stat(f"/proc/{pid}/task")
+            count += task_dir_stat.st_nlink - 2 if task_dir_stat.st_uid == os.getuid() else 0
         except OSError:
-            pass  # it has ended
+            pass  # The process has exited.
     return count
 
 
-def become_build(request: Request, version: int, supervisor: _socket.socket) -> None:
+def exec_sandboxed_build(request: SandboxRequest, landlock_version: int, socket_to_supervisor: _socket.socket) -> None:
+    """Applies the sandbox's restrictions to this process, and then replaces the process with the build command."""
     os.setsid()
-    os.chdir(request.folder)
-    kernel.prctl(keeper.SET_PARENT_DEATH_SIGNAL, signal.SIGKILL)
-    for number in (signal.SIGPIPE, signal.SIGXFSZ, signal.SIGTERM):
-        signal.signal(number, signal.SIG_DFL)
-    most, hard = threads_of_user() + request.processes, resource.getrlimit(resource.RLIMIT_NPROC)[1]
-    resource.setrlimit(resource.RLIMIT_NPROC, (most if hard < 0 else min(most, hard),) * 2)
-    common = os.read(COMMON_FILTER, 1 << 16)
-    os.close(COMMON_FILTER)
-    if request.root:
-        import emulated_root  # Landlock will hide its file
-    restrictions.restrict_files(version, request.folder, request.readable)
-    decided = restrictions.DECIDED + (["sched_getaffinity"] if request.processors > 1 else [])
-    listener = restrictions.restrict_calls(common, request.network, decided, traces=bool(request.root))
-    supervisor.sendmsg([b"."], [(_socket.SOL_SOCKET, _socket.SCM_RIGHTS, struct.pack("i", listener))])
-    if request.root:
-        os.close(listener)
-        supervisor.close()
-        emulated_root.enter(request.folder, request.user_in_root)
-        # Rules of its own keep the build away from the tracer. The paths are those of the root by now.
-        restrictions.restrict_files(version, "/tmp", ["/", "/usr", "/../programs", *(path for path in request.readable if path.startswith("/proc/"))])
-        os.chdir(request.start_in_root)
+    os.chdir(request.build_dir)
+    kernel.prctl(keeper.PR_SET_PDEATHSIG, signal.SIGKILL)
+    for signal_number in (signal.SIGPIPE, signal.SIGXFSZ, signal.SIGTERM):
+        signal.signal(signal_number, signal.SIG_DFL)
+    thread_limit, hard_limit = count_threads_of_current_user() + request.max_processes, resource.getrlimit(resource.RLIMIT_NPROC)[1]
+    resource.setrlimit(resource.RLIMIT_NPROC, (thread_limit if hard_limit < 0 else min(thread_limit, hard_limit),) * 2)
+    shared_filter = os.read(SHARED_SECCOMP_FILTER_FD, 1 << 16)
+    os.close(SHARED_SECCOMP_FILTER_FD)
+    if request.rootfs:
+        import emulated_root  # Import this module now, because Landlock is about to block access to its file.
+    restrictions.restrict_file_access(landlock_version, request.build_dir, request.readable_paths)
+    emulated_syscalls = restrictions.EMULATED_SYSCALLS + (["sched_getaffinity"] if request.cpu_count > 1 else [])
+    listener_fd = restrictions.restrict_syscalls(shared_filter, request.has_network, emulated_syscalls, is_traced=bool(request.rootfs))
+    socket_to_supervisor.sendmsg([b"."], [(_socket.SOL_SOCKET, _socket.SCM_RIGHTS, struct.pack("i", listener_fd))])
+    if request.rootfs:
+        os.close(listener_fd)
+        socket_to_supervisor.close()
+        emulated_root.enter_emulated_rootfs(request.build_dir, request.uid_in_rootfs)
+        # A second Landlock ruleset stops the build from tampering with the process that traces it to emulate the root file system.
+        # The emulation is already active, so these paths refer to the emulated file system.
+        restrictions.restrict_file_access(
+            landlock_version, "/tmp", ["/", "/usr", "/../programs", *(path for path in request.readable_paths if path.startswith("/proc/"))]
+        )
+        os.chdir(request.cwd_in_rootfs)
     os.execvpe(request.command[0], request.command, request.environment)
 
 
-def used_disk(folder: str) -> int:
-    disk = os.statvfs(folder)
+def measure_used_disk_space(directory: str) -> int:
+    """Returns the bytes in use on the whole file system that contains `directory`. Each inode counts as 4 KiB."""
+    disk = os.statvfs(directory)
     return (disk.f_blocks - disk.f_bfree) * disk.f_frsize + (disk.f_files - disk.f_ffree) * 4096
 
 
-def is_full(folder: str) -> bool:
-    """A build might go on without the file that it could not write. A disk without a limit has no blocks."""
-    disk = os.statvfs(folder)
+def is_disk_full(directory: str) -> bool:
+    """Returns True if less than 1 MiB is free. A file system without a size limit reports zero blocks, and is never full."""
+    disk = os.statvfs(directory)
     return disk.f_blocks > 0 and disk.f_bavail * disk.f_frsize < 1 << 20
 
 
-def fail(error: OSError) -> None:
+def raise_unless_file_not_found(error: OSError) -> None:
     if not isinstance(error, FileNotFoundError):
         raise error
 
 
-def holds_more(folder: str, most: int) -> bool:
-    """Counts the files that have a name, and deleted ones that are open. What the build hides from the count is too much."""
+def exceeds_disk_quota(build_dir: str, max_bytes: int) -> bool:
+    """Returns True if the build's files use more than `max_bytes`, including deleted files that the build still has open.
+
+    Also returns True if a file cannot be measured, so that a build cannot evade the quota by hiding files.
+    """
     try:
-        files = [(os.path.join(top, name), False) for top, folders, names in os.walk(folder, onerror=fail) for name in folders + names]
-        for process in filter(kernel.descends, kernel.processes()):
-            files += [(os.path.join(top, name), True) for top, _, names in os.walk(f"/proc/{process}/fd") for name in names]
-        sizes = {}
+        files = [(os.path.join(parent, name), False)
+                 for parent, subdirs, names in os.walk(build_dir, onerror=raise_unless_file_not_found) for name in subdirs + names]
+        for pid in filter(kernel.is_descendant_process, kernel.list_pids()):
+            files += [(os.path.join(parent, name), True) for parent, _, names in os.walk(f"/proc/{pid}/fd") for name in names]
+        size_by_inode = {}
         for path, is_open in files:
             try:
-                facts = os.stat(path, follow_symlinks=is_open)
-                if not is_open or facts.st_nlink == 0:
-                    sizes[facts.st_dev, facts.st_ino] = max(4096, facts.st_blocks * 512)
+                file_stat = os.stat(path, follow_symlinks=is_open)
+                if not is_open or file_stat.st_nlink == 0:
+                    size_by_inode[file_stat.st_dev, file_stat.st_ino] = max(4096, file_stat.st_blocks * 512)
             except FileNotFoundError:
                 pass
-        return sum(sizes.values()) > most
+        return sum(size_by_inode.values()) > max_bytes
     except (OSError, RecursionError):
         return True
 
 
-def supervise(build: int, keeper_ends: int, supervisor: Supervisor, most_bytes: int, disk_before: int) -> int:
-    events = select.poll()
-    events.register(supervisor.listener, select.POLLIN)
-    events.register(kernel.call("pidfd_open", build, 0), select.POLLIN)
-    events.register(keeper_ends, select.POLLIN)
-    next_look = 0.0
-    while keeper_ends not in (ready := dict(events.poll(LOOK_EVERY * 1000))):
-        if ready.get(supervisor.listener) == select.POLLIN:
-            supervisor.answer_next()
-        ended = -1
-        while ended:
-            ended, status = os.waitpid(-1, os.WNOHANG)
-            if ended == build:
-                return keeper.exit_code(status)
-        if time.monotonic() > next_look:
-            # Counting is slow, so it waits until the whole disk has grown by that much.
-            if used_disk(supervisor.folder) - disk_before > most_bytes and holds_more(supervisor.folder, most_bytes):
-                sys.exit(f"asaman: the build's files take more than {most_bytes >> 20} MiB")
-            if is_full(supervisor.folder):
-                sys.exit(f"asaman: No space left on device for {supervisor.folder}; free some space there")
-            next_look = time.monotonic() + LOOK_EVERY
+def supervise_build(build_pid: int, keeper_pidfd: int, supervisor: Supervisor, max_bytes: int, initial_disk_usage: int) -> int:
+    """Answers the build's intercepted system calls and monitors its disk usage until the build exits. Returns the build's exit code.
+
+    Returns 1 at once if this process's parent dies. That parent is the cleanup process from keeper.py.
+    """
+    poller = select.poll()
+    poller.register(supervisor.listener_fd, select.POLLIN)
+    poller.register(kernel.syscall("pidfd_open", build_pid, 0), select.POLLIN)
+    poller.register(keeper_pidfd, select.POLLIN)
+    next_disk_check = 0.0
+    while keeper_pidfd not in (events_by_fd := dict(poller.poll(DISK_CHECK_INTERVAL_SECONDS * 1000))):
+        if events_by_fd.get(supervisor.listener_fd) == select.POLLIN:
+            supervisor.answer_next_syscall()
+        exited_pid = -1
+        while exited_pid:
+            exited_pid, status = os.waitpid(-1, os.WNOHANG)
+            if exited_pid == build_pid:
+                return keeper.wait_status_to_exit_code(status)
+        if time.monotonic() > next_disk_check:
+            # Measuring the build's files is slow, so skip it until the usage of the whole disk has grown by more than the quota.
+            if measure_used_disk_space(supervisor.build_dir) - initial_disk_usage > max_bytes and exceeds_disk_quota(supervisor.build_dir, max_bytes):
+                sys.exit(f"asaman: the build's files take more than {max_bytes >> 20} MiB")
+            # Abort on a full disk, because the build might ignore a failed write and continue without that file.
+            if is_disk_full(supervisor.build_dir):
+                sys.exit(f"asaman: No space left on device for {supervisor.build_dir}; free some space there")
+            next_disk_check = time.monotonic() + DISK_CHECK_INTERVAL_SECONDS
     return 1
 
 
-def confine(request: Request) -> int:
-    version = min(restrictions.landlock_version(), request.newest)
-    if version < restrictions.OLDEST_LANDLOCK:
-        sys.exit("landlock: " + ("version 1 cannot rename files; it takes Linux 5.19" if version else "this kernel or container has none"))
-    keeper_ends, folder = keeper.start(request.user), request.folder
-    give_up_rights(request.user, folder, request.readable)
-    disk_before = used_disk(folder)
-    ours, theirs = _socket.socketpair()
-    build = os.fork()
-    if build == 0:
+def run_build_in_sandbox(request: SandboxRequest) -> int:
+    """Starts the build in a sandboxed child process, supervises that process, and returns its exit code."""
+    landlock_version = min(restrictions.detect_landlock_version(), request.max_landlock_version)
+    if landlock_version < restrictions.MIN_LANDLOCK_VERSION:
+        sys.exit("landlock: " + ("version 1 cannot rename files; it takes Linux 5.19" if landlock_version else "this kernel or container has none"))
+    keeper_pidfd, build_dir = keeper.fork_supervisor(request.build_uid), request.build_dir
+    drop_privileges(request.build_uid, build_dir, request.readable_paths)
+    initial_disk_usage = measure_used_disk_space(build_dir)
+    socket_to_build, socket_to_supervisor = _socket.socketpair()
+    build_pid = os.fork()
+    if build_pid == 0:
         try:
-            become_build(request, version, theirs)
+            exec_sandboxed_build(request, landlock_version, socket_to_supervisor)
         except BaseException as error:
             print(f"landlock: {error}", file=sys.stderr, flush=True)
         os._exit(127)
     try:
-        theirs.close()
-        view = View(folder, request.readable, request.passable)
-        for _, _, sent in ours.recvmsg(1, _socket.CMSG_SPACE(4))[1]:
-            supervisor = Supervisor(struct.unpack("i", sent)[0], folder, request.root, request.host_name, request.processors, view)
-            return supervise(build, keeper_ends, supervisor, request.most_bytes, disk_before)
+        socket_to_supervisor.close()
+        view = FileSystemView(build_dir, request.readable_paths, request.traversable_paths)
+        for _, _, packed_fd in socket_to_build.recvmsg(1, _socket.CMSG_SPACE(4))[1]:
+            supervisor = Supervisor(struct.unpack("i", packed_fd)[0], build_dir, request.rootfs, request.host_name, request.cpu_count, view)
+            return supervise_build(build_pid, keeper_pidfd, supervisor, request.max_bytes, initial_disk_usage)
         return 1
     finally:
-        keeper.end_all()
+        keeper.kill_all_descendants()
 
 
-def run(request: str) -> None:
-    os._exit(confine(Request(request)))
+def run(request_path: str) -> None:
+    """Runs the build that the request file describes, and exits with its exit code. The Java class `LandlockSandbox` calls this function."""
+    os._exit(run_build_in_sandbox(SandboxRequest(request_path)))

@@ -1,7 +1,8 @@
-"""Shows a folder as the root of a build, where no mounts can be made. For x86-64 only.
+"""Makes a directory appear to a build as its root file system (rootfs), without mounting anything. Works only on x86-64.
 
-A second process traces the build, and puts the folder before each absolute path. This is no protection: Landlock refuses
-whatever lies outside. So a relative path that climbs out of the folder opens nothing, but `stat` can still see it.
+A separate "tracer" process intercepts the build's system calls with ptrace, and prepends the directory to each absolute path.
+This emulation is not a security measure: it is Landlock that denies access to outside files. So a build cannot open a relative path
+that escapes the directory, but it can still `stat` that path.
 """
 
 from __future__ import annotations
@@ -17,270 +18,293 @@ from collections.abc import Callable
 import kernel
 import restrictions
 
-POKE, CONTINUE, GET_REGISTERS, SET_REGISTERS, UNTIL_RETURN, SEIZE = 5, 7, 12, 13, 24, 0x4206
-# Mark returns from calls; follow fork, vfork, clone and exec; stop where the filter says; end the build with the tracer.
-OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000
-FILTERED, RETURNED, TRACE, EVERY_KIND = 7, 0x85, 0x7FF00000, 0x40000000
-SET_DUMPABLE, SET_TRACER, AT_FDCWD = 4, 0x59616D61, -100
-RESULT, NUMBER, STACK, ARGUMENTS = 10, 15, 19, (14, 13, 12, 7, 9, 8)
-PAGE, RED_ZONE, LONGEST_PATH = 4096, 128, 4096
+PTRACE_POKEDATA, PTRACE_CONT, PTRACE_GETREGS, PTRACE_SETREGS, PTRACE_SYSCALL, PTRACE_SEIZE = 5, 7, 12, 13, 24, 0x4206
+# In order, these ptrace options mark the stops at system calls (0x1), follow fork, vfork, clone and exec (0x2 to 0x10),
+# stop at the system calls that the seccomp filter selects (0x80), and kill the build if the tracing process exits (0x100000).
+PTRACE_OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000
+PTRACE_EVENT_SECCOMP, SYSCALL_STOP_SIGNAL, SECCOMP_RET_TRACE, WAIT_FOR_ALL_CHILD_TYPES = 7, 0x85, 0x7FF00000, 0x40000000
+PR_SET_DUMPABLE, PR_SET_PTRACER, AT_FDCWD = 4, 0x59616D61, -100
+# These are indexes into the array of x86-64 registers that ptrace reads and writes.
+RESULT_REGISTER, SYSCALL_NUMBER_REGISTER, STACK_POINTER_REGISTER, ARGUMENT_REGISTERS = 10, 15, 19, (14, 13, 12, 7, 9, 8)
+PAGE_SIZE, STACK_RED_ZONE_SIZE, MAX_PATH_LENGTH = 4096, 128, 4096
 
-OPEN, STAT, FSTAT, LSTAT, EXECVE, GETCWD, SYMLINK, READLINK, GETDENTS = 2, 4, 5, 6, 59, 79, 88, 89, 217
-OPENAT, FSTATAT, SYMLINKAT, READLINKAT, EXECVEAT, STATX = 257, 262, 266, 267, 322, 332
-# The arguments that are paths, by the number of the call. The target of a link counts as one.
-PATHS = {
-    **dict.fromkeys((OPEN, STAT, LSTAT, READLINK), (0,)),
-    **dict.fromkeys((21, 80, 83, 84, 85, 87, 133, 137), (0,)),  # access, chdir, mkdir, rmdir, creat, unlink, mknod, statfs
-    **dict.fromkeys((82, 86, SYMLINK), (0, 1)),  # rename, link
-    **dict.fromkeys((OPENAT, 258, 259, FSTATAT, 263, READLINKAT, 269, STATX, 439), (1,)),  # mkdirat, mknodat, unlinkat, faccessat, faccessat2
-    **dict.fromkeys((264, 265, 316), (1, 3)),  # renameat, linkat, renameat2
-    SYMLINKAT: (0, 2),
+SYS_OPEN, SYS_STAT, SYS_FSTAT, SYS_LSTAT, SYS_EXECVE, SYS_GETCWD, SYS_SYMLINK, SYS_READLINK, SYS_GETDENTS64 = 2, 4, 5, 6, 59, 79, 88, 89, 217
+SYS_OPENAT, SYS_NEWFSTATAT, SYS_SYMLINKAT, SYS_READLINKAT, SYS_EXECVEAT, SYS_STATX = 257, 262, 266, 267, 322, 332
+# This table maps a system call's number to the indexes of its path arguments. The target of a new symlink also counts as a path.
+PATH_ARGUMENT_INDEXES = {
+    **dict.fromkeys((SYS_OPEN, SYS_STAT, SYS_LSTAT, SYS_READLINK), (0,)),
+    # These numbers are the system calls access, chdir, mkdir, rmdir, creat, unlink, mknod and statfs.
+    **dict.fromkeys((21, 80, 83, 84, 85, 87, 133, 137), (0,)),
+    # The numbers 82 and 86 are the system calls rename and link.
+    **dict.fromkeys((82, 86, SYS_SYMLINK), (0, 1)),
+    # The unnamed numbers are the system calls mkdirat, mknodat, unlinkat, faccessat and faccessat2.
+    **dict.fromkeys((SYS_OPENAT, 258, 259, SYS_NEWFSTATAT, 263, SYS_READLINKAT, 269, SYS_STATX, 439), (1,)),
+    # These numbers are the system calls renameat, linkat and renameat2.
+    **dict.fromkeys((264, 265, 316), (1, 3)),
+    SYS_SYMLINKAT: (0, 2),
 }
-# Which argument gets the facts of a file, and where its owner and group stand in them.
-OWNERS = {STAT: (1, 28), FSTAT: (1, 28), LSTAT: (1, 28), FSTATAT: (2, 28), STATX: (4, 20)}
-IDENTITIES = (102, 104, 107, 108)  # getuid, getgid, geteuid, getegid
-LOADER_HEADER, MOST_SCRIPTS = 3, 4
-OWN_ROOT = re.compile(rb"^/proc/[^/]+/root(/|$)")
+# For each `stat` system call, this table has the index of the argument that receives the result, and the byte offset of the file's
+# user and group IDs within that result.
+STAT_OWNER_LOCATIONS = {SYS_STAT: (1, 28), SYS_FSTAT: (1, 28), SYS_LSTAT: (1, 28), SYS_NEWFSTATAT: (2, 28), SYS_STATX: (4, 20)}
+GET_UID_OR_GID_SYSCALLS = (102, 104, 107, 108)  # These numbers are the system calls getuid, getgid, geteuid and getegid.
+ELF_PT_INTERP, MAX_SHEBANG_DEPTH = 3, 4
+PROC_ROOT_LINK_PATTERN = re.compile(rb"^/proc/[^/]+/root(/|$)")
 
-Registers = ctypes.c_long * 27
+RegisterArray = ctypes.c_long * 27
 ptrace = kernel.libc.ptrace
 ptrace.argtypes = [ctypes.c_long] * 4
 
 
-class Memory:
-    """The memory of stopped threads."""
+class TracedThreadMemory:
+    """Reads and writes the memory of build threads that ptrace has stopped."""
 
     def __init__(self) -> None:
         self.buffer = ctypes.create_string_buffer(1 << 20)
-        self.here, self.there = (ctypes.c_long * 2)(ctypes.addressof(self.buffer), 0), (ctypes.c_long * 2)()
+        self.local_iovec, self.remote_iovec = (ctypes.c_long * 2)(ctypes.addressof(self.buffer), 0), (ctypes.c_long * 2)()
 
-    def move(self, how: Callable[..., int], thread: int, address: int, size: int) -> None:
-        self.there[0] = address
-        self.here[1] = self.there[1] = size
-        if size > len(self.buffer) or how(thread, self.here, 1, self.there, 1, 0) != size:
+    def transfer_bytes(self, copy_function: Callable[..., int], thread_id: int, address: int, size: int) -> None:
+        """Copies bytes between `self.buffer` and the thread's memory. `copy_function` is process_vm_readv or process_vm_writev."""
+        self.remote_iovec[0] = address
+        self.local_iovec[1] = self.remote_iovec[1] = size
+        if size > len(self.buffer) or copy_function(thread_id, self.local_iovec, 1, self.remote_iovec, 1, 0) != size:
             raise OSError(errno.EFAULT, "no such memory")
 
-    def read(self, thread: int, address: int, size: int) -> bytes:
-        self.move(kernel.libc.process_vm_readv, thread, address, size)
+    def read_bytes(self, thread_id: int, address: int, size: int) -> bytes:
+        self.transfer_bytes(kernel.libc.process_vm_readv, thread_id, address, size)
         return ctypes.string_at(self.buffer, size)
 
-    def write(self, thread: int, address: int, content: bytes) -> None:
+    def write_bytes(self, thread_id: int, address: int, content: bytes) -> None:
         ctypes.memmove(self.buffer, content, min(len(content), len(self.buffer)))
-        self.move(kernel.libc.process_vm_writev, thread, address, len(content))
+        self.transfer_bytes(kernel.libc.process_vm_writev, thread_id, address, len(content))
 
-    def text(self, thread: int, address: int) -> bytes:
-        """Reads page by page, as the next one may not exist."""
-        found = b""
-        while address and len(found) <= LONGEST_PATH:
-            self.move(kernel.libc.process_vm_readv, thread, address, size := PAGE - address % PAGE)
+    def read_c_string(self, thread_id: int, address: int) -> bytes:
+        """Reads a NUL-terminated string one memory page at a time, because the page after the string might not be mapped."""
+        string = b""
+        while address and len(string) <= MAX_PATH_LENGTH:
+            self.transfer_bytes(kernel.libc.process_vm_readv, thread_id, address, size := PAGE_SIZE - address % PAGE_SIZE)
             self.buffer[size] = b"\0"
-            found += (part := self.buffer.value)
-            address = address + size if len(part) == size else 0
-        return found
+            string += (chunk := self.buffer.value)
+            address = address + size if len(chunk) == size else 0
+        return string
 
-    def push(self, thread: int, top: int, content: bytes) -> int:
-        """Writes below a stack, and returns the address."""
-        address = (top - len(content)) & ~15
+    def push_onto_stack(self, thread_id: int, stack_top: int, content: bytes) -> int:
+        """Writes `content` to the thread's stack just below the address `stack_top`, and returns the address of the content."""
+        address = (stack_top - len(content)) & ~15
         try:
-            self.write(thread, address, content)
+            self.write_bytes(thread_id, address, content)
         except OSError:
-            ptrace(POKE, thread, address, 0)  # only this kind of writing lets a stack grow
-            self.write(thread, address, content)
+            ptrace(PTRACE_POKEDATA, thread_id, address, 0)  # A ptrace write makes the kernel grow the stack, but process_vm_writev does not.
+            self.write_bytes(thread_id, address, content)
         return address
 
 
-class Root:
-    """Translates paths. `folder/root` is the root, with a link as its `usr`; `folder/programs` gets copies of programs."""
+class RootfsPathTranslator:
+    """Translates between the paths that the build sees and the real paths on the host.
 
-    def __init__(self, folder: bytes) -> None:
-        self.top, self.programs = folder + b"/root", folder + b"/programs"
-        self.system = os.path.dirname(os.readlink(self.top + b"/usr"))
-        self.copies: dict[tuple[bytes, int, int, int], bytes] = {}
-        self.originals: dict[bytes, bytes] = {}
+    The build sees `build_dir/root` as `/`. In that directory, `usr` is a symlink. `build_dir/programs` stores patched copies of executables.
+    """
 
-    def outside(self, path: bytes) -> bytes:
+    def __init__(self, build_dir: bytes) -> None:
+        self.rootfs, self.patched_copies_dir = build_dir + b"/root", build_dir + b"/programs"
+        self.usr_parent_dir = os.path.dirname(os.readlink(self.rootfs + b"/usr"))
+        self.patched_copies: dict[tuple[bytes, int, int, int], bytes] = {}
+        self.original_by_copy: dict[bytes, bytes] = {}
+
+    def to_host_path(self, path: bytes) -> bytes:
         if path == b"/proc/self/maps":
-            return b"/dev/null"  # Landlock can allow it to the first process only
+            return b"/dev/null"  # Each process has its own maps file, and Landlock can grant access only to that of the build's first process.
         if path.startswith((b"/proc/", b"/dev/")):
-            path = OWN_ROOT.sub(b"/", os.path.normpath(path) if b"/.." in path else path)
+            path = PROC_ROOT_LINK_PATTERN.sub(b"/", os.path.normpath(path) if b"/.." in path else path)
         if not path.startswith(b"/") or path.startswith((b"/proc/", b"/dev/")):
             return path
-        return (self.system if path == b"/usr" else self.top) + path
+        return (self.usr_parent_dir if path == b"/usr" else self.rootfs) + path
 
-    def inside(self, path: bytes) -> bytes:
-        path = self.originals.get(path, path)
-        for top in (self.top, self.system):
-            if (path + b"/").startswith(top + b"/"):
-                return path[len(top):] or b"/"
+    def to_sandbox_path(self, path: bytes) -> bytes:
+        path = self.original_by_copy.get(path, path)
+        for prefix in (self.rootfs, self.usr_parent_dir):
+            if (path + b"/").startswith(prefix + b"/"):
+                return path[len(prefix):] or b"/"
         return path
 
-    def program(self, thread: int, path: bytes) -> tuple[bytes, list[bytes]]:
-        """The file to start, and for a script the words that replace its first argument."""
-        words: list[bytes] = []
-        for _ in range(MOST_SCRIPTS):
+    def resolve_executable(self, thread_id: int, path: bytes) -> tuple[bytes, list[bytes]]:
+        """Returns the host file to execute for `path`, and the arguments that replace argv[0].
+
+        For a script with a `#!` line, the file is the script's interpreter. For a binary, the argument list is empty.
+        """
+        argv_prefix: list[bytes] = []
+        for _ in range(MAX_SHEBANG_DEPTH):
             if path.startswith(b"/proc/self/"):
-                path = b"/proc/%d/%s" % (thread, path[len(b"/proc/self/"):])
-            file = os.path.realpath(os.path.join(b"/proc/%d/cwd" % thread, self.outside(path)))
-            if not os.path.isfile(file) or not os.access(file, os.X_OK):
-                return self.outside(path), words  # the kernel says what is wrong
-            with open(file, "rb") as content:
-                start = content.read(PAGE)
-            line = start[2:256].partition(b"\n")[0].strip().split(None, 1)
-            if not start.startswith(b"#!") or not line:
-                return self.with_own_loader(file, start), words
-            words, path = [*line, path, *words[1:]], line[0]
+                path = b"/proc/%d/%s" % (thread_id, path[len(b"/proc/self/"):])
+            executable = os.path.realpath(os.path.join(b"/proc/%d/cwd" % thread_id, self.to_host_path(path)))
+            if not os.path.isfile(executable) or not os.access(executable, os.X_OK):
+                return self.to_host_path(path), argv_prefix  # Let the kernel try to execute the path, so that it reports the usual error.
+            with open(executable, "rb") as file:
+                first_page = file.read(PAGE_SIZE)
+            shebang = first_page[2:256].partition(b"\n")[0].strip().split(None, 1)
+            if not first_page.startswith(b"#!") or not shebang:
+                return self.redirect_dynamic_loader(executable, first_page), argv_prefix
+            argv_prefix, path = [*shebang, path, *argv_prefix[1:]], shebang[0]
         raise OSError(errno.ELOOP, "too many scripts")
 
-    def with_own_loader(self, file: bytes, start: bytes) -> bytes:
-        """The kernel itself opens the loader that a program names. So a copy names the loader of the root."""
-        if not start.startswith(b"\x7fELF\2") or len(start) < 64 or file in self.originals:
-            return file
-        if b"\4\0\0\0Go\0\0" in start:
+    def redirect_dynamic_loader(self, executable: bytes, first_page: bytes) -> bytes:
+        """Returns a cached copy of `executable` that uses the emulated root's dynamic loader, or `executable` itself if it needs no loader.
+
+        The kernel opens the loader (ld.so) without a system call that ptrace could intercept, so the executable must contain its host path.
+        """
+        if not first_page.startswith(b"\x7fELF\2") or len(first_page) < 64 or executable in self.original_by_copy:
+            return executable
+        if b"\4\0\0\0Go\0\0" in first_page:
             os.write(2, b"asaman: Go programs have too small stacks for the Landlock sandbox; allow user namespaces\n")
-            raise SystemExit  # this ends the build, which might otherwise go on without the program
-        facts = os.stat(file)
-        key = (file, facts.st_ino, facts.st_ctime_ns, facts.st_size)
-        if key not in self.copies:
-            self.copies[key] = self.copy(file, *struct.unpack_from("Q16xH", start, 32))
-        return self.copies[key]
+            raise SystemExit  # Exiting kills the whole build. Otherwise the build might ignore the failed Go program and continue.
+        file_stat = os.stat(executable)
+        cache_key = (executable, file_stat.st_ino, file_stat.st_ctime_ns, file_stat.st_size)
+        if cache_key not in self.patched_copies:
+            self.patched_copies[cache_key] = self.copy_executable_with_patched_loader(executable, *struct.unpack_from("Q16xH", first_page, 32))
+        return self.patched_copies[cache_key]
 
-    def copy(self, file: bytes, table: int, count: int) -> bytes:
-        with open(file, "rb") as original:
-            content = bytearray(original.read())
-        for header in range(table, min(table + 56 * count, len(content) - 55), 56):
-            kind, offset, size = struct.unpack_from("I4xQ16xQ", content, header)
-            if kind == LOADER_HEADER:
-                loader = self.outside(bytes(content[offset:offset + size]))
-                struct.pack_into("Q", content, header + 8, len(content))
-                struct.pack_into("Q", content, header + 32, len(loader))
-                os.mkdir(folder := b"%s/%d" % (self.programs, len(self.copies)))
-                copy = os.path.join(folder, os.path.basename(file))
-                with open(os.open(copy, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o755), "wb") as written:
-                    written.write(content + loader)
-                self.originals[copy] = file
-                return copy
-        return file
+    def copy_executable_with_patched_loader(self, executable: bytes, header_table_offset: int, header_count: int) -> bytes:
+        with open(executable, "rb") as original_file:
+            content = bytearray(original_file.read())
+        for header_offset in range(header_table_offset, min(header_table_offset + 56 * header_count, len(content) - 55), 56):
+            segment_type, offset, size = struct.unpack_from("I4xQ16xQ", content, header_offset)
+            if segment_type == ELF_PT_INTERP:
+                loader_path = self.to_host_path(bytes(content[offset:offset + size]))
+                struct.pack_into("Q", content, header_offset + 8, len(content))
+                struct.pack_into("Q", content, header_offset + 32, len(loader_path))
+                os.mkdir(copy_dir := b"%s/%d" % (self.patched_copies_dir, len(self.patched_copies)))
+                copy_path = os.path.join(copy_dir, os.path.basename(executable))
+                with open(os.open(copy_path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o755), "wb") as copy_file:
+                    copy_file.write(content + loader_path)
+                self.original_by_copy[copy_path] = executable
+                return copy_path
+        return executable
 
 
-class Tracer:
-    def __init__(self, root: Root, user: int) -> None:
-        self.root, self.user, self.memory, self.registers = root, user, Memory(), Registers()
-        self.real_user = struct.pack("I", os.getuid())
-        # The number and the arguments of each call that has yet to return, by thread.
-        self.calls: dict[int, tuple[int, list[int]]] = {}
+class SyscallTracer:
+    """Rewrites the build's system calls with ptrace, so that the build sees the emulated root file system and user ID."""
 
-    def run(self) -> None:
-        registers = ctypes.addressof(self.registers)
+    def __init__(self, translator: RootfsPathTranslator, emulated_uid: int) -> None:
+        self.translator, self.emulated_uid, self.memory, self.registers = translator, emulated_uid, TracedThreadMemory(), RegisterArray()
+        self.packed_real_uid = struct.pack("I", os.getuid())
+        # This dictionary maps a thread ID to the number and the original arguments of the thread's unfinished system call.
+        self.pending_syscalls: dict[int, tuple[int, list[int]]] = {}
+
+    def trace_until_build_exits(self) -> None:
+        registers_address = ctypes.addressof(self.registers)
         while True:
-            thread, status = os.waitpid(-1, EVERY_KIND)
-            event, signal, resume = status >> 16, status >> 8 & 0xFF, CONTINUE
-            if event == FILTERED or (signal == RETURNED and thread in self.calls):
-                ptrace(GET_REGISTERS, thread, 0, registers)
+            thread_id, status = os.waitpid(-1, WAIT_FOR_ALL_CHILD_TYPES)
+            event, signal, resume_request = status >> 16, status >> 8 & 0xFF, PTRACE_CONT
+            if event == PTRACE_EVENT_SECCOMP or (signal == SYSCALL_STOP_SIGNAL and thread_id in self.pending_syscalls):
+                ptrace(PTRACE_GETREGS, thread_id, 0, registers_address)
                 try:
-                    if event != FILTERED:
-                        self.leave(thread, *self.calls.pop(thread))
-                    elif self.enter(thread):
-                        resume = UNTIL_RETURN
+                    if event != PTRACE_EVENT_SECCOMP:
+                        self.rewrite_syscall_result(thread_id, *self.pending_syscalls.pop(thread_id))
+                    elif self.rewrite_syscall_arguments(thread_id):
+                        resume_request = PTRACE_SYSCALL
                 except OSError as error:
-                    self.answer(-(error.errno or errno.EFAULT))
+                    self.override_syscall_result(-(error.errno or errno.EFAULT))
                 except (ValueError, struct.error):
-                    self.answer(-errno.ENOEXEC)
-                ptrace(SET_REGISTERS, thread, 0, registers)
+                    self.override_syscall_result(-errno.ENOEXEC)
+                ptrace(PTRACE_SETREGS, thread_id, 0, registers_address)
             else:
-                self.calls.pop(thread, None)  # it has ended, or runs another program
-            ptrace(resume, thread, 0, 0 if event or signal == RETURNED else signal)
+                self.pending_syscalls.pop(thread_id, None)  # The thread has exited, or has replaced its program with `execve`.
+            ptrace(resume_request, thread_id, 0, 0 if event or signal == SYSCALL_STOP_SIGNAL else signal)
 
-    def answer(self, result: int) -> None:
-        self.registers[NUMBER], self.registers[RESULT] = -1, result
+    def override_syscall_result(self, result: int) -> None:
+        """Makes the current system call return `result`. If the call has not run yet, the kernel skips it."""
+        self.registers[SYSCALL_NUMBER_REGISTER], self.registers[RESULT_REGISTER] = -1, result
 
-    def enter(self, thread: int) -> bool:
-        """Changes the arguments of a call. Returns whether its result needs a change too."""
+    def rewrite_syscall_arguments(self, thread_id: int) -> bool:
+        """Translates the path arguments of a system call that is about to run. Returns True if the call also needs handling when it returns."""
         registers, memory = self.registers, self.memory
-        number, arguments = registers[NUMBER], [registers[index] for index in ARGUMENTS]
-        if number in IDENTITIES:
-            self.answer(self.user)
+        number, arguments = registers[SYSCALL_NUMBER_REGISTER], [registers[index] for index in ARGUMENT_REGISTERS]
+        if number in GET_UID_OR_GID_SYSCALLS:
+            self.override_syscall_result(self.emulated_uid)
             return False
-        top, changes = registers[STACK] - RED_ZONE, {}
-        for index in PATHS.get(number, ()):
-            path = memory.text(thread, arguments[index])
-            if (real := self.root.outside(path)) != path:
-                top = changes[index] = memory.push(thread, top, real + b"\0")
-        if number == EXECVE:
-            changes = self.start(thread, top, *arguments[:2])
-        for index, value in changes.items():
-            registers[ARGUMENTS[index]] = value
-        if changes or number not in PATHS or number in OWNERS or number in (READLINK, READLINKAT):
-            self.calls[thread] = (number, arguments)
+        stack_top, new_arguments = registers[STACK_POINTER_REGISTER] - STACK_RED_ZONE_SIZE, {}
+        for index in PATH_ARGUMENT_INDEXES.get(number, ()):
+            path = memory.read_c_string(thread_id, arguments[index])
+            if (host_path := self.translator.to_host_path(path)) != path:
+                stack_top = new_arguments[index] = memory.push_onto_stack(thread_id, stack_top, host_path + b"\0")
+        if number == SYS_EXECVE:
+            new_arguments = self.translate_execve_arguments(thread_id, stack_top, *arguments[:2])
+        for index, value in new_arguments.items():
+            registers[ARGUMENT_REGISTERS[index]] = value
+        if new_arguments or number not in PATH_ARGUMENT_INDEXES or number in STAT_OWNER_LOCATIONS or number in (SYS_READLINK, SYS_READLINKAT):
+            self.pending_syscalls[thread_id] = (number, arguments)
             return True
         return False
 
-    def start(self, thread: int, top: int, path: int, words: int) -> dict[int, int]:
-        file, first = self.root.program(thread, self.memory.text(thread, path))
-        changes = {0: (top := self.memory.push(thread, top, file + b"\0"))}
-        if first:
-            pointers = [top := self.memory.push(thread, top, word + b"\0") for word in first]
+    def translate_execve_arguments(self, thread_id: int, stack_top: int, path_address: int, argv_address: int) -> dict[int, int]:
+        """Writes the translated path and argv of an `execve` call to the thread's stack. Returns their addresses, keyed by argument index."""
+        executable, argv_prefix = self.translator.resolve_executable(thread_id, self.memory.read_c_string(thread_id, path_address))
+        new_arguments = {0: (stack_top := self.memory.push_onto_stack(thread_id, stack_top, executable + b"\0"))}
+        if argv_prefix:
+            pointers = [stack_top := self.memory.push_onto_stack(thread_id, stack_top, argument + b"\0") for argument in argv_prefix]
             while pointers[-1]:
-                words += 8
-                pointers += struct.unpack("q", self.memory.read(thread, words, 8))
-            changes[1] = self.memory.push(thread, top, struct.pack(f"{len(pointers)}q", *pointers))
-        return changes
+                argv_address += 8
+                pointers += struct.unpack("q", self.memory.read_bytes(thread_id, argv_address, 8))
+            new_arguments[1] = self.memory.push_onto_stack(thread_id, stack_top, struct.pack(f"{len(pointers)}q", *pointers))
+        return new_arguments
 
-    def leave(self, thread: int, number: int, arguments: list[int]) -> None:
-        """Programs rely on the kernel to keep the registers of the arguments."""
+    def rewrite_syscall_result(self, thread_id: int, number: int, arguments: list[int]) -> None:
+        """Translates the paths and file owners that a finished system call returns, and sorts directory listings."""
+        # Restore the original arguments, because programs expect a system call to preserve its argument registers.
         for index in range(4):
-            self.registers[ARGUMENTS[index]] = arguments[index]
-        result = self.registers[RESULT]
+            self.registers[ARGUMENT_REGISTERS[index]] = arguments[index]
+        result = self.registers[RESULT_REGISTER]
         if result < 0:
             return
-        if number in OWNERS:
-            index, offset = OWNERS[number]
-            if self.memory.read(thread, arguments[index] + offset, 4) == self.real_user:
-                self.memory.write(thread, arguments[index] + offset, struct.pack("II", self.user, self.user))
-        elif number == GETDENTS:
-            self.memory.write(thread, arguments[1], last_name_first(self.memory.read(thread, arguments[1], result)))
-        elif number in (GETCWD, READLINK, READLINKAT):
-            at = (GETCWD, READLINK, READLINKAT).index(number)
-            path = self.memory.read(thread, arguments[at], result).rstrip(b"\0")
-            if number != GETCWD and result == arguments[at + 1]:
-                path = self.whole_link(thread, arguments[0] if number == READLINKAT else AT_FDCWD, arguments[at - 1])
-            path = (self.root.inside(path) + b"\0" * (number == GETCWD))[:arguments[at + 1]]
-            self.memory.write(thread, arguments[at], path.ljust(result, b"\0"))
-            self.registers[RESULT] = len(path)
+        if number in STAT_OWNER_LOCATIONS:
+            index, offset = STAT_OWNER_LOCATIONS[number]
+            if self.memory.read_bytes(thread_id, arguments[index] + offset, 4) == self.packed_real_uid:
+                self.memory.write_bytes(thread_id, arguments[index] + offset, struct.pack("II", self.emulated_uid, self.emulated_uid))
+        elif number == SYS_GETDENTS64:
+            self.memory.write_bytes(thread_id, arguments[1], sort_directory_entries(self.memory.read_bytes(thread_id, arguments[1], result)))
+        elif number in (SYS_GETCWD, SYS_READLINK, SYS_READLINKAT):
+            buffer_index = (SYS_GETCWD, SYS_READLINK, SYS_READLINKAT).index(number)
+            path = self.memory.read_bytes(thread_id, arguments[buffer_index], result).rstrip(b"\0")
+            if number != SYS_GETCWD and result == arguments[buffer_index + 1]:
+                path = self.read_full_symlink_target(thread_id, arguments[0] if number == SYS_READLINKAT else AT_FDCWD, arguments[buffer_index - 1])
+            path = (self.translator.to_sandbox_path(path) + b"\0" * (number == SYS_GETCWD))[:arguments[buffer_index + 1]]
+            self.memory.write_bytes(thread_id, arguments[buffer_index], path.ljust(result, b"\0"))
+            self.registers[RESULT_REGISTER] = len(path)
 
-    def whole_link(self, thread: int, folder: int, address: int) -> bytes:
-        """The target did not fit while it had the root's folder before it."""
-        folder = ctypes.c_int32(folder).value
-        start = b"/proc/%d/%s" % (thread, b"cwd" if folder == AT_FDCWD else b"fd/%d" % folder)
-        path = self.root.outside(self.memory.text(thread, address)).replace(b"/proc/self/", b"/proc/%d/" % thread)
-        return os.readlink(os.path.join(start, path))
+    def read_full_symlink_target(self, thread_id: int, dir_fd: int, path_address: int) -> bytes:
+        """Rereads a symlink whose target was truncated. A host path is longer than the build expects, so it might not fit the build's buffer."""
+        dir_fd = ctypes.c_int32(dir_fd).value
+        base_dir = b"/proc/%d/%s" % (thread_id, b"cwd" if dir_fd == AT_FDCWD else b"fd/%d" % dir_fd)
+        path = self.translator.to_host_path(self.memory.read_c_string(thread_id, path_address)).replace(b"/proc/self/", b"/proc/%d/" % thread_id)
+        return os.readlink(os.path.join(base_dir, path))
 
 
-def last_name_first(listing: bytes) -> bytes:
-    """Lists a folder as a file system in memory does for a source."""
-    entries, at = [], 0
-    while at < len(listing):
-        size = max(24, *struct.unpack_from("H", listing, at + 16))
-        entries.append(listing[at:at + size])
-        at += size
+def sort_directory_entries(listing: bytes) -> bytes:
+    """Sorts the result of a `getdents64` call by name, in descending order. The other sandboxes' tmpfs lists source files in that order."""
+    entries, offset = [], 0
+    while offset < len(listing):
+        size = max(24, *struct.unpack_from("H", listing, offset + 16))
+        entries.append(listing[offset:offset + size])
+        offset += size
     return b"".join(sorted(entries, key=lambda entry: entry[19:].partition(b"\0")[0], reverse=True))
 
 
-def enter(folder: str, user: int) -> None:
-    """From now on, this process and all that it starts see the root. The tracer is no child of it: a build may wait for those."""
-    build = os.getpid()
-    kernel.prctl(SET_DUMPABLE, 1)
+def enter_emulated_rootfs(build_dir: str, emulated_uid: int) -> None:
+    """Starts a tracer process that makes `build_dir/root` appear as `/` to this process and its future children."""
+    build_pid = os.getpid()
+    kernel.prctl(PR_SET_DUMPABLE, 1)
     (from_tracer, to_build), (from_build, to_tracer) = os.pipe(), os.pipe()
+    # Fork twice, so that the tracer is not a child of the build. A build might wait for all of its children to exit.
     if os.fork() == 0:
         try:
             if os.fork() == 0:
-                tracer = Tracer(Root(os.fsencode(folder)), user)
+                tracer = SyscallTracer(RootfsPathTranslator(os.fsencode(build_dir)), emulated_uid)
                 os.write(to_build, struct.pack("i", os.getpid()))
                 os.read(from_build, 1)
-                if ptrace(SEIZE, build, 0, OPTIONS) == 0:
+                if ptrace(PTRACE_SEIZE, build_pid, 0, PTRACE_OPTIONS) == 0:
                     os.write(to_build, b".")
-                    tracer.run()
+                    tracer.trace_until_build_exits()
         except ChildProcessError:
-            pass  # the build has ended
+            pass  # The build has exited.
         except Exception:
             traceback.print_exc()
             raise
@@ -289,14 +313,18 @@ def enter(folder: str, user: int) -> None:
     os.close(to_build)
     os.wait()
     try:
-        kernel.prctl(SET_TRACER, *struct.unpack("i", os.read(from_tracer, 4)))
+        kernel.prctl(PR_SET_PTRACER, *struct.unpack("i", os.read(from_tracer, 4)))
     except OSError:
-        pass  # this kernel needs no such permission
+        pass  # This kernel does not require a process to authorize its tracer.
     os.write(to_tracer, b".")
     if not os.read(from_tracer, 1):
         raise OSError("hermetic builds need ptrace, which this machine forbids")
-    traced = (*PATHS, *IDENTITIES, FSTAT, EXECVE, GETCWD, GETDENTS)
-    absent = (EXECVEAT, kernel.NUMBERS["ptrace"])
-    cases = [restrictions.case(number, TRACE) for number in traced]
-    cases += [restrictions.case(number, restrictions.FAIL | errno.ENOSYS) for number in absent]
-    restrictions.install(restrictions.step(restrictions.LOAD, 0) + b"".join(cases) + restrictions.step(restrictions.RETURN, restrictions.ALLOW))
+    traced_syscalls = (*PATH_ARGUMENT_INDEXES, *GET_UID_OR_GID_SYSCALLS, SYS_FSTAT, SYS_EXECVE, SYS_GETCWD, SYS_GETDENTS64)
+    blocked_syscalls = (SYS_EXECVEAT, kernel.SYSCALL_NUMBERS["ptrace"])
+    rules = [restrictions.encode_return_if(number, SECCOMP_RET_TRACE) for number in traced_syscalls]
+    rules += [restrictions.encode_return_if(number, restrictions.RETURN_ERRNO | errno.ENOSYS) for number in blocked_syscalls]
+    restrictions.install_seccomp_filter(
+        restrictions.encode_bpf_instruction(restrictions.BPF_LOAD, 0)
+        + b"".join(rules)
+        + restrictions.encode_bpf_instruction(restrictions.BPF_RETURN, restrictions.ALLOW_SYSCALL)
+    )

@@ -1,4 +1,8 @@
-"""Sees to it that no process of a build is left, whoever is killed. The keeper is the supervisor's parent, and each outlives the other."""
+"""Ensures that no process of a build keeps running, even if asaman or one of the sandbox's own processes is killed.
+
+The sandbox runs two processes outside the build. The "supervisor" starts and monitors the build. Its parent, the "keeper", only cleans up.
+If either of them is killed, the other one kills the build's processes.
+"""
 
 from __future__ import annotations
 
@@ -9,62 +13,68 @@ import select
 import kernel
 import leftovers
 
-SET_PARENT_DEATH_SIGNAL, SET_SUBREAPER = 1, 36
-EVERY_KIND = 0x40000000
-ASAMAN_ENDS = signal.SIGHUP
-AWAITED = {signal.SIGCHLD, signal.SIGTERM, ASAMAN_ENDS}
+PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
+WAIT_FOR_ALL_CHILD_TYPES = 0x40000000  # Linux calls this waitpid flag __WALL.
+ASAMAN_DEATH_SIGNAL = signal.SIGHUP
+AWAITED_SIGNALS = {signal.SIGCHLD, signal.SIGTERM, ASAMAN_DEATH_SIGNAL}
 
 
-def exit_code(status: int) -> int:
+def wait_status_to_exit_code(status: int) -> int:
     return os.WEXITSTATUS(status) if os.WIFEXITED(status) else 128 + os.WTERMSIG(status)
 
 
-def children() -> list[int]:
+def list_child_pids() -> list[int]:
     try:
-        with open(f"/proc/self/task/{os.getpid()}/children") as listed:
-            return [int(word) for word in listed.read().split()]
-    except FileNotFoundError:  # not every kernel has the list
-        return [process for process in kernel.processes() if kernel.parent_of(process) == os.getpid()]
+        with open(f"/proc/self/task/{os.getpid()}/children") as children_file:
+            return [int(field) for field in children_file.read().split()]
+    except FileNotFoundError:  # Some kernels do not provide the `children` file.
+        return [pid for pid in kernel.list_pids() if kernel.read_parent_pid(pid) == os.getpid()]
 
 
-def end_all() -> None:
-    """Orphans become children of this process, so it ends those until it has none."""
+def kill_all_descendants() -> None:
+    """Kills this process's children until none are left. This process adopts orphans, so the loop reaches every descendant."""
     while True:
-        left = children()
-        for child in left:
-            os.kill(child, signal.SIGKILL)
+        child_pids = list_child_pids()
+        for child_pid in child_pids:
+            os.kill(child_pid, signal.SIGKILL)
         try:
-            for child in left or [-1]:
-                os.waitpid(child, EVERY_KIND | (0 if left else os.WNOHANG))
+            for child_pid in child_pids or [-1]:
+                os.waitpid(child_pid, WAIT_FOR_ALL_CHILD_TYPES | (0 if child_pids else os.WNOHANG))
         except ChildProcessError:
             return
 
 
-def keep(supervisor: int, asaman: int, user: int) -> int:
-    ended = status = 0
-    while not ended and (number := signal.sigwait(AWAITED)) == signal.SIGCHLD:
-        ended, status = os.waitpid(supervisor, os.WNOHANG)
+def wait_for_supervisor_and_clean_up(supervisor_pid: int, asaman_pidfd: int, build_uid: int) -> int:
+    """Waits until the supervisor exits, asaman dies or SIGTERM arrives. Then kills the build, deletes stale files and returns an exit code."""
+    exited_pid = status = 0
+    while not exited_pid and (signal_number := signal.sigwait(AWAITED_SIGNALS)) == signal.SIGCHLD:
+        exited_pid, status = os.waitpid(supervisor_pid, os.WNOHANG)
     try:
-        end_all()
-    except PermissionError:  # root lacks CAP_KILL
-        os.seteuid(user)
-        end_all()
+        kill_all_descendants()
+    except PermissionError:  # Without the capability CAP_KILL, root must switch to the build's user to kill that user's processes.
+        os.seteuid(build_uid)
+        kill_all_descendants()
         os.seteuid(0)
-    if ASAMAN_ENDS in (number, *signal.sigpending()):
-        select.select([asaman], [], [], 2)  # it holds its locks until its last thread has ended
-    leftovers.remove()
-    return exit_code(status) if ended else 128 + int(number)
+    if ASAMAN_DEATH_SIGNAL in (signal_number, *signal.sigpending()):
+        # Wait for asaman to exit completely. It holds the locks on its build directories until its last thread has ended.
+        select.select([asaman_pidfd], [], [], 2)
+    leftovers.remove_stale_build_dirs()
+    return wait_status_to_exit_code(status) if exited_pid else 128 + int(signal_number)
 
 
-def start(user: int) -> int:
-    """Forks, and returns in the supervisor only: a descriptor that shows the keeper's end. The keeper stays asaman's user, to get its signals."""
-    asaman, keeper = (kernel.call("pidfd_open", process, 0) for process in (os.getppid(), os.getpid()))
-    before = signal.pthread_sigmask(signal.SIG_BLOCK, AWAITED)
-    kernel.prctl(SET_PARENT_DEATH_SIGNAL, ASAMAN_ENDS)
-    kernel.prctl(SET_SUBREAPER, 1)
-    if supervisor := os.fork():
-        os._exit(keep(supervisor, asaman, user))
-    os.close(asaman)
-    signal.pthread_sigmask(signal.SIG_SETMASK, before)
-    kernel.prctl(SET_SUBREAPER, 1)
-    return keeper
+def fork_supervisor(build_uid: int) -> int:
+    """Forks this process. The child becomes the build's supervisor. The parent becomes the "keeper", which cleans up and never returns.
+
+    In the child, returns a file descriptor that becomes readable when the keeper exits.
+    The keeper continues to run as asaman's user, so that it can receive signals from asaman.
+    """
+    asaman_pidfd, keeper_pidfd = (kernel.syscall("pidfd_open", pid, 0) for pid in (os.getppid(), os.getpid()))
+    original_signal_mask = signal.pthread_sigmask(signal.SIG_BLOCK, AWAITED_SIGNALS)
+    kernel.prctl(PR_SET_PDEATHSIG, ASAMAN_DEATH_SIGNAL)
+    kernel.prctl(PR_SET_CHILD_SUBREAPER, 1)
+    if supervisor_pid := os.fork():
+        os._exit(wait_for_supervisor_and_clean_up(supervisor_pid, asaman_pidfd, build_uid))
+    os.close(asaman_pidfd)
+    signal.pthread_sigmask(signal.SIG_SETMASK, original_signal_mask)
+    kernel.prctl(PR_SET_CHILD_SUBREAPER, 1)
+    return keeper_pidfd

@@ -1,4 +1,4 @@
-"""The calls and numbers of Linux that Python does not offer."""
+"""Provides the Linux system calls, constants and process information that Python's standard library lacks."""
 
 from __future__ import annotations
 
@@ -8,8 +8,9 @@ import os
 libc = ctypes.CDLL(None, use_errno=True)
 libc.syscall.restype = ctypes.c_long
 
-# On x86-64, and on Arm and RISC-V, which lack the oldest calls. Calls that came after Linux 5.0 have one number.
-TABLE = """
+# Each entry lists a system call's name, its number on x86-64, and its number on Arm and RISC-V.
+# A dash marks an old system call that Arm and RISC-V lack. System calls added after Linux 5.0 have the same number on all three.
+SYSCALL_TABLE = """
     open 2 -, ioctl 16 29, shmget 29 194, shmat 30 196, shmctl 31 195, socket 41 198, bind 49 200, socketpair 53 199, kill 62 129, uname 63 160,
     semget 64 190, semop 65 193, semctl 66 191, msgget 68 186, msgsnd 69 189, msgrcv 70 188, msgctl 71 187, fcntl 72 25, truncate 76 45,
     chmod 90 -, fchmod 91 52, chown 92 -, fchown 93 55, lchown 94 -, ptrace 101 117, capset 126 91, rt_sigqueueinfo 129 138, utime 132 -,
@@ -26,44 +27,46 @@ TABLE = """
     pidfd_send_signal 424 424, pidfd_open 434 434, openat2 437 437, process_madvise 440 440, quotactl_fd 443 443,
     landlock_create_ruleset 444 444, landlock_add_rule 445 445, landlock_restrict_self 446 446, process_mrelease 448 448, fchmodat2 452 452
 """
-COLUMN = 1 if os.uname().machine == "x86_64" else 2
-NUMBERS = {row[0]: int(row[COLUMN]) for row in map(str.split, TABLE.split(",")) if row[COLUMN] != "-"}
+ARCHITECTURE_COLUMN = 1 if os.uname().machine == "x86_64" else 2
+SYSCALL_NUMBERS = {row[0]: int(row[ARCHITECTURE_COLUMN]) for row in map(str.split, SYSCALL_TABLE.split(",")) if row[ARCHITECTURE_COLUMN] != "-"}
 AT_FDCWD, AT_SYMLINK_NOFOLLOW, AT_EMPTY_PATH = -100, 0x100, 0x1000
 
 
-def signed(word: int) -> int:
-    return ctypes.c_int32(word).value
+def to_signed_int32(value: int) -> int:
+    return ctypes.c_int32(value).value
 
 
-def call(name: str, *arguments: object) -> int:
-    words = [ctypes.c_long(word) if isinstance(word, int) else word for word in (NUMBERS[name], *arguments)]
-    result: int = libc.syscall(*words)
+def syscall(name: str, *arguments: object) -> int:
+    """Makes the Linux system call `name`, and returns its result. Raises OSError if the call fails."""
+    c_arguments = [ctypes.c_long(value) if isinstance(value, int) else value for value in (SYSCALL_NUMBERS[name], *arguments)]
+    result: int = libc.syscall(*c_arguments)
     if result < 0:
         raise OSError(ctypes.get_errno(), f"{name}: {os.strerror(ctypes.get_errno())}")
     return result
 
 
-def prctl(option: int, first: int, second: int = 0) -> None:
-    call("prctl", option, first, second, 0, 0)
+def prctl(option: int, first_argument: int, second_argument: int = 0) -> None:
+    """Sets an attribute of this process with the Linux system call `prctl`."""
+    syscall("prctl", option, first_argument, second_argument, 0, 0)
 
 
-def processes() -> list[int]:
+def list_pids() -> list[int]:
     return [int(name) for name in os.listdir("/proc") if name.isdigit()]
 
 
-def parent_of(process: int) -> int:
-    """0 if the process is gone."""
+def read_parent_pid(pid: int) -> int:
+    """Returns the ID of the process's parent, or 0 if the process no longer exists."""
     try:
-        with open(f"/proc/{process}/stat", "rb") as facts:
-            return int(facts.read().rpartition(b")")[2].split()[1])
+        with open(f"/proc/{pid}/stat", "rb") as stat_file:
+            return int(stat_file.read().rpartition(b")")[2].split()[1])
     except (OSError, IndexError):
         return 0
 
 
-def descends(process: int) -> bool:
-    """Whether this process has started it, or a descendant has."""
-    while process > 1:
-        process = parent_of(process)
-        if process == os.getpid():
+def is_descendant_process(pid: int) -> bool:
+    """Returns True if the process `pid` is a direct or indirect child of the current process."""
+    while pid > 1:
+        pid = read_parent_pid(pid)
+        if pid == os.getpid():
             return True
     return False

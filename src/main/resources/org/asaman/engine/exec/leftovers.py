@@ -1,39 +1,42 @@
-"""Removes the folders that killed runs of this user have left in /tmp. `HostBuildDirectory` names them, and holds NAME.lock while it uses NAME."""
+"""Removes this user's stale build directories from /tmp. asaman leaves such directories behind when it is killed.
+
+The Java class `HostBuildDirectory` chooses the directory names. While it uses a directory NAME, it holds a lock on the file NAME.lock.
+"""
 
 import os
 
-REMOVE = 'exec 2> /dev/null; PATH=/usr/bin:/bin; rm -rf "$0" || { chmod -R u+rwx "$0"; rm -rf "$0"; }'
-PASSABLE = 0o711
+FORCE_REMOVE_SCRIPT = 'exec 2> /dev/null; PATH=/usr/bin:/bin; rm -rf "$0" || { chmod -R u+rwx "$0"; rm -rf "$0"; }'
+BUILD_PARENT_DIR_MODE = 0o711
 
 
-def remove_unless_locked(lock: str) -> None:
+def remove_build_dir_unless_locked(lock_name: str) -> None:
     try:
-        with open(lock, "r+b") as file:
-            os.lockf(file.fileno(), os.F_TLOCK, 0)
-            is_current = os.path.samestat(os.fstat(file.fileno()), os.stat(lock))
-            if is_current and os.spawnl(os.P_WAIT, "/bin/sh", "sh", "-c", REMOVE, "./" + lock[:-len(".lock")]) == 0:
-                os.unlink(lock)
+        with open(lock_name, "r+b") as lock_file:
+            os.lockf(lock_file.fileno(), os.F_TLOCK, 0)
+            is_same_file = os.path.samestat(os.fstat(lock_file.fileno()), os.stat(lock_name))
+            if is_same_file and os.spawnl(os.P_WAIT, "/bin/sh", "sh", "-c", FORCE_REMOVE_SCRIPT, "./" + lock_name[:-len(".lock")]) == 0:
+                os.unlink(lock_name)
     except OSError:
-        pass  # a run uses it, or has just removed it
+        pass  # Another asaman process is using the directory, or has just removed it.
 
 
-def remove_builds(parent: str) -> None:
+def remove_unlocked_build_dirs(parent_dir: str) -> None:
     try:
-        folder = os.open(parent, os.O_DIRECTORY | os.O_NOFOLLOW)
-        os.fchdir(folder)  # another user may take its name at any time
-        os.close(folder)
-        facts = os.stat(".")
-        if facts.st_uid == os.getuid() and facts.st_mode & 0o777 == PASSABLE:
+        parent_fd = os.open(parent_dir, os.O_DIRECTORY | os.O_NOFOLLOW)
+        os.fchdir(parent_fd)  # Work inside the opened directory, because another user could take over its path in /tmp at any time.
+        os.close(parent_fd)
+        parent_stat = os.stat(".")
+        if parent_stat.st_uid == os.getuid() and parent_stat.st_mode & 0o777 == BUILD_PARENT_DIR_MODE:
             for name in os.listdir():
                 if name.endswith(".lock"):
-                    remove_unless_locked(name)
-            os.rmdir(parent)
+                    remove_build_dir_unless_locked(name)
+            os.rmdir(parent_dir)
     except OSError:
-        pass  # it is gone, in use, or another user's
+        pass  # The directory is missing, is still in use, or belongs to another user.
 
 
-def remove() -> None:
-    remove_builds("/tmp/pip-wheel-build")
+def remove_stale_build_dirs() -> None:
+    remove_unlocked_build_dirs("/tmp/pip-wheel-build")
     for name in os.listdir("/tmp") if os.access("/tmp", os.R_OK) else []:
         if name.startswith("asaman-box-"):
-            remove_builds("/tmp/" + name)
+            remove_unlocked_build_dirs("/tmp/" + name)

@@ -1,4 +1,4 @@
-"""What a build may not do: Landlock decides about files, and a seccomp filter about the rest."""
+"""Restricts what a build can do. Landlock rules limit its file access, and a seccomp filter limits its other system calls."""
 
 from __future__ import annotations
 
@@ -8,130 +8,168 @@ import os
 import stat
 import struct
 
-from kernel import AT_EMPTY_PATH, NUMBERS, call
-from view import LOOKUPS
+from kernel import AT_EMPTY_PATH, SYSCALL_NUMBERS, syscall
+from view import PATH_LOOKUP_SYSCALLS
 
-# Version 1 refuses to rename a file into another folder, which builds must do.
-OLDEST_LANDLOCK = 2
+# Landlock version 1 forbids moving a file to another directory, which builds need to do.
+MIN_LANDLOCK_VERSION = 2
 
-EXECUTE, WRITE, READ, LIST, MAKE_CHARACTER_DEVICE, MAKE_BLOCK_DEVICE, TRUNCATE = 1, 2, 4, 8, 1 << 6, 1 << 11, 1 << 14
-DEVICES = ("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom")
+# These bits are Landlock's file access rights. The kernel's names for them start with LANDLOCK_ACCESS_FS.
+FS_EXECUTE, FS_WRITE_FILE, FS_READ_FILE, FS_READ_DIR, FS_MAKE_CHAR, FS_MAKE_BLOCK, FS_TRUNCATE = 1, 2, 4, 8, 1 << 6, 1 << 11, 1 << 14
+ALLOWED_DEVICES = ("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom")
 
-LOAD, AND, IF_EQUAL, IF_AT_LEAST, IF_ANY_BIT, RETURN = 0x20, 0x54, 0x15, 0x35, 0x45, 0x06
-ALLOW, ASK, FAIL = 0x7FFF0000, 0x7FC00000, 0x50000
-NEW_LISTENER, KILLABLE_WAIT, NO_SLOWER = 8, 32, 4
-NO_ACCESS, SIGCHLD = 3, 17
-INET, NETLINK, INET6, STREAM, SEQPACKET = 2, 16, 10, 1, 5
+# A seccomp filter is a program in the kernel's BPF bytecode. These are the opcodes that the sandbox's filters use.
+BPF_LOAD, BPF_AND, BPF_IF_EQUAL, BPF_IF_AT_LEAST, BPF_IF_ANY_BIT, BPF_RETURN = 0x20, 0x54, 0x15, 0x35, 0x45, 0x06
+# A seccomp filter returns one of these actions for each system call.
+ALLOW_SYSCALL, ASK_SUPERVISOR, RETURN_ERRNO = 0x7FFF0000, 0x7FC00000, 0x50000
+# SECCOMP_FILTER_FLAG_SPEC_ALLOW stops the kernel from enabling a Spectre mitigation that would slow down the build.
+SECCOMP_FILTER_FLAG_NEW_LISTENER, SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, SECCOMP_FILTER_FLAG_SPEC_ALLOW = 8, 32, 4
+OPEN_WITHOUT_READ_OR_WRITE, SIGCHLD = 3, 17
+AF_INET, AF_NETLINK, AF_INET6, SOCK_STREAM, SOCK_SEQPACKET = 2, 16, 10, 1, 5
 F_SETOWN, F_SETOWN_EX, F_SETLEASE, TIOCSTI, TIOCLINUX = 8, 15, 1024, 0x5412, 0x541C
 
-# Without namespaces these reach other processes, the user's files, or files that no filter can name.
-ABSENT = """shmget shmat shmctl semget semop semctl semtimedop msgget msgsnd msgrcv msgctl mq_open mq_unlink
+# This sandbox has no namespaces, so these system calls could reach other processes or the user's files, or open files in ways
+# that a seccomp filter cannot inspect. They fail with ENOSYS, as if the kernel lacked them.
+BLOCKED_SYSCALLS = """shmget shmat shmctl semget semop semctl semtimedop msgget msgsnd msgrcv msgctl mq_open mq_unlink
     inotify_add_watch fanotify_init openat2 quotactl quotactl_fd setns ptrace
     pidfd_send_signal process_madvise process_mrelease migrate_pages move_pages ioprio_set""".split()
-# fallocate would fill the disk between two looks at it.
-UNSUPPORTED = ["fallocate", *(name for name in NUMBERS if name.endswith("xattr"))]
-IGNORED = ["chown", "fchown", "lchown", "fchownat"]
-# The supervisor decides these. The first argument of the second group names a process, and 0 means the caller.
-DECIDED = ["chmod", "fchmod", "fchmodat", "utime", "utimes", "futimesat", "utimensat", "truncate", "uname"]
-ON_PROCESSES = """kill tkill tgkill rt_sigqueueinfo rt_tgsigqueueinfo prlimit64
+# These system calls fail with EOPNOTSUPP. With `fallocate`, a build could fill the disk between two checks of its disk usage.
+UNSUPPORTED_SYSCALLS = ["fallocate", *(name for name in SYSCALL_NUMBERS if name.endswith("xattr"))]
+# These system calls report success, but do nothing.
+IGNORED_SYSCALLS = ["chown", "fchown", "lchown", "fchownat"]
+# The supervisor process (supervisor.py) checks these system calls, and performs them on the build's behalf.
+EMULATED_SYSCALLS = ["chmod", "fchmod", "fchmodat", "utime", "utimes", "futimesat", "utimensat", "truncate", "uname"]
+# The first argument of these system calls is a process ID, where 0 means the caller. supervisor.py rejects processes outside the build.
+PROCESS_TARGETING_SYSCALLS = """kill tkill tgkill rt_sigqueueinfo rt_tgsigqueueinfo prlimit64
     sched_setparam sched_setscheduler sched_setaffinity sched_setattr""".split()
 
 
-def landlock_version() -> int:
+def detect_landlock_version() -> int:
+    """Returns the kernel's Landlock ABI version, or 0 if Landlock is unavailable."""
     try:
-        return call("landlock_create_ruleset", 0, 0, 1)
+        return syscall("landlock_create_ruleset", 0, 0, 1)
     except OSError:
         return 0
 
 
-def public_files(path: str) -> list[str]:
-    """Private keys lie beside the certificates, and root's build may pass their modes."""
+def list_world_readable_files(path: str) -> list[str]:
+    """Returns the files below `path` that every user is allowed to read.
+
+    /etc stores private keys next to certificates. File permissions alone do not protect the keys, because a build that root
+    starts might be able to bypass permissions.
+    """
     mode = os.lstat(path).st_mode
     if not mode & stat.S_IROTH or stat.S_ISLNK(mode):
         return []
-    return [file for name in os.listdir(path) for file in public_files(os.path.join(path, name))] if stat.S_ISDIR(mode) else [path]
+    return [file for name in os.listdir(path) for file in list_world_readable_files(os.path.join(path, name))] if stat.S_ISDIR(mode) else [path]
 
 
-def restrict_files(version: int, folder: str, readable: list[str]) -> None:
-    handled = (1 << {2: 14, 3: 15, 4: 15}.get(version, 16)) - 1
-    scopes = 3 if version >= 6 else 0  # signals and abstract sockets
-    rules = call("landlock_create_ruleset", struct.pack("QQQ", handled, 0, scopes), 24, 0)
+def restrict_file_access(landlock_version: int, writable_dir: str, readable_paths: list[str]) -> None:
+    """Uses Landlock to limit this process and its future children to the given paths and a few devices, such as /dev/null."""
+    handled_rights = (1 << {2: 14, 3: 15, 4: 15}.get(landlock_version, 16)) - 1
+    scopes = 3 if landlock_version >= 6 else 0  # Since version 6, Landlock can also confine signals and abstract Unix sockets to the sandbox.
+    ruleset_fd = syscall("landlock_create_ruleset", struct.pack("QQQ", handled_rights, 0, scopes), 24, 0)
 
-    def allow(path: str, rights: int) -> None:
+    def allow_path(path: str, rights: int) -> None:
         if os.path.exists(path):
-            file = os.open(path, os.O_PATH)
-            call("landlock_add_rule", rules, 1, struct.pack("=Qi", handled & rights & ~(0 if os.path.isdir(path) else LIST), file), 0)
-            os.close(file)
+            fd = os.open(path, os.O_PATH)
+            syscall("landlock_add_rule", ruleset_fd, 1,
+                    struct.pack("=Qi", handled_rights & rights & ~(0 if os.path.isdir(path) else FS_READ_DIR), fd), 0)
+            os.close(fd)
 
-    for path in readable:
+    for path in readable_paths:
         if path.startswith("/etc/") and os.path.isdir(path):
-            allow(path, LIST)
-            for file in public_files(path + "/"):
-                allow(file, READ)
+            allow_path(path, FS_READ_DIR)
+            for file in list_world_readable_files(path + "/"):
+                allow_path(file, FS_READ_FILE)
         else:
-            allow(path, READ | LIST | EXECUTE)
-    for path in DEVICES:
-        allow(path, READ | WRITE | TRUNCATE)
-    allow(folder, ~(MAKE_CHARACTER_DEVICE | MAKE_BLOCK_DEVICE))
-    call("landlock_restrict_self", rules, 0)
+            allow_path(path, FS_READ_FILE | FS_READ_DIR | FS_EXECUTE)
+    for path in ALLOWED_DEVICES:
+        allow_path(path, FS_READ_FILE | FS_WRITE_FILE | FS_TRUNCATE)
+    allow_path(writable_dir, ~(FS_MAKE_CHAR | FS_MAKE_BLOCK))
+    syscall("landlock_restrict_self", ruleset_fd, 0)
 
 
-def step(operation: int, value: int, if_true: int = 0, if_false: int = 0) -> bytes:
-    return struct.pack("HBBI", operation, if_true, if_false, value)
+def encode_bpf_instruction(opcode: int, operand: int, skip_if_true: int = 0, skip_if_false: int = 0) -> bytes:
+    return struct.pack("HBBI", opcode, skip_if_true, skip_if_false, operand)
 
 
-def case(value: int, answer: int, test: int = IF_EQUAL) -> bytes:
-    return step(test, value, 0, 1) + step(RETURN, answer)
+def encode_return_if(value: int, action: int, comparison: int = BPF_IF_EQUAL) -> bytes:
+    """Returns seccomp filter code that compares the last loaded number with `value`. On a match, the filter returns `action`."""
+    return encode_bpf_instruction(comparison, value, 0, 1) + encode_bpf_instruction(BPF_RETURN, action)
 
 
-def argument(index: int, mask: int = 0xFFFFFFFF) -> bytes:
-    return step(LOAD, 16 + 8 * index) + step(AND, mask)
+def encode_load_argument(index: int, mask: int = 0xFFFFFFFF) -> bytes:
+    """Returns seccomp filter code that loads the low 32 bits of a system call's argument, and applies `mask` to them."""
+    return encode_bpf_instruction(BPF_LOAD, 16 + 8 * index) + encode_bpf_instruction(BPF_AND, mask)
 
 
-def rule(name: str, *steps: bytes, otherwise: int) -> bytes:
-    body = b"".join(steps) + step(RETURN, otherwise)
-    return step(IF_EQUAL, NUMBERS[name], 0, len(body) // 8) + body if name in NUMBERS else b""
+def encode_syscall_rule(name: str, *checks: bytes, default: int) -> bytes:
+    """Returns seccomp filter code for the system call `name`, or no code if this architecture lacks that call.
+
+    The code runs `checks` in order. If none of them returns an action, the filter returns the action `default`.
+    """
+    body = b"".join(checks) + encode_bpf_instruction(BPF_RETURN, default)
+    return encode_bpf_instruction(BPF_IF_EQUAL, SYSCALL_NUMBERS[name], 0, len(body) // 8) + body if name in SYSCALL_NUMBERS else b""
 
 
-def call_filter(network: bool, decided: list[str], traces: bool) -> bytes:
-    """It comes on top of the filter of all sandboxes, which refuses the calls of other architectures."""
-    denied = FAIL | errno.EPERM
-    # Landlock does not check a file that is opened neither to read nor to write. Before version 3, opening to read may empty it.
-    opening = [case(mode, denied) for mode in (NO_ACCESS, NO_ACCESS | os.O_TRUNC, os.O_RDONLY | os.O_TRUNC)]
-    flags = NO_ACCESS | os.O_TRUNC
-    lookup = ALLOW if traces else ASK  # the tracer shows a root of its own
+def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_traced: bool) -> bytes:
+    """Returns the Landlock sandbox's own seccomp filter.
+
+    This filter does not check the CPU architecture. It relies on the filter that all sandboxes share, which rejects the system calls
+    of other architectures.
+    """
+    deny = RETURN_ERRNO | errno.EPERM
+    # Deny the `open` modes that bypass Landlock. Landlock does not check a file that is opened for neither reading nor writing.
+    # Before version 3, Landlock also lets O_TRUNC empty a file that is opened only for reading.
+    open_mode_checks = [encode_return_if(mode, deny)
+                        for mode in (OPEN_WITHOUT_READ_OR_WRITE, OPEN_WITHOUT_READ_OR_WRITE | os.O_TRUNC, os.O_RDONLY | os.O_TRUNC)]
+    open_mode_mask = OPEN_WITHOUT_READ_OR_WRITE | os.O_TRUNC
+    # A traced build sees its own root file system (emulated_root.py), so the supervisor does not need to hide the host's paths from it.
+    lookup_action = ALLOW_SYSCALL if is_traced else ASK_SUPERVISOR
     rules = [
-        case(NUMBERS["fchmodat2"], FAIL | errno.ENOSYS, IF_AT_LEAST),  # and all newer calls, which nobody has judged
-        rule("openat", argument(2, flags), *opening, otherwise=lookup),
-        rule("open", argument(1, flags), *opening, otherwise=lookup),
-        rule("newfstatat", argument(3), case(AT_EMPTY_PATH, ALLOW), otherwise=lookup),  # glibc's fstat names no path
-        *(rule(name, otherwise=lookup) for name in LOOKUPS),
-        rule("rt_sigaction", argument(0), case(SIGCHLD, ASK), otherwise=ALLOW),
-        *(rule(name, otherwise=FAIL | errno.ENOSYS) for name in ABSENT if not (traces and name == "ptrace")),
-        *(rule(name, otherwise=FAIL | errno.EOPNOTSUPP) for name in UNSUPPORTED),
-        *(rule(name, otherwise=FAIL) for name in IGNORED),
-        *(rule(name, otherwise=ASK) for name in decided),
-        *(rule(name, argument(0), case(0, ALLOW), otherwise=ASK) for name in ON_PROCESSES),
-        rule("setpriority", argument(0), case(0xFFFFFFFF, denied, IF_ANY_BIT), argument(1), case(0, ALLOW), otherwise=denied),
-        rule("socket", argument(0), *(case(kind, ALLOW) for kind in (INET, INET6, NETLINK) if network), otherwise=denied),
-        rule("bind", otherwise=ALLOW if network else denied),
-        # A pair for datagrams can send to any named socket.
-        rule("socketpair", argument(1, 15), case(STREAM, ALLOW), case(SEQPACKET, ALLOW), otherwise=denied),
-        rule("fcntl", argument(1), *(case(command, denied) for command in (F_SETOWN, F_SETOWN_EX, F_SETLEASE)), otherwise=ALLOW),
-        # Only those of terminals and pipes. Others change the flags of a file that is open to read.
-        rule("ioctl", argument(1), case(TIOCSTI, denied), case(TIOCLINUX, denied), argument(1, 0xFF00), case(0x5400, ALLOW),
-             otherwise=FAIL | errno.ENOTTY),
-        rule("seccomp", argument(1), case(NEW_LISTENER, denied, IF_ANY_BIT), otherwise=ALLOW),  # a supervisor of the build's own
+        # Block fchmodat2 and all newer system calls, because nobody has reviewed whether they are safe in this sandbox.
+        encode_return_if(SYSCALL_NUMBERS["fchmodat2"], RETURN_ERRNO | errno.ENOSYS, BPF_IF_AT_LEAST),
+        encode_syscall_rule("openat", encode_load_argument(2, open_mode_mask), *open_mode_checks, default=lookup_action),
+        encode_syscall_rule("open", encode_load_argument(1, open_mode_mask), *open_mode_checks, default=lookup_action),
+        # glibc implements `fstat` as newfstatat with AT_EMPTY_PATH. Such a call has no path to check.
+        encode_syscall_rule("newfstatat", encode_load_argument(3), encode_return_if(AT_EMPTY_PATH, ALLOW_SYSCALL), default=lookup_action),
+        *(encode_syscall_rule(name, default=lookup_action) for name in PATH_LOOKUP_SYSCALLS),
+        encode_syscall_rule("rt_sigaction", encode_load_argument(0), encode_return_if(SIGCHLD, ASK_SUPERVISOR), default=ALLOW_SYSCALL),
+        *(encode_syscall_rule(name, default=RETURN_ERRNO | errno.ENOSYS) for name in BLOCKED_SYSCALLS if not (is_traced and name == "ptrace")),
+        *(encode_syscall_rule(name, default=RETURN_ERRNO | errno.EOPNOTSUPP) for name in UNSUPPORTED_SYSCALLS),
+        *(encode_syscall_rule(name, default=RETURN_ERRNO) for name in IGNORED_SYSCALLS),
+        *(encode_syscall_rule(name, default=ASK_SUPERVISOR) for name in emulated_syscalls),
+        *(encode_syscall_rule(name, encode_load_argument(0), encode_return_if(0, ALLOW_SYSCALL), default=ASK_SUPERVISOR)
+          for name in PROCESS_TARGETING_SYSCALLS),
+        encode_syscall_rule("setpriority", encode_load_argument(0), encode_return_if(0xFFFFFFFF, deny, BPF_IF_ANY_BIT),
+                            encode_load_argument(1), encode_return_if(0, ALLOW_SYSCALL), default=deny),
+        encode_syscall_rule("socket", encode_load_argument(0),
+                            *(encode_return_if(family, ALLOW_SYSCALL) for family in (AF_INET, AF_INET6, AF_NETLINK) if has_network), default=deny),
+        encode_syscall_rule("bind", default=ALLOW_SYSCALL if has_network else deny),
+        # Deny datagram socket pairs, because a datagram socket can send to any named Unix socket on the host.
+        encode_syscall_rule("socketpair", encode_load_argument(1, 15),
+                            encode_return_if(SOCK_STREAM, ALLOW_SYSCALL), encode_return_if(SOCK_SEQPACKET, ALLOW_SYSCALL), default=deny),
+        encode_syscall_rule("fcntl", encode_load_argument(1),
+                            *(encode_return_if(command, deny) for command in (F_SETOWN, F_SETOWN_EX, F_SETLEASE)), default=ALLOW_SYSCALL),
+        # Allow only the ioctl requests for terminals and pipes. Other requests can change a file's flags even if the file is open read-only.
+        encode_syscall_rule("ioctl", encode_load_argument(1), encode_return_if(TIOCSTI, deny), encode_return_if(TIOCLINUX, deny),
+                            encode_load_argument(1, 0xFF00), encode_return_if(0x5400, ALLOW_SYSCALL), default=RETURN_ERRNO | errno.ENOTTY),
+        # Deny new seccomp listeners. With its own listener, a build could approve its own system calls.
+        encode_syscall_rule("seccomp", encode_load_argument(1),
+                            encode_return_if(SECCOMP_FILTER_FLAG_NEW_LISTENER, deny, BPF_IF_ANY_BIT), default=ALLOW_SYSCALL),
     ]
-    return step(LOAD, 0) + b"".join(rules) + step(RETURN, ALLOW)
+    return encode_bpf_instruction(BPF_LOAD, 0) + b"".join(rules) + encode_bpf_instruction(BPF_RETURN, ALLOW_SYSCALL)
 
 
-def install(program: bytes, flags: int = 0) -> int:
-    held = ctypes.create_string_buffer(program)
-    return call("seccomp", 1, flags | NO_SLOWER, struct.pack("HP", len(program) // 8, ctypes.addressof(held)))
+def install_seccomp_filter(program: bytes, flags: int = 0) -> int:
+    buffer = ctypes.create_string_buffer(program)
+    return syscall("seccomp", 1, flags | SECCOMP_FILTER_FLAG_SPEC_ALLOW, struct.pack("HP", len(program) // 8, ctypes.addressof(buffer)))
 
 
-def restrict_calls(common: bytes, network: bool, decided: list[str], traces: bool) -> int:
-    """Returns the descriptor on which the kernel asks the supervisor."""
-    install(common)
-    return install(call_filter(network, decided, traces), NEW_LISTENER | KILLABLE_WAIT)
+def restrict_syscalls(shared_filter: bytes, has_network: bool, emulated_syscalls: list[str], is_traced: bool) -> int:
+    """Installs the sandbox's seccomp filters. Returns the file descriptor on which the supervisor receives the intercepted system calls."""
+    install_seccomp_filter(shared_filter)
+    return install_seccomp_filter(
+        compile_seccomp_filter(has_network, emulated_syscalls, is_traced), SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV
+    )

@@ -1,6 +1,7 @@
-"""Decides the calls that Landlock does not: a build changes only its own files, and reaches only its own processes.
+"""Checks the system calls that Landlock cannot restrict, so that a build can modify only its own files and affect only its own processes.
 
-A build can change a path after the supervisor has read it. So the supervisor opens the file, checks where it is, and changes that very file.
+A malicious build could change a path argument after the supervisor has read it. So the supervisor opens the file itself, checks where
+the opened file is, and then modifies the file through that descriptor.
 """
 
 from __future__ import annotations
@@ -10,154 +11,173 @@ import fcntl
 import os
 import struct
 
-from kernel import AT_EMPTY_PATH, AT_FDCWD, AT_SYMLINK_NOFOLLOW, NUMBERS, call, descends, processes, signed
-from view import LOOKUPS, View
+from kernel import AT_EMPTY_PATH, AT_FDCWD, AT_SYMLINK_NOFOLLOW, SYSCALL_NUMBERS, is_descendant_process, list_pids, syscall, to_signed_int32
+from view import PATH_LOOKUP_SYSCALLS, FileSystemView
 
-RECEIVE, SEND, IS_VALID, SET_FLAGS = 0xC0502100, 0xC0182101, 0x40082102, 0x40082104
-CONTINUE = SAME_PROCESSOR = 1
+SECCOMP_IOCTL_NOTIF_RECV, SECCOMP_IOCTL_NOTIF_SEND = 0xC0502100, 0xC0182101
+SECCOMP_IOCTL_NOTIF_ID_VALID, SECCOMP_IOCTL_NOTIF_SET_FLAGS = 0x40082102, 0x40082104
+SECCOMP_USER_NOTIF_FLAG_CONTINUE = SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP = 1
 SA_RESTART = 0x10000000
-NAMES = {number: name for name, number in NUMBERS.items()}
+SYSCALL_NAMES = {number: name for name, number in SYSCALL_NUMBERS.items()}
 
 
-def mount_of(file: int) -> bytes:
-    with open(f"/proc/self/fdinfo/{file}", "rb", buffering=0) as facts:
-        return facts.read(4096).partition(b"mnt_id")[2].split()[0]
+def read_mount_id(fd: int) -> bytes:
+    with open(f"/proc/self/fdinfo/{fd}", "rb", buffering=0) as fdinfo:
+        return fdinfo.read(4096).partition(b"mnt_id")[2].split()[0]
 
 
-class Caller:
-    """A thread of the build, which waits for an answer."""
+class CallingThread:
+    """A thread of the build that is paused in a system call until the supervisor answers."""
 
-    def __init__(self, listener: int, request: int, thread: int, folder: str, root: str, mount: bytes) -> None:
-        self.thread, self.folder, self.root, self.mount = thread, folder, root, mount
-        self.memory = os.open(f"/proc/{thread}/mem", os.O_RDWR)
-        self.opened = [self.memory]
+    def __init__(self, listener_fd: int, request_id: int, thread_id: int, build_dir: str, rootfs: str, mount_id: bytes) -> None:
+        self.thread_id, self.build_dir, self.rootfs, self.mount_id = thread_id, build_dir, rootfs, mount_id
+        self.memory_fd = os.open(f"/proc/{thread_id}/mem", os.O_RDWR)
+        self.open_fds = [self.memory_fd]
         try:
-            call("ioctl", listener, IS_VALID, struct.pack("Q", request))  # or the number may be another process's by now
+            # Check that the thread is still waiting. If it has exited, the kernel might have given its ID to an unrelated process.
+            syscall("ioctl", listener_fd, SECCOMP_IOCTL_NOTIF_ID_VALID, struct.pack("Q", request_id))
         except OSError:
-            self.close()
+            self.close_files()
             raise
 
-    def close(self) -> None:
-        for file in self.opened:
-            os.close(file)
+    def close_files(self) -> None:
+        for fd in self.open_fds:
+            os.close(fd)
 
-    def own_file(self, start: int, address: int, follow: bool = True) -> int:
-        """Opens what a call names, if that lies in the build's folder."""
-        process = f"/proc/{self.thread}/"
-        path = os.fsdecode(os.pread(self.memory, 4096, address).partition(b"\0")[0]) if address else ""
-        base = process + ("cwd" if signed(start) == AT_FDCWD else f"fd/{signed(start)}")
+    def open_file_in_build_dir(self, dir_fd: int, path_address: int, follow_symlinks: bool = True) -> int:
+        """Opens the file that a system call's arguments refer to. Raises OSError if that file is outside the build directory."""
+        proc_dir = f"/proc/{self.thread_id}/"
+        path = os.fsdecode(os.pread(self.memory_fd, 4096, path_address).partition(b"\0")[0]) if path_address else ""
+        base = proc_dir + ("cwd" if to_signed_int32(dir_fd) == AT_FDCWD else f"fd/{to_signed_int32(dir_fd)}")
         if path.startswith("/proc/self/"):
-            path = process + path[len("/proc/self/"):]
+            path = proc_dir + path[len("/proc/self/"):]
         elif path.startswith("/"):
-            path = self.root + path
-        self.opened.append(os.open(os.path.join(base, path) if path else base, os.O_PATH | (0 if follow or not path else os.O_NOFOLLOW)))
-        file = self.opened[-1]
-        # Another namespace can have a file of the same name.
-        if not os.readlink(f"/proc/self/fd/{file}").startswith(self.folder + "/") or mount_of(file) != self.mount:
+            path = self.rootfs + path
+        self.open_fds.append(os.open(os.path.join(base, path) if path else base, os.O_PATH | (0 if follow_symlinks or not path else os.O_NOFOLLOW)))
+        fd = self.open_fds[-1]
+        # Compare the mount ID as well as the path, because another mount namespace can have a different file at the same path.
+        if not os.readlink(f"/proc/self/fd/{fd}").startswith(self.build_dir + "/") or read_mount_id(fd) != self.mount_id:
             raise OSError(errno.EPERM, "not the build's file")
-        return file
+        return fd
 
 
 class Supervisor:
-    def __init__(self, listener: int, folder: str, root: str, host_name: str, processors: int, view: View) -> None:
+    """Answers the build's system calls that the seccomp filter intercepts.
+
+    A method that is named after a system call, such as `chmod`, performs that call on the build's behalf.
+    Do not rename those methods, because `handle_syscall` looks them up by name.
+    """
+
+    def __init__(self, listener_fd: int, build_dir: str, rootfs: str, host_name: str, cpu_count: int, view: FileSystemView) -> None:
         self.view = view
-        self.listener, self.folder, self.root, self.host_name, self.processors = listener, folder, root, host_name, processors
-        self.mount = mount_of(os.open(folder, os.O_PATH))
+        self.listener_fd, self.build_dir, self.rootfs, self.host_name, self.cpu_count = listener_fd, build_dir, rootfs, host_name, cpu_count
+        self.mount_id = read_mount_id(os.open(build_dir, os.O_PATH))
         try:
-            call("ioctl", listener, SET_FLAGS, SAME_PROCESSOR)  # the caller waits, so its processor is free
+            # Ask the kernel to run the supervisor on the calling thread's CPU. That CPU is idle while the thread waits for the answer.
+            syscall("ioctl", listener_fd, SECCOMP_IOCTL_NOTIF_SET_FLAGS, SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP)
         except OSError:
-            pass  # before Linux 6.6
+            pass  # Kernels before Linux 6.6 do not support this flag.
 
-    def answer_next(self) -> None:
-        question = bytearray(80)
+    def answer_next_syscall(self) -> None:
+        notification = bytearray(80)
         try:
-            fcntl.ioctl(self.listener, RECEIVE, question)
-            request, thread, _, number, _, _, *arguments = struct.unpack("QIIiIQ6Q", question)
+            fcntl.ioctl(self.listener_fd, SECCOMP_IOCTL_NOTIF_RECV, notification)
+            request_id, thread_id, _, syscall_number, _, _, *arguments = struct.unpack("QIIiIQ6Q", notification)
             try:
-                answer = self.decide(request, thread, NAMES[number], arguments)
-            except (OSError, OverflowError) as refusal:
-                answer = (0, -(getattr(refusal, "errno", None) or errno.EFAULT), 0)
-            fcntl.ioctl(self.listener, SEND, struct.pack("QqiI", request, *answer))
+                response = self.handle_syscall(request_id, thread_id, SYSCALL_NAMES[syscall_number], arguments)
+            except (OSError, OverflowError) as error:
+                response = (0, -(getattr(error, "errno", None) or errno.EFAULT), 0)
+            fcntl.ioctl(self.listener_fd, SECCOMP_IOCTL_NOTIF_SEND, struct.pack("QqiI", request_id, *response))
         except (FileNotFoundError, InterruptedError):
-            pass  # the caller has ended, or asks again
+            pass  # The calling thread has exited, or it was interrupted and will repeat the system call.
 
-    def decide(self, request: int, thread: int, name: str, arguments: list[int]) -> tuple[int, int, int]:
-        """The result, the error and the flags of the answer."""
-        if name in LOOKUPS:
-            return (0, -errno.ENOENT, 0) if self.view.hides(thread, name, arguments) else (0, 0, CONTINUE)
+    def handle_syscall(self, request_id: int, thread_id: int, name: str, arguments: list[int]) -> tuple[int, int, int]:
+        """Rejects, allows or emulates a system call. Returns the seccomp response: a return value, a negative errno or 0, and flags."""
+        if name in PATH_LOOKUP_SYSCALLS:
+            return (0, -errno.ENOENT, 0) if self.view.should_hide_path(thread_id, name, arguments) else (0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE)
         if name == "rt_sigaction":
-            self.restart_calls(request, thread, arguments[1])
-            return 0, 0, CONTINUE
+            self.add_restart_flag_to_signal_handler(request_id, thread_id, arguments[1])
+            return 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE
         if not hasattr(self, name):
-            require_own_process(signed(arguments[0]))
-            return 0, 0, CONTINUE
-        caller = Caller(self.listener, request, thread, self.folder, self.root, self.mount)
+            reject_process_outside_build(to_signed_int32(arguments[0]))
+            return 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE
+        caller = CallingThread(self.listener_fd, request_id, thread_id, self.build_dir, self.rootfs, self.mount_id)
         try:
             return getattr(self, name)(caller, *arguments) or 0, 0, 0
         finally:
-            caller.close()
+            caller.close_files()
 
-    def restart_calls(self, request: int, thread: int, action: int) -> None:
-        """A signal interrupts a call that waits for the supervisor, and no shell expects that of `stat`. So a handler of SIGCHLD gets SA_RESTART."""
+    def add_restart_flag_to_signal_handler(self, request_id: int, thread_id: int, sigaction_address: int) -> None:
+        """Adds SA_RESTART to a SIGCHLD handler that the build is installing, so that the kernel retries interrupted system calls.
+
+        A signal can interrupt any system call that is waiting for the supervisor. Shells do not expect `stat` to fail with EINTR.
+        """
         try:
-            caller = Caller(self.listener, request, thread, self.folder, self.root, self.mount)
+            caller = CallingThread(self.listener_fd, request_id, thread_id, self.build_dir, self.rootfs, self.mount_id)
             try:
-                handler, flags = struct.unpack("QQ", os.pread(caller.memory, 16, action))
-                os.pwrite(caller.memory, struct.pack("QQ", handler, flags | SA_RESTART), action)
+                handler, flags = struct.unpack("QQ", os.pread(caller.memory_fd, 16, sigaction_address))
+                os.pwrite(caller.memory_fd, struct.pack("QQ", handler, flags | SA_RESTART), sigaction_address)
             finally:
-                caller.close()
+                caller.close_files()
         except (OSError, struct.error):
-            pass  # the call sets no handler
+            pass  # This `rt_sigaction` call does not install a handler.
 
-    def fchmodat(self, caller: Caller, start: int, path: int, mode: int, *_: int) -> None:
-        os.chmod(f"/proc/self/fd/{caller.own_file(start, path)}", mode & 0o1777)
+    def fchmodat(self, caller: CallingThread, dir_fd: int, path_address: int, mode: int, *_: int) -> None:
+        os.chmod(f"/proc/self/fd/{caller.open_file_in_build_dir(dir_fd, path_address)}", mode & 0o1777)
 
-    def chmod(self, caller: Caller, path: int, mode: int, *_: int) -> None:
-        self.fchmodat(caller, AT_FDCWD, path, mode)
+    def chmod(self, caller: CallingThread, path_address: int, mode: int, *_: int) -> None:
+        self.fchmodat(caller, AT_FDCWD, path_address, mode)
 
-    def fchmod(self, caller: Caller, file: int, mode: int, *_: int) -> None:
-        self.fchmodat(caller, file, 0, mode)
+    def fchmod(self, caller: CallingThread, fd: int, mode: int, *_: int) -> None:
+        self.fchmodat(caller, fd, 0, mode)
 
-    def utimensat(self, caller: Caller, start: int, path: int, times: int, flags: int, *_: int) -> None:
-        given = os.pread(caller.memory, 32, times).ljust(32, b"\0") if times else None
-        call("utimensat", caller.own_file(start, path, follow=not flags & AT_SYMLINK_NOFOLLOW), b"", given, AT_EMPTY_PATH)
+    def utimensat(self, caller: CallingThread, dir_fd: int, path_address: int, times_address: int, flags: int, *_: int) -> None:
+        timestamps = os.pread(caller.memory_fd, 32, times_address).ljust(32, b"\0") if times_address else None
+        syscall("utimensat", caller.open_file_in_build_dir(dir_fd, path_address, follow_symlinks=not flags & AT_SYMLINK_NOFOLLOW),
+                b"", timestamps, AT_EMPTY_PATH)
 
-    def futimesat(self, caller: Caller, start: int, path: int, times: int, *_: int) -> None:
-        """Older releases of glibc use this call and the next two."""
-        parts = struct.unpack("4q", os.pread(caller.memory, 32, times).ljust(32, b"\0")) if times else ()
-        given = struct.pack("4q", parts[0], parts[1] % 10**6 * 1000, parts[2], parts[3] % 10**6 * 1000) if parts else None
-        call("utimensat", caller.own_file(start, path), b"", given, AT_EMPTY_PATH)
+    def futimesat(self, caller: CallingThread, dir_fd: int, path_address: int, times_address: int, *_: int) -> None:
+        """Sets a file's timestamps. Older glibc releases use `futimesat`, `utimes` and `utime` instead of `utimensat`."""
+        fields = struct.unpack("4q", os.pread(caller.memory_fd, 32, times_address).ljust(32, b"\0")) if times_address else ()
+        timestamps = struct.pack("4q", fields[0], fields[1] % 10**6 * 1000, fields[2], fields[3] % 10**6 * 1000) if fields else None
+        syscall("utimensat", caller.open_file_in_build_dir(dir_fd, path_address), b"", timestamps, AT_EMPTY_PATH)
 
-    def utimes(self, caller: Caller, path: int, times: int, *_: int) -> None:
-        self.futimesat(caller, AT_FDCWD, path, times)
+    def utimes(self, caller: CallingThread, path_address: int, times_address: int, *_: int) -> None:
+        self.futimesat(caller, AT_FDCWD, path_address, times_address)
 
-    def utime(self, caller: Caller, path: int, times: int, *_: int) -> None:
-        given = struct.pack("8s8x8s8x", os.pread(caller.memory, 8, times), os.pread(caller.memory, 8, times + 8)) if times else None
-        call("utimensat", caller.own_file(AT_FDCWD, path), b"", given, AT_EMPTY_PATH)
+    def utime(self, caller: CallingThread, path_address: int, times_address: int, *_: int) -> None:
+        timestamps = (struct.pack("8s8x8s8x", os.pread(caller.memory_fd, 8, times_address), os.pread(caller.memory_fd, 8, times_address + 8))
+                      if times_address else None)
+        syscall("utimensat", caller.open_file_in_build_dir(AT_FDCWD, path_address), b"", timestamps, AT_EMPTY_PATH)
 
-    def truncate(self, caller: Caller, path: int, length: int, *_: int) -> None:
-        os.truncate(f"/proc/self/fd/{caller.own_file(AT_FDCWD, path)}", length)
+    def truncate(self, caller: CallingThread, path_address: int, length: int, *_: int) -> None:
+        os.truncate(f"/proc/self/fd/{caller.open_file_in_build_dir(AT_FDCWD, path_address)}", length)
 
-    def uname(self, caller: Caller, address: int, *_: int) -> None:
+    def uname(self, caller: CallingThread, result_address: int, *_: int) -> None:
+        """Reports the real system information to the build, but with the sandbox's host name."""
         system = os.uname()
         fields = (system.sysname, self.host_name, system.release, system.version, system.machine, "(none)")
-        os.pwrite(caller.memory, struct.pack("65s" * 6, *(field.encode() for field in fields)), address)
+        os.pwrite(caller.memory_fd, struct.pack("65s" * 6, *(field.encode() for field in fields)), result_address)
 
-    def sched_getaffinity(self, caller: Caller, _process: int, size: int, address: int, *_: int) -> int:
-        if size < 8:
+    def sched_getaffinity(self, caller: CallingThread, _pid: int, mask_size: int, mask_address: int, *_: int) -> int:
+        """Reports `cpu_count` available CPUs to the build, regardless of how many CPUs the machine has."""
+        if mask_size < 8:
             raise OSError(errno.EINVAL, "too small")
-        return os.pwrite(caller.memory, struct.pack("Q", (1 << self.processors) - 1), address)
+        return os.pwrite(caller.memory_fd, struct.pack("Q", (1 << self.cpu_count) - 1), mask_address)
 
 
-def require_own_process(target: int) -> None:
-    """A negative number names a group. The build has a session of its own, so one member speaks for all."""
-    members = [target] if target > 0 else [process for process in processes() if target < -1 and group_of(process) == -target]
-    if not any(map(descends, members)):
+def reject_process_outside_build(target_pid: int) -> None:
+    """Raises OSError unless `target_pid` belongs to the build. As in `kill`, a negative ID means a process group.
+
+    The build runs in its own session, so if one member of a group belongs to the build, then all members do.
+    """
+    member_pids = [target_pid] if target_pid > 0 else [pid for pid in list_pids() if target_pid < -1 and get_process_group(pid) == -target_pid]
+    if not any(map(is_descendant_process, member_pids)):
         raise OSError(errno.ESRCH, "not the build's process")
 
 
-def group_of(process: int) -> int:
+def get_process_group(pid: int) -> int:
     try:
-        return os.getpgid(process)
+        return os.getpgid(pid)
     except OSError:
         return 0

@@ -1,6 +1,7 @@
-"""Tells a build that a path is not there, if the other sandboxes do not mount it.
+"""Makes a host path appear missing to a build in the Landlock sandbox, if asaman's other sandboxes would not mount that path.
 
-This is for the bytes of honest builds, and no protection: a build can change a path after it was read. Landlock still refuses the file.
+As a result, a well-behaved build produces the same wheel in every sandbox. Hiding is not a security measure, because a malicious build
+can change a path after this module has checked it. Landlock still denies access to the file.
 """
 
 from __future__ import annotations
@@ -8,91 +9,105 @@ from __future__ import annotations
 import os
 import sys
 
-from kernel import AT_FDCWD, AT_SYMLINK_NOFOLLOW, signed
+from kernel import AT_FDCWD, AT_SYMLINK_NOFOLLOW, to_signed_int32
 
-# Which argument is the new name.
-NAMING = {"mkdir": 0, "mkdirat": 1, "rename": 1, "link": 1, "symlink": 1, "symlinkat": 2, "linkat": 3, "renameat": 3, "renameat2": 3}
-# For each call: which argument is the path, and which holds the flags. The argument before a path is most often the folder where it starts.
-LOOKUPS: dict[str, tuple[int, int | None]] = {
+# Each of these system calls creates a directory entry. The value is the index of the argument that contains the new path.
+NEW_PATH_ARGUMENT_INDEX = {
+    "mkdir": 0, "mkdirat": 1, "rename": 1, "link": 1, "symlink": 1, "symlinkat": 2, "linkat": 3, "renameat": 3, "renameat2": 3,
+}
+# This table maps a system call to the indexes of its path argument and its flags argument, if it has one.
+# In most calls, the argument before the path is the descriptor of the directory where a relative path starts.
+PATH_LOOKUP_SYSCALLS: dict[str, tuple[int, int | None]] = {
     **dict.fromkeys(("stat", "lstat", "access", "readlink", "chdir", "statfs", "execve", "creat"), (0, None)),
     **dict.fromkeys(("faccessat", "readlinkat"), (1, None)),
-    **{name: (at, None) for name, at in NAMING.items()},
+    **{name: (index, None) for name, index in NEW_PATH_ARGUMENT_INDEX.items()},
     "open": (0, 1), "openat": (1, 2), "statx": (1, 2), "newfstatat": (1, 3), "faccessat2": (1, 3), "execveat": (1, 4),
 }
-ON_THE_LINK = {"lstat", "readlink", "readlinkat", *NAMING}
-MAKING = {"creat", *NAMING}
-# Their links depend on who reads them.
-OF_THE_KERNEL = (b"/proc", b"/dev")
-# Every JVM tries to make this folder, and works the same without.
-JAVA_STATISTICS = b"/tmp/hsperfdata_"
-MOST_LINKS, LONGEST_PATH, MOST_REMEMBERED = 40, 4096, 20_000
+SYSCALLS_NOT_FOLLOWING_SYMLINKS = {"lstat", "readlink", "readlinkat", *NEW_PATH_ARGUMENT_INDEX}
+FILE_CREATING_SYSCALLS = {"creat", *NEW_PATH_ARGUMENT_INDEX}
+# Path resolution stops at these directories, because symlinks such as /proc/self have a different target in each process.
+KERNEL_PROVIDED_DIRS = (b"/proc", b"/dev")
+# Every JVM tries to create a statistics directory with this prefix, but works normally if that fails.
+JVM_STATISTICS_DIR_PREFIX = b"/tmp/hsperfdata_"
+MAX_SYMLINKS_PER_PATH, MAX_PATH_LENGTH, MAX_CACHED_SYMLINKS = 40, 4096, 20_000
 
 
-class View:
-    """Shows the build's folder and the readable paths with all below them, and what lies on the way to those and to the passable ones."""
+class FileSystemView:
+    """Decides which host paths a build can see.
 
-    def __init__(self, folder: str, readable: list[str], passable: list[str]) -> None:
-        self.own = os.fsencode(folder) + b"/"
-        self.links: dict[bytes, bytes] = {}
-        self.trees = tuple(os.fsencode(os.path.realpath(path)) + b"/" for path in (folder, *readable))
-        goals = [*OF_THE_KERNEL, *map(os.fsencode, (folder, "/tmp", *readable, *passable))]
-        self.ways = {place for path in goals for place, _ in self.walk(path, True)}
+    The build directory and the readable paths are visible with all their contents. The traversable paths are visible without
+    their contents. So are the parent directories and symlinks that lead to any visible path.
+    """
 
-    def target(self, place: bytes) -> bytes:
-        """Empty if it is no link. Only the build's own links can change."""
-        target = self.links.get(place)
+    def __init__(self, build_dir: str, readable_paths: list[str], traversable_paths: list[str]) -> None:
+        self.build_dir_prefix = os.fsencode(build_dir) + b"/"
+        self.symlink_cache: dict[bytes, bytes] = {}
+        self.visible_prefixes = tuple(os.fsencode(os.path.realpath(path)) + b"/" for path in (build_dir, *readable_paths))
+        destinations = [*KERNEL_PROVIDED_DIRS, *map(os.fsencode, (build_dir, "/tmp", *readable_paths, *traversable_paths))]
+        self.visible_paths = {visited_path for path in destinations for visited_path, _ in self.trace_path_resolution(path, True)}
+
+    def read_symlink_target(self, path: bytes) -> bytes:
+        """Returns the symlink's target, or b"" if `path` is not a symlink. Caches results outside the build directory, which cannot change."""
+        target = self.symlink_cache.get(path)
         if target is None:
             try:
-                target = os.readlink(place)
+                target = os.readlink(path)
             except OSError:
                 target = b""
-            if not place.startswith(self.own) and len(self.links) < MOST_REMEMBERED:
-                self.links[place] = target
+            if not path.startswith(self.build_dir_prefix) and len(self.symlink_cache) < MAX_CACHED_SYMLINKS:
+                self.symlink_cache[path] = target
         return target
 
-    def walk(self, path: bytes, follow: bool) -> list[tuple[bytes, bool]]:
-        """Each place that the kernel passes for an absolute path, and whether it is the last."""
-        left, folder, links = path.rstrip(b"/").split(b"/")[::-1], b"", 0
-        places = []
-        while left and links <= MOST_LINKS and len(folder) < LONGEST_PATH and folder not in OF_THE_KERNEL:
-            name = left.pop()
+    def trace_path_resolution(self, path: bytes, follow_last_symlink: bool) -> list[tuple[bytes, bool]]:
+        """Returns each path that the kernel visits while it resolves the absolute `path`, with a flag that is True for a final component."""
+        pending_names, directory, symlink_count = path.rstrip(b"/").split(b"/")[::-1], b"", 0
+        visited_paths = []
+        while pending_names and symlink_count <= MAX_SYMLINKS_PER_PATH and len(directory) < MAX_PATH_LENGTH and directory not in KERNEL_PROVIDED_DIRS:
+            name = pending_names.pop()
             if name == b"..":
-                folder = folder.rpartition(b"/")[0]
+                directory = directory.rpartition(b"/")[0]
             elif name and name != b".":
-                place = folder + b"/" + name
-                places.append((place, not left))
-                if (left or follow) and (target := self.target(place)):
-                    left += target.split(b"/")[::-1]
-                    folder, links = b"" if target.startswith(b"/") else folder, links + 1
+                current_path = directory + b"/" + name
+                visited_paths.append((current_path, not pending_names))
+                if (pending_names or follow_last_symlink) and (target := self.read_symlink_target(current_path)):
+                    pending_names += target.split(b"/")[::-1]
+                    directory, symlink_count = b"" if target.startswith(b"/") else directory, symlink_count + 1
                 else:
-                    folder = place
-        return places
+                    directory = current_path
+        return visited_paths
 
-    def hides(self, thread: int, name: str, arguments: list[int]) -> bool:
-        """Ends a build that makes a file where only the other sandboxes allow it: it might go on without the file."""
-        at, flags_at = LOOKUPS[name]
-        flags, opens = arguments[flags_at] if flags_at else 0, name.startswith("open")
-        follow = name not in ON_THE_LINK and not flags & (os.O_NOFOLLOW if opens else AT_SYMLINK_NOFOLLOW)
-        start = signed(arguments[at - 1]) if at and name not in ("rename", "link", "symlink") else AT_FDCWD
-        for place, is_last in self.walk(absolute_path(thread, start, arguments[at]), follow):
-            if place not in self.ways and not place.startswith(self.trees):
-                makes = is_last and (name in MAKING or (opens and flags & os.O_CREAT))
-                if makes and place.startswith(b"/tmp/") and not place.startswith(JAVA_STATISTICS):
-                    sys.exit(f"asaman: the build writes {os.fsdecode(place)!r}, but the Landlock sandbox has only $TMPDIR; allow user namespaces")
+    def should_hide_path(self, thread_id: int, syscall_name: str, arguments: list[int]) -> bool:
+        """Returns True if the path in a system call's arguments should appear missing to the build.
+
+        Aborts the build if it tries to create a hidden path in /tmp. The other sandboxes allow that write. Here it would fail,
+        and the build might continue without the file.
+        """
+        path_index, flags_index = PATH_LOOKUP_SYSCALLS[syscall_name]
+        flags, is_open_call = arguments[flags_index] if flags_index else 0, syscall_name.startswith("open")
+        follow_symlink = syscall_name not in SYSCALLS_NOT_FOLLOWING_SYMLINKS and not flags & (os.O_NOFOLLOW if is_open_call else AT_SYMLINK_NOFOLLOW)
+        dir_fd = to_signed_int32(arguments[path_index - 1]) if path_index and syscall_name not in ("rename", "link", "symlink") else AT_FDCWD
+        for path, is_last in self.trace_path_resolution(read_absolute_path_argument(thread_id, dir_fd, arguments[path_index]), follow_symlink):
+            if path not in self.visible_paths and not path.startswith(self.visible_prefixes):
+                creates_file = is_last and (syscall_name in FILE_CREATING_SYSCALLS or (is_open_call and flags & os.O_CREAT))
+                if creates_file and path.startswith(b"/tmp/") and not path.startswith(JVM_STATISTICS_DIR_PREFIX):
+                    sys.exit(f"asaman: the build writes {os.fsdecode(path)!r}, but the Landlock sandbox has only $TMPDIR; allow user namespaces")
                 return True
         return False
 
 
-def absolute_path(thread: int, start: int, address: int) -> bytes:
-    """Empty if the call names none that can be read. The kernel then answers it."""
+def read_absolute_path_argument(thread_id: int, dir_fd: int, path_address: int) -> bytes:
+    """Reads a system call's path argument from the calling thread's memory, and makes the path absolute.
+
+    Returns b"" if the path is empty or unreadable. The supervisor then lets the kernel handle the call.
+    """
     try:
-        memory = os.open(b"/proc/%d/mem" % thread, os.O_RDONLY)
+        memory_fd = os.open(b"/proc/%d/mem" % thread_id, os.O_RDONLY)
         try:
-            path = os.pread(memory, LONGEST_PATH, address).partition(b"\0")[0]
+            path = os.pread(memory_fd, MAX_PATH_LENGTH, path_address).partition(b"\0")[0]
         finally:
-            os.close(memory)
+            os.close(memory_fd)
         if not path or path.startswith(b"/"):
             return path
-        return os.readlink(b"/proc/%d/%s" % (thread, b"cwd" if start == AT_FDCWD else b"fd/%d" % start)) + b"/" + path
+        return os.readlink(b"/proc/%d/%s" % (thread_id, b"cwd" if dir_fd == AT_FDCWD else b"fd/%d" % dir_fd)) + b"/" + path
     except (OSError, OverflowError):
         return b""

@@ -1,6 +1,7 @@
-"""Resolves and unpacks conda packages with py-rattler. Runs no code of a package.
+"""Resolves and unpacks conda packages with the library py-rattler. Never runs code from a package.
 
-It answers each line of its input with a line of JSON. The variable CHANNEL names asaman's relay of the channel's index.
+The Java class `RattlerCondaClient` starts this script, and writes one JSON request per line to its stdin. The script prints one line of JSON
+for each request. The environment variable CHANNEL contains the URL of asaman's local proxy for the conda channel's index.
 """
 
 import asyncio
@@ -17,316 +18,383 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any
 
-ADDRESS = os.environ.get("CHANNEL", "")
-# The oldest system that asaman builds on. The answer must not depend on this machine.
-SYSTEM = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
-NOT_BUNDLED = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|swig|tk")
-# The upgrade of a library keeps a build's Python and compilers.
-NEVER_MOVED = re.compile(r"python|python_abi|rust|rust-std-.*|clang.*|.*_linux-.*")
-LARGEST_FILE = 1 << 30
+CHANNEL_URL = os.environ.get("CHANNEL", "")
+# The solver assumes the oldest Linux system that asaman builds on, so that its result does not depend on the current machine.
+DEFAULT_VIRTUAL_PACKAGES = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
+# These conda packages are never bundled into a wheel, so asaman does not report them as outdated libraries.
+UNBUNDLED_PACKAGE_PATTERN = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|swig|tk")
+# Upgrading a library never changes these packages, which are the build's Python and compilers.
+PYTHON_OR_COMPILER_PATTERN = re.compile(r"python|python_abi|rust|rust-std-.*|clang.*|.*_linux-.*")
+MAX_FILE_BYTES = 1 << 30
 
 sys.path.insert(0, sys.argv[1])
 rattler: Any = importlib.import_module("rattler")
-errors: Any = importlib.import_module("rattler.exceptions")
-archives: Any = importlib.import_module("rattler.package_streaming")
-known_dependencies: dict[str, dict[str, set[str]]] = {}
+rattler_exceptions: Any = importlib.import_module("rattler.exceptions")
+package_streaming: Any = importlib.import_module("rattler.package_streaming")
+dependency_cache_by_platform: dict[str, dict[str, set[str]]] = {}
 
 
-class Withdrawn(Exception):
-    """The channel no longer has what all builds of a lock share."""
+class PackageWithdrawnError(Exception):
+    """The conda channel no longer lists a locked package that all builds share, such as Python or a compiler."""
 
 
 @dataclass
-class Channel:
-    """The channel as one request sees it: without what is newer than the cutoff, unless it is already pinned."""
+class ChannelView:
+    """The conda channel, filtered for one request. It excludes packages published after the `cutoff` date, unless they are already pinned."""
 
     platform: str
     cutoff: datetime | None
-    pinned: list[Any]
+    pinned_records: list[Any]
 
-    def allows(self, one: Any) -> bool:
-        published = self.cutoff and (one.indexed_timestamp or one.timestamp)
-        return not published or bool(published <= self.cutoff)
+    def is_within_cutoff(self, record: Any) -> bool:
+        publish_time = self.cutoff and (record.indexed_timestamp or record.timestamp)
+        return not publish_time or bool(publish_time <= self.cutoff)
 
 
 @functools.cache
-def gateway() -> Any:
+def get_repodata_gateway() -> Any:
+    """Returns py-rattler's client for downloading and caching a conda channel's index."""
     return rattler.Gateway(cache_dir=os.getcwd())
 
 
 @functools.cache
-def name_in(requirement: str) -> str:
+def parse_package_name(requirement: str) -> str:
     return re.split(r"[^\w.+-]", requirement)[0]
 
 
-def by_prefix(items: list[str], *prefixes: str) -> list[list[str]]:
-    """For each prefix, the rest of the items that start with it."""
-    return [[text.removeprefix(prefix) for text in items if text.startswith(prefix)] for prefix in prefixes]
+def group_arguments_by_prefix(arguments: list[str], *prefixes: str) -> list[list[str]]:
+    """Returns one list for each prefix. The list contains the arguments that start with that prefix, with the prefix removed."""
+    return [[argument.removeprefix(prefix) for argument in arguments if argument.startswith(prefix)] for prefix in prefixes]
 
 
-def is_for_python(one: Any) -> bool:
-    return any(name_in(needed) == "python" for needed in one.depends)
+def depends_on_python(record: Any) -> bool:
+    return any(parse_package_name(dependency) == "python" for dependency in record.depends)
 
 
-def line(one: Any) -> str:
-    return f"{one.subdir}/{one.file_name} {one.size} sha256:{(one.sha256 or b'').hex()}"
+def format_package_record(record: Any) -> str:
+    return f"{record.subdir}/{record.file_name} {record.size} sha256:{(record.sha256 or b'').hex()}"
 
 
-async def builds(channel: Channel, *names: str) -> list[Any]:
-    parts = await gateway().query([ADDRESS], [channel.platform, "noarch"], list(names), recursive=False) if names else []
-    return [one for part in parts for one in part if channel.allows(one)]
+async def fetch_package_records(channel: ChannelView, *specs: str) -> list[Any]:
+    """Returns the channel's index record for each package build that matches one of the requirements in `specs`."""
+    record_lists = await get_repodata_gateway().query([CHANNEL_URL], [channel.platform, "noarch"], list(specs), recursive=False) if specs else []
+    return [record for records in record_lists for record in records if channel.is_within_cutoff(record)]
 
 
-async def versions(channel: Channel, names: list[str]) -> set[str]:
-    return {f"{one.name.normalized} {one.version}" for one in await builds(channel, *names)}
+async def list_package_versions(channel: ChannelView, names: list[str]) -> set[str]:
+    return {f"{record.name.normalized} {record.version}" for record in await fetch_package_records(channel, *names)}
 
 
-async def dependencies(channel: Channel, names: list[str]) -> set[str]:
-    """Pairs of a package and one of the others that any build of it depends on."""
-    known = known_dependencies.setdefault(channel.platform, {})
-    for one in await builds(channel, *(name for name in names if name not in known)):
-        known.setdefault(one.name.normalized, set()).update(map(name_in, one.depends))
-    return {f"{name} {needed}" for name in names for needed in known.get(name, ()) if needed in names}
+async def list_dependencies_between_packages(channel: ChannelView, names: list[str]) -> set[str]:
+    """Returns a line "A B" for each two packages in `names` where any build of A depends on B."""
+    dependency_cache = dependency_cache_by_platform.setdefault(channel.platform, {})
+    for record in await fetch_package_records(channel, *(name for name in names if name not in dependency_cache)):
+        dependency_cache.setdefault(record.name.normalized, set()).update(map(parse_package_name, record.depends))
+    return {f"{name} {dependency}" for name in names for dependency in dependency_cache.get(name, ()) if dependency in names}
 
 
-async def libraries(channel: Channel, release: list[str]) -> set[str]:
-    """What the channel's build of a project depends on, without Python packages.
+async def find_native_dependencies(channel: ChannelView, name_and_version: list[str]) -> set[str]:
+    """Looks up a Python project in the conda channel, and returns its dependencies that are not Python packages, such as libxml2 for lxml.
 
-    Without a version, every build of the project counts.
+    If `name_and_version` has no version, the result combines the dependencies of all the project's versions.
     """
-    name = release[0]
-    plain = name.removesuffix("-binary")
-    for spelling in (name, name.replace("-", "_"), name.replace("-", "."), plain, f"python-{plain}", f"{plain}-python"):
-        found = sorted(filter(is_for_python, await builds(channel, spelling)), key=lambda one: (one.version, one.build_number))
-        if compiled := [one for one in found if one.subdir != "noarch"]:
+    name = name_and_version[0]
+    base_name = name.removesuffix("-binary")
+    for conda_name in (name, name.replace("-", "_"), name.replace("-", "."), base_name, f"python-{base_name}", f"{base_name}-python"):
+        records = sorted(filter(depends_on_python, await fetch_package_records(channel, conda_name)),
+                         key=lambda record: (record.version, record.build_number))
+        if compiled_records := [record for record in records if record.subdir != "noarch"]:
             break
     else:
         return set()
-    if release[1:]:
-        version = rattler.Version(release[1])
-        compiled = ([one for one in compiled if one.version <= version] or compiled[:1])[-1:]
-    needs = {needed for one in compiled for needed in one.depends if not needed.startswith("_")}
-    names = {needed.split()[0] for needed in needs}
-    others = await builds(channel, *names)
-    known = {one.name.normalized for one in others} - {one.name.normalized for one in others if is_for_python(one)}
-    return {needed for needed in needs if needed.split()[0] in known}
+    if name_and_version[1:]:
+        version = rattler.Version(name_and_version[1])
+        compiled_records = ([record for record in compiled_records if record.version <= version] or compiled_records[:1])[-1:]
+    dependencies = {spec for record in compiled_records for spec in record.depends if not spec.startswith("_")}
+    dependency_names = {spec.split()[0] for spec in dependencies}
+    dependency_records = await fetch_package_records(channel, *dependency_names)
+    native_names = ({record.name.normalized for record in dependency_records}
+                    - {record.name.normalized for record in dependency_records if depends_on_python(record)})
+    return {spec for spec in dependencies if spec.split()[0] in native_names}
 
 
-async def solution(channel: Channel, specs: list[str], constraints: Sequence[str] = ()) -> dict[str, Any]:
-    """A requirement of a virtual package, such as `__glibc 2.28`, states what the system has."""
-    stated = dict(spec.split() for spec in specs if spec.startswith("__"))
-    if not await builds(channel, "libstdcxx"):  # only the load test needs it, so pure packages get by without
+async def run_conda_solver(channel: ChannelView, specs: list[str], constraints: Sequence[str] = ()) -> dict[str, Any]:
+    """Resolves the requirements in `specs`, and returns the selected package records by name.
+
+    A spec that starts with two underscores, such as `__glibc 2.28`, is not a requirement. It declares what the target system provides.
+    """
+    declared_virtual_packages = dict(spec.split() for spec in specs if spec.startswith("__"))
+    # Skip libstdcxx if the channel lacks it. Only the check that a built wheel imports needs it, so pure Python packages still build.
+    if not await fetch_package_records(channel, "libstdcxx"):
         specs = [spec for spec in specs if spec != "libstdcxx"]
-    # The channel's own packages have requirements such as `cmdstan 2.37.0`, which the strict reader refuses.
+    # Parse leniently, because the channel's own packages have requirements such as `cmdstan 2.37.0`, which the strict parser rejects.
     specs = [rattler.MatchSpec(spec, strict=False) for spec in specs if not spec.startswith("__")]
-    system = [
+    virtual_packages = [
         rattler.GenericVirtualPackage(rattler.PackageName(name), rattler.Version(version), rattler.BuildString("0"))
-        for name, version in (SYSTEM | stated).items()
+        for name, version in (DEFAULT_VIRTUAL_PACKAGES | declared_virtual_packages).items()
     ]
-    found = await rattler.solve([ADDRESS], specs, gateway=gateway(), platforms=[channel.platform, "noarch"], virtual_packages=system,
-                                exclude_newer=channel.cutoff, timestamp_policy="allow-missing", locked_packages=channel.pinned,
-                                constraints=[rattler.MatchSpec(spec, strict=False) for spec in constraints])
-    return {one.name.normalized: one for one in found}
+    records = await rattler.solve(
+        [CHANNEL_URL], specs, gateway=get_repodata_gateway(), platforms=[channel.platform, "noarch"], virtual_packages=virtual_packages,
+        exclude_newer=channel.cutoff, timestamp_policy="allow-missing", locked_packages=channel.pinned_records,
+        constraints=[rattler.MatchSpec(spec, strict=False) for spec in constraints],
+    )
+    return {record.name.normalized: record for record in records}
 
 
-async def solve(channel: Channel, specs: list[str]) -> set[str]:
-    return set(map(line, (await solution(channel, specs)).values()))
+async def resolve_requirements(channel: ChannelView, specs: list[str]) -> set[str]:
+    return set(map(format_package_record, (await run_conda_solver(channel, specs)).values()))
 
 
-async def choose(channel: Channel, requests: list[str]) -> set[str]:
-    """Solves for one build. `CondaRequirement` explains the kinds of requests, and `CondaSolverResult` those of the answer."""
-    shared, tools, named, found, bounds, guessed = by_prefix(requests, "shared ", "tool ", "named ", "found ", "bound ", "guessed ")
+async def select_packages_for_build(channel: ChannelView, arguments: list[str]) -> set[str]:
+    """Resolves the conda packages for one wheel build. Relaxes or drops optional requirements that conflict with the others.
+
+    The Java class `CondaRequirement` documents the prefixes of the arguments, and `CondaSolverResult` documents the returned lines.
+    """
+    shared_specs, tool_specs, configured_specs, detected_specs, constraints, guesses = group_arguments_by_prefix(
+        arguments, "shared ", "tool ", "named ", "found ", "bound ", "guessed "
+    )
     specs: list[str] = []
-    chosen: dict[str, Any] = {}
-    answer = set()
+    solution: dict[str, Any] = {}
+    output_lines = set()
 
-    async def add(*more: str) -> bool:
-        """Keeps these requirements if they fit those so far."""
-        nonlocal chosen
+    async def try_add_requirements(*new_specs: str) -> bool:
+        """Adds the requirements and returns True if they are compatible with all the requirements added so far."""
+        nonlocal solution
         try:
-            chosen = await solution(channel, [*specs, *more])
-        except errors.SolverError:
+            solution = await run_conda_solver(channel, [*specs, *new_specs])
+        except rattler_exceptions.SolverError:
             return False
-        specs.extend(more)
+        specs.extend(new_specs)
         return True
 
-    if not await add(*shared, *tools, *named, *found):
-        if not await add(*shared):
-            raise Withdrawn(", ".join(spec for spec in shared if "==" in spec))
-        specs += [*tools, *named]
-        chosen = await solution(channel, specs)
-        answer |= {f"dropped {name}" for name in dict.fromkeys(map(name_in, found)) if not await add(name)}
-        answer |= {f"relaxed {spec}" for spec in found if spec not in specs and name_in(spec) in specs and not await add(spec)}
-    for names in guessed:
-        for name in names.split("|"):
-            offered = await builds(channel, name)
-            if offered and not is_for_python(max(offered, key=lambda one: one.version)) and await add(name):
-                found.append(name)
+    if not await try_add_requirements(*shared_specs, *tool_specs, *configured_specs, *detected_specs):
+        if not await try_add_requirements(*shared_specs):
+            raise PackageWithdrawnError(", ".join(spec for spec in shared_specs if "==" in spec))
+        specs += [*tool_specs, *configured_specs]
+        solution = await run_conda_solver(channel, specs)
+        output_lines |= {f"dropped {name}" for name in dict.fromkeys(map(parse_package_name, detected_specs)) if not await try_add_requirements(name)}
+        output_lines |= {f"relaxed {spec}" for spec in detected_specs
+                         if spec not in specs and parse_package_name(spec) in specs and not await try_add_requirements(spec)}
+    for alternatives in guesses:
+        for name in alternatives.split("|"):
+            candidates = await fetch_package_records(channel, name)
+            if candidates and not depends_on_python(max(candidates, key=lambda record: record.version)) and await try_add_requirements(name):
+                detected_specs.append(name)
                 break
-    for bound in bounds:
-        await add(bound)
-    wanted = [name for name in dict.fromkeys(map(name_in, named + found)) if name in chosen]
-    for name in wanted:
-        if await builds(channel, f"{name}-devel") and not await add(f"{name}-devel =={chosen[name].version}"):
-            await add(f"{name}-devel {chosen[name].version.segments()[0][0]}.*")
-    for name, newest, _, bound in await held_back(channel, wanted, specs, chosen):
-        if not bound:  # the solver may only have preferred something else
-            await add(f"{name} =={newest}")
-    answer |= {"behind " + ";".join(one) for one in await held_back(channel, wanted, specs, chosen)}
-    if "avoid icu" in requests and "icu" not in map(name_in, named):
-        chosen = {name: await without_icu(channel, record) for name, record in chosen.items()}
-    return answer | {f"package {line(record)}" for record in chosen.values()}
+    for constraint in constraints:
+        await try_add_requirements(constraint)
+    libraries = [name for name in dict.fromkeys(map(parse_package_name, configured_specs + detected_specs)) if name in solution]
+    for name in libraries:
+        if await fetch_package_records(channel, f"{name}-devel") and not await try_add_requirements(f"{name}-devel =={solution[name].version}"):
+            await try_add_requirements(f"{name}-devel {solution[name].version.segments()[0][0]}.*")
+    for name, newest_version, _, constraint in await find_outdated_libraries(channel, libraries, specs, solution):
+        if not constraint:  # No requirement excludes the newest version. The solver might merely have preferred an older one.
+            await try_add_requirements(f"{name} =={newest_version}")
+    output_lines |= {"behind " + ";".join(fields) for fields in await find_outdated_libraries(channel, libraries, specs, solution)}
+    if "avoid icu" in arguments and "icu" not in map(parse_package_name, configured_specs):
+        solution = {name: await prefer_build_without_icu(channel, record) for name, record in solution.items()}
+    return output_lines | {f"package {format_package_record(record)}" for record in solution.values()}
 
 
-async def without_icu(channel: Channel, record: Any) -> Any:
-    """The same version of a library without ICU and its 35 MB, if the channel has that. Both builds have one ABI, so either's headers fit."""
-    others = {spec for spec in record.depends if name_in(spec) != "icu"}
-    if len(others) == len(set(record.depends)):
+async def prefer_build_without_icu(channel: ChannelView, record: Any) -> Any:
+    """Returns a build of the same library version that does not depend on ICU, a 35 MB Unicode library. Returns `record` if there is none.
+
+    Both builds have the same ABI, so the headers of one also work with the other.
+    """
+    other_dependencies = {spec for spec in record.depends if parse_package_name(spec) != "icu"}
+    if len(other_dependencies) == len(set(record.depends)):
         return record
-    twins = [twin for twin in await builds(channel, record.name.normalized)
-             if twin.version == record.version and twin.build_number >= record.build_number and set(twin.depends) == others]
-    return max(twins, key=lambda twin: twin.build_number, default=record)
+    variants = [variant for variant in await fetch_package_records(channel, record.name.normalized)
+                if variant.version == record.version and variant.build_number >= record.build_number and set(variant.depends) == other_dependencies]
+    return max(variants, key=lambda variant: variant.build_number, default=record)
 
 
-def lacks_icu(record: Any) -> bool:
-    return "icu" in map(name_in, record.constrains)
+def is_build_without_icu(record: Any) -> bool:
+    return "icu" in map(parse_package_name, record.constrains)
 
 
-async def held_back(channel: Channel, wanted: list[str], specs: list[str], chosen: dict[str, Any]) -> list[tuple[str, ...]]:
-    """Those of the wanted libraries and their dependencies that are a major version, or two minor ones, behind the newest."""
-    names, left = set(), list(wanted)
-    while left:
-        if (name := left.pop()) in chosen and name not in names and not NOT_BUNDLED.fullmatch(name):
+async def find_outdated_libraries(channel: ChannelView, libraries: list[str], specs: list[str], solution: dict[str, Any]) -> list[tuple[str, ...]]:
+    """Finds the libraries and their dependencies whose selected version is at least one major or two minor versions behind the newest.
+
+    Each result is a tuple: the library, its newest version, the package that prevents the upgrade, and that package's requirement.
+    """
+    names, pending_names = set(), list(libraries)
+    while pending_names:
+        if (name := pending_names.pop()) in solution and name not in names and not UNBUNDLED_PACKAGE_PATTERN.fullmatch(name):
             names.add(name)
-            left += map(name_in, chosen[name].depends)
-    behind: list[tuple[str, ...]] = []
+            pending_names += map(parse_package_name, solution[name].depends)
+    outdated_libraries: list[tuple[str, ...]] = []
     for name in sorted(names):
-        newest = max([*await builds(channel, name), chosen[name]], key=lambda one: one.version)
-        major, minor = chosen[name].version.as_major_minor() or (sys.maxsize, 0)
-        if (newest.version.as_major_minor() or (0, 0)) >= (major, minor + 2):
-            behind.append((name, str(newest.version), *holder(newest, specs, chosen)))
-    return behind
+        newest_record = max([*await fetch_package_records(channel, name), solution[name]], key=lambda record: record.version)
+        major, minor = solution[name].version.as_major_minor() or (sys.maxsize, 0)
+        if (newest_record.version.as_major_minor() or (0, 0)) >= (major, minor + 2):
+            outdated_libraries.append((name, str(newest_record.version), *find_conflicting_requirement(newest_record, specs, solution)))
+    return outdated_libraries
 
 
-def excludes(spec: str, record: Any) -> bool:
-    return name_in(spec) == record.name.normalized and not rattler.MatchSpec(spec, strict=False).matches(record)
+def requirement_excludes_package(spec: str, record: Any) -> bool:
+    return parse_package_name(spec) == record.name.normalized and not rattler.MatchSpec(spec, strict=False).matches(record)
 
 
-def holder(record: Any, specs: list[str], chosen: dict[str, Any]) -> tuple[str, str]:
-    """The package and the requirement that exclude a record. The package is empty for one of `specs`, and both are if nothing does."""
-    names = sorted(chosen, key=lambda name: (not NEVER_MOVED.fullmatch(name), name))
-    bounds = [("", spec) for spec in specs] + [(name, spec) for name in names for spec in (*chosen[name].depends, *chosen[name].constrains)]
-    return next((bound for bound in bounds if excludes(bound[1], record)), ("", ""))
+def find_conflicting_requirement(record: Any, specs: list[str], solution: dict[str, Any]) -> tuple[str, str]:
+    """Finds a requirement that excludes `record`. Returns the name of the package that declares the requirement, and the requirement itself.
+
+    The name is empty if the requirement comes from `specs`. Both strings are empty if no requirement excludes the record.
+    """
+    names = sorted(solution, key=lambda name: (not PYTHON_OR_COMPILER_PATTERN.fullmatch(name), name))
+    requirements = [("", spec) for spec in specs] + [(name, spec) for name in names for spec in (*solution[name].depends, *solution[name].constrains)]
+    return next((requirement for requirement in requirements if requirement_excludes_package(requirement[1], record)), ("", ""))
 
 
-def exactly(record: Any) -> str:
-    """The other pins may ask for the build with ICU that `without_icu` has replaced."""
-    return f"{record.name.normalized} =={record.version}" + ("" if lacks_icu(record) else f" {record.build}")
+def format_exact_requirement(record: Any) -> str:
+    """Returns a requirement that pins the record's version and build string.
+
+    If the record is a library's variant without the Unicode library ICU, the requirement pins only the version, because other pinned
+    packages might require the variant with ICU.
+    """
+    return f"{record.name.normalized} =={record.version}" + ("" if is_build_without_icu(record) else f" {record.build}")
 
 
-async def move(channel: Channel, name: str, free: list[str], specs: list[str], chosen: dict[str, Any]) -> dict[str, Any]:
-    """Moves a package to the newest version that fits. Packages that are not `free` move only if that version needs it."""
-    others = {other: record for other, record in chosen.items() if other not in free}
-    fixed = {other: record for other, record in others.items() if NEVER_MOVED.fullmatch(other)}
-    present = chosen[name].version, chosen[name].build_number
-    newer = [record for record in await builds(channel, name) if (record.version, record.build_number) > present]
-    newer = [record for record in newer if not any(holder(record, specs, fixed))]
-    locked = Channel(channel.platform, channel.cutoff, [record for other, record in chosen.items() if other != name])
-    # A package for all platforms may be in the root of a cross-build only for the other platform's sake.
-    needed = [other for other, record in chosen.items() if record.subdir != "noarch"]
-    for version in dict.fromkeys(str(record.version) for record in sorted(newer, key=lambda record: record.version, reverse=True)):
-        same = version == str(present[0])
-        wanted = f"{name}[version='=={version}', build_number='>={present[1] + 1 if same else 0}']"
-        for kept in [others] if same else [others, fixed]:
-            with contextlib.suppress(errors.SolverError):
-                return chosen | await solution(locked, [*specs, *needed, wanted], list(map(exactly, kept.values())))
-    return chosen
+async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[str], specs: list[str], solution: dict[str, Any]) -> dict[str, Any]:
+    """Upgrades the package `name` to the newest compatible version, and returns the updated solution.
+
+    Packages that are not in `unlocked_names` change only if the new version requires that.
+    """
+    locked_records = {other_name: record for other_name, record in solution.items() if other_name not in unlocked_names}
+    toolchain_records = {other_name: record for other_name, record in locked_records.items() if PYTHON_OR_COMPILER_PATTERN.fullmatch(other_name)}
+    current_build = solution[name].version, solution[name].build_number
+    newer_records = [record for record in await fetch_package_records(channel, name) if (record.version, record.build_number) > current_build]
+    newer_records = [record for record in newer_records if not any(find_conflicting_requirement(record, specs, toolchain_records))]
+    locked_channel = ChannelView(channel.platform, channel.cutoff, [record for other_name, record in solution.items() if other_name != name])
+    # Do not require platform-independent (noarch) packages. A cross-build installs packages for two platforms,
+    # and only the other platform might need a noarch package.
+    required_names = [other_name for other_name, record in solution.items() if record.subdir != "noarch"]
+    for version in dict.fromkeys(str(record.version) for record in sorted(newer_records, key=lambda record: record.version, reverse=True)):
+        is_same_version = version == str(current_build[0])
+        upgrade_spec = f"{name}[version='=={version}', build_number='>={current_build[1] + 1 if is_same_version else 0}']"
+        for unchanged_records in [locked_records] if is_same_version else [locked_records, toolchain_records]:
+            with contextlib.suppress(rattler_exceptions.SolverError):
+                return solution | await run_conda_solver(
+                    locked_channel, [*specs, *required_names, upgrade_spec], list(map(format_exact_requirement, unchanged_records.values()))
+                )
+    return solution
 
 
-def unlisted(channel: Channel, pin: str) -> Any:
-    """A record for a pin that the channel has withdrawn. Its dependencies are unknown, and its build ends with the build number."""
+def create_record_for_withdrawn_pin(channel: ChannelView, pin: str) -> Any:
+    """Creates a placeholder record for a pinned package that the channel no longer lists.
+
+    The record has no dependencies, because they are unknown. Its build number comes from the end of the pin's build string.
+    """
     name, version, build = pin.replace("==", "").split()
-    number = re.search(r"(?:^|_)(\d+)(?:_\D\w*)?$", build)
-    record = rattler.PackageRecord(name, version, rattler.BuildString(build), int(number[1]) if number else 0, channel.platform)
-    file = f"{name}-{version}-{build}.conda"
-    return rattler.RepoDataRecord(record, file, f"{ADDRESS.rstrip('/')}/{channel.platform}/{file}", ADDRESS)
+    number_match = re.search(r"(?:^|_)(\d+)(?:_\D\w*)?$", build)
+    record = rattler.PackageRecord(name, version, rattler.BuildString(build), int(number_match[1]) if number_match else 0, channel.platform)
+    file_name = f"{name}-{version}-{build}.conda"
+    return rattler.RepoDataRecord(record, file_name, f"{CHANNEL_URL.rstrip('/')}/{channel.platform}/{file_name}", CHANNEL_URL)
 
 
-async def upgrade(channel: Channel, requests: list[str]) -> set[str]:
-    """Moves some of a build's pins, or only checks them. The answer has the packages that change, and those that are behind."""
-    pins, bounds, moving, checked = by_prefix(requests, "pin ", "bound ", "move ", "check ")
-    old = {record.name.normalized: record for record in (*await builds(channel, *pins), *channel.pinned)}
-    withdrawn = {name_in(pin): pin for pin in pins if name_in(pin) not in old}
-    if lost := [pin for name, pin in withdrawn.items() if NEVER_MOVED.fullmatch(name) and name not in moving + checked]:
-        raise Withdrawn(", ".join(lost))
-    old |= {name: unlisted(channel, pin) for name, pin in withdrawn.items() if name in moving + checked}
-    # The build may have dropped a bound or a dependency when it was first pinned.
-    specs = [spec for spec in bounds if spec.startswith("__") or (name_in(spec) in old and not excludes(spec, old[name_in(spec)]))]
-    left_out = {name_in(spec) for record in old.values() for spec in record.depends} - set(map(name_in, pins))
-    chosen = old
-    for index, name in enumerate(moving):
-        chosen = await move(channel, name, moving[index:], specs, chosen)
-    for name, record in chosen.items():
-        if name in old and lacks_icu(old[name]):
-            fits = not any(excludes(spec, other) for spec in old[name].depends for other in chosen.values())
-            stays = fits and record.version == old[name].version and name not in moving
-            chosen[name] = old[name] if stays else await without_icu(channel, record)
-    changed = {line(record) for name, record in chosen.items() if name not in left_out} - set(map(line, old.values()))
-    answer = {f"package {text}" for text in changed}
-    answer |= {f"withdrawn {name}" for name in moving if name in withdrawn and line(chosen[name]) not in changed}
-    fixed = {name: record for name, record in chosen.items() if NEVER_MOVED.fullmatch(name)}
-    for name in moving + checked:
-        newer = [record for record in await builds(Channel(channel.platform, None, []), name) if record.version > chosen[name].version]
-        # A fix that only the cutoff excludes matters more than a later version that does not fit.
-        too_new = [record for record in newer if not channel.allows(record) and not any(holder(record, specs, fixed))]
-        if newer:
-            newest = max(too_new or newer, key=lambda record: record.version)
-            answer.add("behind " + ";".join((name, str(newest.version), *holder(newest, specs, fixed if too_new else chosen))))
-            answer |= {f"too-new {name}"} if too_new else set()
-    return answer
+async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) -> set[str]:
+    """Upgrades the pinned packages that have a `move` argument. For a `check` argument, only looks for a newer version.
+
+    Returns lines that list the changed packages and the packages that are still outdated. The Java class `CondaSolverResult` parses them.
+    """
+    pins, constraints, names_to_upgrade, names_to_check = group_arguments_by_prefix(arguments, "pin ", "bound ", "move ", "check ")
+    old_solution = {record.name.normalized: record for record in (*await fetch_package_records(channel, *pins), *channel.pinned_records)}
+    withdrawn_pins = {parse_package_name(pin): pin for pin in pins if parse_package_name(pin) not in old_solution}
+    if withdrawn_toolchain_pins := [pin for name, pin in withdrawn_pins.items()
+                                    if PYTHON_OR_COMPILER_PATTERN.fullmatch(name) and name not in names_to_upgrade + names_to_check]:
+        raise PackageWithdrawnError(", ".join(withdrawn_toolchain_pins))
+    old_solution |= {name: create_record_for_withdrawn_pin(channel, pin)
+                     for name, pin in withdrawn_pins.items() if name in names_to_upgrade + names_to_check}
+    # The original resolution might have dropped some constraints or dependencies. Ignore those, so that the upgrade does not bring them back.
+    specs = [spec for spec in constraints if spec.startswith("__")
+             or (parse_package_name(spec) in old_solution and not requirement_excludes_package(spec, old_solution[parse_package_name(spec)]))]
+    omitted_names = {parse_package_name(spec) for record in old_solution.values() for spec in record.depends} - set(map(parse_package_name, pins))
+    solution = old_solution
+    for index, name in enumerate(names_to_upgrade):
+        solution = await upgrade_package(channel, name, names_to_upgrade[index:], specs, solution)
+    for name, record in solution.items():
+        if name in old_solution and is_build_without_icu(old_solution[name]):
+            is_compatible = not any(requirement_excludes_package(spec, other) for spec in old_solution[name].depends for other in solution.values())
+            keep_old_build = is_compatible and record.version == old_solution[name].version and name not in names_to_upgrade
+            solution[name] = old_solution[name] if keep_old_build else await prefer_build_without_icu(channel, record)
+    changed_packages = ({format_package_record(record) for name, record in solution.items() if name not in omitted_names}
+                        - set(map(format_package_record, old_solution.values())))
+    output_lines = {f"package {package}" for package in changed_packages}
+    output_lines |= {f"withdrawn {name}" for name in names_to_upgrade
+                     if name in withdrawn_pins and format_package_record(solution[name]) not in changed_packages}
+    toolchain_records = {name: record for name, record in solution.items() if PYTHON_OR_COMPILER_PATTERN.fullmatch(name)}
+    for name in names_to_upgrade + names_to_check:
+        newer_records = [record for record in await fetch_package_records(ChannelView(channel.platform, None, []), name)
+                         if record.version > solution[name].version]
+        # Prefer to report a version that only the cutoff date excludes. Such a fix matters more to the user than a later, incompatible version.
+        records_after_cutoff = [record for record in newer_records
+                                if not channel.is_within_cutoff(record) and not any(find_conflicting_requirement(record, specs, toolchain_records))]
+        if newer_records:
+            newest_record = max(records_after_cutoff or newer_records, key=lambda record: record.version)
+            output_lines.add("behind " + ";".join((
+                name,
+                str(newest_record.version),
+                *find_conflicting_requirement(newest_record, specs, toolchain_records if records_after_cutoff else solution),
+            )))
+            output_lines |= {f"too-new {name}"} if records_after_cutoff else set()
+    return output_lines
 
 
-async def unmet(_: Channel, requests: list[str]) -> set[str]:
-    """The bounds that no pin meets. This needs no index, as a pin states its version and build."""
-    pins, bounds = by_prefix(requests, "pin ", "bound ")
+async def find_unsatisfied_constraints(_: ChannelView, arguments: list[str]) -> set[str]:
+    """Returns the version constraints that no pinned package satisfies. Works offline, because each pin includes its version and build."""
+    pins, constraints = group_arguments_by_prefix(arguments, "pin ", "bound ")
     records = [rattler.PackageRecord(name, version.removeprefix("=="), rattler.BuildString(build), 0, "noarch")
                for name, version, build in map(str.split, pins)]
-    return {spec for spec in bounds if not any(map(rattler.MatchSpec(spec, strict=False).matches, records))}
+    return {spec for spec in constraints if not any(map(rattler.MatchSpec(spec, strict=False).matches, records))}
 
 
-async def too_recent(channel: Channel, _: list[str]) -> set[str]:
-    """The pinned builds that were published after the cutoff."""
-    return {f"{record.name.normalized} =={record.version} {record.build}" for record in channel.pinned}
+async def list_pins_published_after_cutoff(channel: ChannelView, _: list[str]) -> set[str]:
+    """Returns the pinned packages that were published after the cutoff date. `handle_request` puts only those in `channel.pinned_records`."""
+    return {f"{record.name.normalized} =={record.version} {record.build}" for record in channel.pinned_records}
 
 
-async def answer(task: str, items: list[str]) -> set[str]:
+async def handle_request(task: str, items: list[str]) -> set[str]:
+    """Runs one task from the Java enum `RattlerCondaClient.Task`, and returns the lines of the response.
+
+    Do not rename the parameters, because they are the keys of the JSON request.
+    """
     if task == "unpack":
-        archives.extract(*items)
+        package_streaming.extract(*items)
         return set()
     if task == "address":
         return {rattler.Channel(*items).base_url}
-    cutoffs, pins, platforms = by_prefix(items, "@before ", "@pinned ", "@platform ")
-    channel = Channel(platforms[0] if platforms else sys.argv[2], datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, [])
-    for one in await builds(Channel(channel.platform, None, []), *pins):
-        if not channel.allows(one):
-            one.timestamp = one.indexed_timestamp = None  # the solver applies the cutoff to locked packages too
-            channel.pinned.append(one)
-    tasks = {function.__name__: function for function in (solve, choose, upgrade, unmet, too_recent, versions, libraries, dependencies)}
-    return await tasks[task](channel, [text for text in items if not text.startswith("@")])
+    cutoffs, pins, platforms = group_arguments_by_prefix(items, "@before ", "@pinned ", "@platform ")
+    channel = ChannelView(platforms[0] if platforms else sys.argv[2], datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, [])
+    for record in await fetch_package_records(ChannelView(channel.platform, None, []), *pins):
+        if not channel.is_within_cutoff(record):
+            # Clear the timestamps, because the solver would otherwise apply the cutoff date to this pinned package too.
+            record.timestamp = record.indexed_timestamp = None
+            channel.pinned_records.append(record)
+    task_handlers = {
+        "solve": resolve_requirements,
+        "choose": select_packages_for_build,
+        "upgrade": upgrade_pinned_packages,
+        "unmet": find_unsatisfied_constraints,
+        "too_recent": list_pins_published_after_cutoff,
+        "versions": list_package_versions,
+        "libraries": find_native_dependencies,
+        "dependencies": list_dependencies_between_packages,
+    }
+    return await task_handlers[task](channel, [item for item in items if not item.startswith("@")])
 
 
 def main() -> None:
-    resource.setrlimit(resource.RLIMIT_FSIZE, (LARGEST_FILE, LARGEST_FILE))
+    resource.setrlimit(resource.RLIMIT_FSIZE, (MAX_FILE_BYTES, MAX_FILE_BYTES))
     loop = asyncio.new_event_loop()
     for request in sys.stdin:
         try:
-            outcome, lines = "DONE", sorted(loop.run_until_complete(answer(**json.loads(request))))
+            outcome, lines = "DONE", sorted(loop.run_until_complete(handle_request(**json.loads(request))))
         except Exception as error:
-            outcome = {"SolverError": "NO_SOLUTION", "Withdrawn": "WITHDRAWN"}.get(type(error).__name__, "FAILED")
-            lines = [str(error).replace(ADDRESS, "")]
+            outcome = {"SolverError": "NO_SOLUTION", "PackageWithdrawnError": "WITHDRAWN"}.get(type(error).__name__, "FAILED")
+            lines = [str(error).replace(CHANNEL_URL, "")]
         print(json.dumps({"outcome": outcome, "lines": lines}), flush=True)
 
 
 if __name__ == "__main__":
     main()
-    os._exit(0)  # do not wait for the client's threads
+    os._exit(0)  # Exit at once, without waiting for py-rattler's background threads.
