@@ -52,8 +52,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Checks the compiled classes against the layers and folders in ARCHITECTURE.md and the coding rules in
-/// CONTRIBUTING.md.
+/// Checks the compiled classes against the layers and folders in ARCHITECTURE.md and the coding
+/// rules in contributing/conventions.md.
 class ArchitectureTest {
   private static final String ROOT_PACKAGE = "org.asaman";
   private static final Path SOURCE_ROOT = Path.of("src/main/java/org/asaman");
@@ -262,7 +262,8 @@ class ArchitectureTest {
     slices().matching(ROOT_PACKAGE + ".(**)").should().beFreeOfCycles().check(PRODUCTION_CLASSES);
   }
 
-  /// The subfolders of a folder have no written order. Each counts together with its own subfolders.
+  /// The subfolders of a folder have no written order. Each counts together with its own
+  /// subfolders.
   @Test
   void forbidsCyclesBetweenSubfolders() {
     slices()

@@ -32,7 +32,7 @@ class SystemPathsTest {
       new TreeMap<>(
           Map.ofEntries(
               Map.entry("frontend.BuildActionFactory", "what stands for /proc where there is none"),
-              Map.entry("frontend.BuildEnvironmentVariables", "paths inside the sandbox"),
+              Map.entry("buildenv.BuildEnvironmentVariables", "paths inside the sandbox"),
               Map.entry("install.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
               Map.entry("toolchain.RootfsInfoReader", "paths in a root file system"),
               Map.entry(
@@ -69,7 +69,7 @@ class SystemPathsTest {
               Map.entry("conda.CondaRootfsAssembler", "paths in a root file system"),
               Map.entry("conda.RattlerCondaClient", "where Linux has its own Python"),
               Map.entry("conda.ToolchainFolderAssembler", "where Debian has a header of Python"),
-              Map.entry("stress.BuildConditionVariation", "paths inside the sandbox"),
+              Map.entry("reproducibility.BuildConditionVariation", "paths inside the sandbox"),
               Map.entry("diff.ElfCompilerInfo", "where publishers keep crates"),
               Map.entry("diff.ElfSymbolAndStringComparer", "what published code may name")));
 

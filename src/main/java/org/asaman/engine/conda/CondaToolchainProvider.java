@@ -655,25 +655,19 @@ public final class CondaToolchainProvider {
       store.putValue(key, String.join("\n", lines));
       return result;
     } catch (AsamanException e) {
-      if (e.problem()
-              instanceof
-              Problem.NotFound(
-                  String description,
-                  String location,
-                  List<Hint> hints,
-                  _,
-                  Optional<String> cause)
+      if (e.problem() instanceof Problem.NotFound missing
           && arguments.stream().anyMatch(item -> item.startsWith(CUTOFF_PREFIX))) {
         throw new AsamanException(
             new Problem.NotFound(
-                description,
-                location + describeCutoff(),
+                missing.description(),
+                missing.location() + describeCutoff(),
                 Stream.concat(
                         Stream.of(Hint.of("pass a later date with `--exclude-newer`")),
-                        hints.stream())
+                        missing.hints().stream())
                     .toList(),
                 Optional.empty(),
-                cause),
+                missing.cause(),
+                Optional.empty()),
             e);
       }
       throw e;

@@ -13,6 +13,8 @@ import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -70,7 +72,9 @@ final class FindLinksReader {
         .map(IndexPageReader.Listing::files)
         .orElseThrow(() ->
             NetworkErrorClassifier.requestError(
-                location, "page not found", Hint.of("check the `--find-links` URL")));
+                location,
+                ReasonCode.MISSING_FIND_LINKS.with(),
+                Message.of("page not found", Hint.of("check the `--find-links` URL"))));
   }
 
   static List<DistributionFile> listFolder(Path folder) {

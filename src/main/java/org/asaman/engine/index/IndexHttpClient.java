@@ -25,11 +25,10 @@ import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Fetches HTTP, HTTPS and `file:` URLs, and retries after transient errors. Redirects are followed
@@ -124,7 +123,9 @@ public final class IndexHttpClient {
       URI url, Request<T> request, Function<URI, Optional<String>> authorizer) {
     if (!Urls.isFile(url) && !Urls.isValidHttpUrl(url)) {
       throw NetworkErrorClassifier.requestError(
-          url, "invalid URL, expected an http, https or file URL");
+          url,
+          ReasonCode.INVALID_URL.with(),
+          Message.of("invalid URL, expected an http, https or file URL"));
     }
     for (int retries = 0; ; retries++) {
       try {
@@ -137,15 +138,7 @@ public final class IndexHttpClient {
             || !NetworkErrorClassifier.isTransient(e)
             || !backoff.awaitRetry(
                 retries, configuration.retries(), NetworkErrorClassifier.retryAfter(e))) {
-          throw new AsamanException(
-              new Problem.IndexFailed(
-                  Urls.redact(url),
-                  Message.of(
-                          "the request failed"
-                              + (retries > 0 ? " (tried " + (retries + 1) + " times)" : ""),
-                          NetworkErrorClassifier.hint(e))
-                      .withCause(NetworkErrorClassifier.describe(e, configuration.timeout()))),
-              e);
+          throw NetworkErrorClassifier.requestFailed(url, e, retries + 1, configuration.timeout());
         }
       }
     }
@@ -167,9 +160,12 @@ public final class IndexHttpClient {
     if (!configuration.isSecure(url)) {
       throw NetworkErrorClassifier.requestError(
           url,
-          "plain HTTP is not secure, and the host is not trusted",
-          Hint.of("use an https URL"),
-          Hint.of("or, if you trust the network, pass `--trusted-host " + url.getHost() + "`"));
+          ReasonCode.PLAIN_HTTP.with(String.valueOf(url.getHost())),
+          Message.of(
+              "plain HTTP is not secure, and the host is not trusted",
+              Hint.of("use an https URL"),
+              Hint.of(
+                  "or, if you trust the network, pass `--trusted-host " + url.getHost() + "`")));
     }
     return requestPage(url, reader, forbiddenIsMissing);
   }
@@ -229,7 +225,9 @@ public final class IndexHttpClient {
     Path file = Files.isDirectory(path) ? path.resolve("index.html") : path;
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw NetworkErrorClassifier.requestError(
-          url, "the path is not a regular file", Hint.of("check the path in the URL"));
+          url,
+          ReasonCode.NOT_A_FILE.with(),
+          Message.of("the path is not a regular file", Hint.of("check the path in the URL")));
     }
     try (InputStream body = Files.newInputStream(FileAccessTracker.track(file))) {
       return request.read(new HttpResponse(url, 200, Map.of(), body));
@@ -298,6 +296,7 @@ public final class IndexHttpClient {
     }
     throw NetworkErrorClassifier.responseError(
         originalUrl,
+        ReasonCode.TOO_MANY_REDIRECTS.with(MAX_REDIRECTS),
         Message.of("the server redirects more than " + MAX_REDIRECTS + " times")
             .withDetail(describeRedirect(url.toString())));
   }
@@ -344,18 +343,21 @@ public final class IndexHttpClient {
     } catch (IllegalArgumentException e) {
       throw NetworkErrorClassifier.responseError(
           from,
+          ReasonCode.REDIRECT_TO_INVALID_URL.with(),
           Message.of("the server redirects to an invalid URL")
               .withDetail(describeRedirect(location)));
     }
     if (!Urls.isValidHttpUrl(to)) {
       throw NetworkErrorClassifier.responseError(
           from,
+          ReasonCode.REDIRECT_TO_OTHER_SCHEME.with(),
           Message.of("the server's redirect is not a valid http or https URL")
               .withDetail(describeRedirect(location)));
     }
     if (!Urls.isLinkAllowed(from, to)) {
       throw NetworkErrorClassifier.responseError(
           from,
+          ReasonCode.REDIRECT_TO_LOCALHOST.with(),
           Message.of("refusing to follow a remote server's redirect to this machine")
               .withDetail(describeRedirect(location))
               .withDetail(
@@ -364,6 +366,7 @@ public final class IndexHttpClient {
     if (Urls.isHttps(from) && !Urls.isHttps(to) && !isTrustedHost(to)) {
       throw NetworkErrorClassifier.requestError(
           from,
+          ReasonCode.REDIRECT_TO_HTTP.with(Urls.redact(to), to.getHost()),
           Message.of(
                   "the server redirects from https to insecure http",
                   Hint.of("ask the server's administrator to use https"),
@@ -390,9 +393,11 @@ public final class IndexHttpClient {
       case 401, 403 ->
           throw NetworkErrorClassifier.requestError(
               url,
-              "the server denied access (status " + status + ")",
-              Hint.of(
-                  "check the credentials in the index URL, your .netrc file or pip's configuration"));
+              ReasonCode.ACCESS_DENIED.with(status),
+              Message.of(
+                  "the server denied access (status " + status + ")",
+                  Hint.of(
+                      "check the credentials in the index URL, your .netrc file or pip's configuration")));
       case 407 -> throw HttpProxySelector.authenticationError(url);
 
       default -> {
@@ -400,7 +405,9 @@ public final class IndexHttpClient {
           throw new NetworkErrorClassifier.ServerBusyException(response);
         }
         throw NetworkErrorClassifier.responseError(
-            url, "the server returned HTTP status " + status);
+            url,
+            ReasonCode.HTTP_STATUS.with(status),
+            Message.of("the server returned HTTP status " + status));
       }
     }
   }

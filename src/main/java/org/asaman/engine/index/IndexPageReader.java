@@ -23,8 +23,10 @@ import java.util.zip.GZIPInputStream;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
+import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
@@ -119,6 +121,7 @@ record IndexPageReader(
     if (body.length > maxBytes) {
       throw NetworkErrorClassifier.responseError(
           response.url(),
+          ReasonCode.PAGE_TOO_LARGE.with(maxBytes >> 20),
           Message.of("the page is larger than " + (maxBytes >> 20) + " MiB")
               .withDetail("that is asaman's limit for one page of a package index"));
     }
@@ -129,7 +132,8 @@ record IndexPageReader(
       if (matcher.matches()) {
         requireSupportedVersion(matcher.group(1));
       } else if (!mediaType.equals("text/html")) {
-        throw new IllegalArgumentException("unexpected content type '" + mediaType + "'");
+        throw new InvalidPageException(
+            ReasonCode.CONTENT_TYPE.with(mediaType), "unexpected content type '" + mediaType + "'");
       }
       Listing listing = parsePage(response.url(), body, mediaType, contentType, versionFilter);
       return Optional.of(
@@ -140,14 +144,30 @@ record IndexPageReader(
                       response.url(), body, mediaType, contentType, IndexPageVersionFilter.ALL),
               response));
     } catch (IllegalArgumentException | JacksonException e) {
-      String reason = e instanceof JacksonException ? "invalid JSON" : e.getMessage();
+      RuntimeException defect = e instanceof JacksonException ? invalidJson() : e;
+      String description = String.valueOf(defect.getMessage());
       throw NetworkErrorClassifier.requestError(
           response.url(),
+          ReasonCode.INVALID_PAGE.with(
+              defect instanceof InvalidPageException known ? known.reason : description),
           Message.of(
                   "the response is not a valid package index page",
                   Hint.of("check the index URL, which usually ends in `/simple`"))
-              .withCause(String.valueOf(reason)));
+              .withCause(description));
     }
+  }
+
+  private static final class InvalidPageException extends IllegalArgumentException {
+    final transient CodedReason reason;
+
+    InvalidPageException(CodedReason reason, String message) {
+      super(message);
+      this.reason = reason;
+    }
+  }
+
+  private static InvalidPageException invalidJson() {
+    return new InvalidPageException(ReasonCode.INVALID_JSON.with(), "invalid JSON");
   }
 
   private static Listing parsePage(
@@ -170,6 +190,7 @@ record IndexPageReader(
       default ->
           throw NetworkErrorClassifier.responseError(
               response.url(),
+              ReasonCode.CONTENT_ENCODING.with(encoding),
               Message.of("the response has an unsupported content encoding '" + encoding + "'")
                   .withDetail("expected a gzip or uncompressed page from the package index"));
     };
@@ -180,7 +201,8 @@ record IndexPageReader(
   private static void requireSupportedVersion(String version) {
     String major = version.replaceFirst("\\..*", "");
     if (!major.equals("1")) {
-      throw new IllegalArgumentException(
+      throw new InvalidPageException(
+          ReasonCode.API_VERSION.with(major),
           "unsupported version " + major + " of the simple repository API, expected version 1");
     }
   }
@@ -255,7 +277,9 @@ record IndexPageReader(
     if (WHEEL_PATH_PATTERN
         .matcher(Urls.decode(path.replaceAll("%(?!\\p{XDigit}{2})", "%25")))
         .find()) {
-      throw new IllegalArgumentException("it links to a wheel with an invalid file name or URL");
+      throw new InvalidPageException(
+          ReasonCode.INVALID_WHEEL_LINK.with(),
+          "it links to a wheel with an invalid file name or URL");
     }
   }
 
@@ -286,7 +310,7 @@ record IndexPageReader(
         }
       }
       if (parser.nextToken() != null) {
-        throw new IllegalArgumentException("invalid JSON");
+        throw invalidJson();
       }
     }
     return page;
@@ -296,7 +320,7 @@ record IndexPageReader(
     JsonNode json = readFilteredTree(body, versionFilter);
     requireSupportedVersion(json.path("meta").path("api-version").asString("1.0"));
     if (!json.path("files").isArray()) {
-      throw new IllegalArgumentException("the `files` list is missing");
+      throw new InvalidPageException(ReasonCode.NO_FILE_LIST.with(), "the `files` list is missing");
     }
     return new Listing(
         json.path("files").valueStream().flatMap(entry -> parseJsonEntry(pageUrl, entry)).toList(),
@@ -325,7 +349,8 @@ record IndexPageReader(
     if (!Urls.fileName(url.get()).equals(name.get())) {
       // pip takes the file name from the entry's "url" field, but uv takes it from the "filename"
       // field. Reject the whole page if the two names differ.
-      throw new IllegalArgumentException(
+      throw new InvalidPageException(
+          ReasonCode.OTHER_FILE_NAME.with(name.get(), Urls.redact(url.get())),
           "the file name " + name.get() + " does not match its URL " + Urls.redact(url.get()));
     }
     return Stream.of(

@@ -31,11 +31,13 @@ import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.archive.ZipListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -365,16 +367,19 @@ public final class PackageIndexClient {
     }
   }
 
-  /// Findings hash this error, so `DownloadErrorMessageNormalizer` must match its wording.
   private static AsamanException withNotFoundHint(AsamanException cause) {
-    return cause.problem() instanceof Problem.NotFound(String subject, String location, _, _, _)
+    return cause.problem() instanceof Problem.NotFound missing
         ? new AsamanException(
             new Problem.NotFound(
-                    subject,
-                    location,
+                    missing.description(),
+                    missing.location(),
                     Hint.of("pass `--find-links` with a directory that has the file"),
                     Hint.of("if the release was deleted, lock another version"))
-                .withCause("no other copy with the locked hash was found"),
+                .withCause("no other copy with the locked hash was found")
+                .withReason(
+                    new CodedReason(
+                        ReasonCode.DEAD_LINK_WITHOUT_COPY,
+                        missing.reason().orElseThrow().fields())),
             cause)
         : cause;
   }

@@ -1,7 +1,6 @@
 package org.asaman.engine.index;
 
 import java.io.BufferedOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -27,6 +26,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
 
 /// Downloads one file to disk and verifies its hashes. A retry resumes the transfer if the server
@@ -117,7 +117,8 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     if (response.status() != 206 || !resumesDownload(response)) {
       restart();
       if (response.status() != 200) {
-        throw new IOException("the server failed to resume the download");
+        throw new NetworkErrorClassifier.TransferException(
+            ReasonCode.RESUME_FAILED.with(), "the server failed to resume the download");
       }
     }
     strongEtag = response.header("ETag").filter(tag -> STRONG_ETAG_PATTERN.matcher(tag).matches());
@@ -126,14 +127,14 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     return null;
   }
 
-  /// Findings hash this error, so `DownloadErrorMessageNormalizer` must match its wording.
   static AsamanException notFoundError(DistributionFile file, URI url) {
     return new AsamanException(
         new Problem.NotFound(
                 file.filename(),
                 "at " + Urls.redact(url),
                 Hint.of("try again later, or pass another index with `--index-url`"))
-            .withCause("the index links to the file, but the server does not have it"));
+            .withCause("the index links to the file, but the server does not have it")
+            .withReason(ReasonCode.DEAD_LINK.with(file.filename(), Urls.redact(url))));
   }
 
   private boolean resumesDownload(HttpResponse response) {
@@ -167,6 +168,7 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
         tooLarge = true;
         throw NetworkErrorClassifier.responseError(
             response.url(),
+            ReasonCode.DOWNLOAD_TOO_LARGE.with(sizeLimit),
             Message.of("the download is larger than the expected " + sizeLimit + " bytes")
                 .withDetails(
                     file.size().isPresent()
@@ -186,7 +188,9 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
       write(buffer, count);
     }
     if (file.size().isPresent() && bytesWritten < sizeLimit) {
-      throw new EOFException("received only " + bytesWritten + " of " + sizeLimit + " bytes");
+      throw new NetworkErrorClassifier.TransferException(
+          ReasonCode.DOWNLOAD_INCOMPLETE.with(bytesWritten, sizeLimit),
+          "received only " + bytesWritten + " of " + sizeLimit + " bytes");
     }
   }
 

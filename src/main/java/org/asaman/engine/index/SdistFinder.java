@@ -12,6 +12,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
@@ -131,6 +132,7 @@ public record SdistFinder(PackageIndexClient index) {
         .findProject(project)
         .orElseThrow(() ->
             AsamanException.notFound(
+                ReasonCode.UNKNOWN_PROJECT.with(project.value(), index.describeLocations()),
                 project.value(),
                 index.describeLocations(),
                 Hint.of("check the package name and the index URL")));
@@ -220,10 +222,13 @@ public record SdistFinder(PackageIndexClient index) {
     if (sdists.isEmpty()) {
       return wheels.isEmpty()
           ? new Problem.NotFound(
-              subject, page.location(), Hint.of("check the version and the index URL"))
+                  subject, page.location(), Hint.of("check the version and the index URL"))
+              .withReason(ReasonCode.UNKNOWN_VERSION.with(subject, page.location()))
           : Problem.NotFound.missingSdist(
                   subject, page.location(), onlyBinaryHint(page.name().value()))
-              .withCause("this version has only wheels");
+              .withCause("this version has only wheels")
+              .withReason(
+                  ReasonCode.ONLY_WHEELS.with(page.name().value(), version, page.location()));
     }
     List<String> allowedWheels =
         wheels.stream()

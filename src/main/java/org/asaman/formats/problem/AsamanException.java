@@ -98,6 +98,12 @@ public final class AsamanException extends RuntimeException {
     return new AsamanException(new Problem.NotFound(description, location, hints));
   }
 
+  public static AsamanException notFound(
+      CodedReason reason, String description, String location, Hint... hints) {
+    return new AsamanException(
+        new Problem.NotFound(description, location, hints).withReason(reason));
+  }
+
   public static AsamanException staleLock(PinnedBuildInputsFile lock, String message) {
     return new AsamanException(new Problem.StaleLock(lock, message, ""));
   }

@@ -70,7 +70,7 @@ public sealed interface Problem {
 
   /// A rejected archive. `member` is the offending entry, or empty if the whole archive is invalid.
   ///
-  /// @param explanation shown in place of `message`, whose wording is part of finding fingerprints
+  /// @param explanation shown in place of `message`, whose wording older decisions hash
   record BadArchive(String archive, String member, String message, Optional<Message> explanation)
       implements Problem {
     public BadArchive(String archive, String member, String message) {
@@ -80,7 +80,7 @@ public sealed interface Problem {
 
   /// A rejected wheel. `member` is the offending entry, or empty if the whole wheel is invalid.
   ///
-  /// @param explanation shown in place of `message`, whose wording is part of finding fingerprints
+  /// @param explanation shown in place of `message`, whose wording older decisions hash
   record BadWheel(String wheel, String member, String message, Optional<Message> explanation)
       implements Problem {
     public BadWheel(String wheel, String member, String message) {
@@ -93,7 +93,11 @@ public sealed interface Problem {
 
   /// An index that is unreachable, rejects a request or sends an invalid response. `url` must not
   /// contain credentials.
-  record IndexFailed(String url, Message message) implements Problem {
+  record IndexFailed(String url, Message message, Optional<CodedReason> reason) implements Problem {
+    public IndexFailed(String url, Message message) {
+      this(url, message, Optional.empty());
+    }
+
     public IndexFailed(String url, String summary, Hint... hints) {
       this(url, Message.of(summary, hints));
     }
@@ -117,7 +121,8 @@ public sealed interface Problem {
       String location,
       List<Hint> hints,
       Optional<Sdist> sdist,
-      Optional<String> cause)
+      Optional<String> cause,
+      Optional<CodedReason> reason)
       implements Problem {
     /// The term that error messages use for an sdist.
     public static final String SDIST = "source distribution";
@@ -136,20 +141,27 @@ public sealed interface Problem {
     }
 
     public NotFound(String description, String location, Hint... hints) {
-      this(description, location, List.of(hints), Optional.empty(), Optional.empty());
+      this(description, location, Optional.empty(), hints);
+    }
+
+    private NotFound(String description, String location, Optional<Sdist> sdist, Hint... hints) {
+      this(description, location, List.of(hints), sdist, Optional.empty(), Optional.empty());
+    }
+
+    public NotFound withReason(CodedReason newReason) {
+      return new NotFound(description, location, hints, sdist, cause, Optional.of(newReason));
     }
 
     public NotFound withCause(String newCause) {
-      return new NotFound(description, location, hints, sdist, Optional.of(newCause));
+      return new NotFound(description, location, hints, sdist, Optional.of(newCause), reason);
     }
 
     public static NotFound missingSdist(String release, String location, Hint... hints) {
       return new NotFound(
           SDIST + " of " + release,
           location,
-          List.of(hints),
           Optional.of(new Sdist(release, SdistStatus.NO_MATCH)),
-          Optional.empty());
+          hints);
     }
 
     /// Returns the error for a requirement whose entry in the user's lock file lists only wheels.
@@ -157,18 +169,13 @@ public sealed interface Problem {
       return new NotFound(
           SDIST + " of " + release,
           "in this file",
-          List.of(hints),
           Optional.of(new Sdist(release, SdistStatus.UNLISTED)),
-          Optional.empty());
+          hints);
     }
 
     public static NotFound unpublishedSdist(String release, String location) {
       return new NotFound(
-          SDIST,
-          location,
-          List.of(),
-          Optional.of(new Sdist(release, SdistStatus.UNPUBLISHED)),
-          Optional.empty());
+          SDIST, location, Optional.of(new Sdist(release, SdistStatus.UNPUBLISHED)));
     }
 
     public boolean isUnpublishedSdist() {

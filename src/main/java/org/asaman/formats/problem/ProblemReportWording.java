@@ -2,8 +2,7 @@ package org.asaman.formats.problem;
 
 /// The wording of problems in reports, where it differs from the wording in the terminal.
 ///
-/// Do not reword these texts. A finding can quote a failure to fetch or read an archive, and
-/// `asaman-accepted.toml` and SARIF fingerprints identify that finding by a hash of its text.
+/// A finding can quote these texts, and its SARIF fingerprint then hashes them.
 final class ProblemReportWording {
   private ProblemReportWording() {}
 

@@ -8,6 +8,8 @@
 /// and `MessagePrinter` prints that. To find where a message comes from, search for some of its
 /// words.
 ///
+/// An error that a finding can quote also has a [CodedReason], which the user's decision hashes.
+///
 /// A [MachineSetupException] ends the whole run, for example if no sandbox works. Any other
 /// exception is a bug and gives exit code 70, except for file errors and interruptions.
 ///

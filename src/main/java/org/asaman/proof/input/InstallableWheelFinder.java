@@ -21,6 +21,7 @@ import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.ProjectName;
@@ -277,6 +278,7 @@ public record InstallableWheelFinder(
       Release release, List<DistributionFile> projectFiles) {
     if (projectFiles.isEmpty()) {
       throw AsamanException.notFound(
+          ReasonCode.PROJECT_WITHOUT_FILES.with(release.name().value()),
           release.name().value(),
           "in the index",
           Hint.of("check its name and which index is configured"));

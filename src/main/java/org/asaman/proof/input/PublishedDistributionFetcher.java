@@ -22,6 +22,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -145,7 +146,11 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
                 .filter(file -> file.filename().equals(wheel.filename()))
                 .toList(),
             Hash.sha256(wheel.sha256()))
-        .orElseThrow(() -> AsamanException.notFound(wheel.filename(), index.describeLocations()));
+        .orElseThrow(() ->
+            AsamanException.notFound(
+                ReasonCode.UNLISTED_FILE.with(wheel.filename(), index.describeLocations()),
+                wheel.filename(),
+                index.describeLocations()));
   }
 
   /// Returns the file that has `hash`. May download files whose hashes the index does not list.
@@ -236,10 +241,9 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
       boolean releaseHasNativeWheels = wheels.stream().anyMatch(file -> !isPure(file));
       return new WheelAndSdist(wheel, sdist.file(), releaseHasNativeWheels);
     } catch (AsamanException e) {
-      if (!wheels.isEmpty()
-          && e.problem() instanceof Problem.NotFound(_, String location, _, _, _)) {
+      if (!wheels.isEmpty() && e.problem() instanceof Problem.NotFound missing) {
         throw new AsamanException(
-            Problem.NotFound.unpublishedSdist(release.displayName(), location), e);
+            Problem.NotFound.unpublishedSdist(release.displayName(), missing.location()), e);
       }
       throw e;
     }

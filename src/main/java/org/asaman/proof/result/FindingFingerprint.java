@@ -1,5 +1,11 @@
 package org.asaman.proof.result;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Optional;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.CodedReason;
+
 /// Identifies a difference between a published file and its source. The hashes ensure that a user's
 /// approval of the difference expires when the content changes.
 ///
@@ -8,4 +14,31 @@ package org.asaman.proof.result;
 /// @param sha256 the hash of the published file, or of the requirements or entry points that
 ///   differ; empty if absent
 /// @param source the hash of the content in the rebuilt wheel, sdist or commit; empty if absent
-public record FindingFingerprint(String path, String sha256, String source) {}
+/// @param legacySha256 the value that older versions of asaman had for `sha256`, where they hashed
+///   the finding's message. Their decisions match this hash
+public record FindingFingerprint(
+    String path,
+    String sha256,
+    String source,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("legacy-sha256")
+        Optional<String> legacySha256) {
+  public FindingFingerprint(String path, String sha256, String source) {
+    this(path, sha256, source, Optional.empty());
+  }
+
+  /// Returns the fingerprint of a finding that a file's content alone does not identify.
+  ///
+  /// @param scope the text to hash before the reason, such as the release
+  public static FindingFingerprint ofReason(
+      String path, String scope, CodedReason reason, String source) {
+    return new FindingFingerprint(
+        path,
+        Digest.ofUtf8(scope + "\0" + reason.encode()).hash(),
+        source,
+        Optional.of(Digest.ofUtf8(scope + reason.formatLegacy()).hash()));
+  }
+
+  public FindingFingerprint withPath(String newPath) {
+    return new FindingFingerprint(newPath, sha256, source, legacySha256);
+  }
+}

@@ -1,5 +1,8 @@
 package org.asaman.proof.result;
 
+import java.util.Optional;
+import org.asaman.formats.problem.CodedReason;
+
 /// Text to quote in the message of a verification finding, such as a line that was added to a file.
 /// The text may come from a malicious package.
 public sealed interface VerificationFindingDetail {
@@ -14,7 +17,14 @@ public sealed interface VerificationFindingDetail {
 
   /// A requirement, entry point or setting that differs between the published package and its
   /// source.
-  record ChangedDeclaration(String text) implements VerificationFindingDetail {}
+  ///
+  /// @param reason what the finding's fingerprint hashes in place of `text`
+  record ChangedDeclaration(String text, Optional<CodedReason> reason)
+      implements VerificationFindingDetail {
+    public ChangedDeclaration(String text) {
+      this(text, Optional.empty());
+    }
+  }
 
   /// Describes something that the published file can do but the rebuilt file or previous release
   /// cannot, such as loading an additional library.

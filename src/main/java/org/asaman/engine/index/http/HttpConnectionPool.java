@@ -38,6 +38,7 @@ import org.apache.hc.core5.http.NoHttpResponseException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.util.Timeout;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.problem.ReasonCode;
 
 /// Sends HTTP requests over pooled blocking connections, without following redirects.
 ///
@@ -159,7 +160,9 @@ public final class HttpConnectionPool {
       if (response.getCode() == 407) {
         throw HttpProxySelector.authenticationError(url);
       }
-      throw new IOException("the proxy refused the HTTPS tunnel with status " + response.getCode());
+      throw new NetworkErrorClassifier.TransferException(
+          ReasonCode.TUNNEL_REFUSED.with(response.getCode()),
+          "the proxy refused the HTTPS tunnel with status " + response.getCode());
     }
     Map<String, String> responseHeaders = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (Header header : response.getHeaders()) {

@@ -16,21 +16,36 @@ import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ReasonCode;
 
 /// Classifies network errors as transient or permanent, and describes them for the user.
 public final class NetworkErrorClassifier {
   private NetworkErrorClassifier() {}
 
+  /// A failure that asaman itself detects during a transfer, and that a retry may mend.
+  public static class TransferException extends IOException {
+    private static final long serialVersionUID = 1L;
+    final transient CodedReason reason;
+
+    public TransferException(CodedReason reason, String message) {
+      super(message);
+      this.reason = reason;
+    }
+  }
+
   /// Signals that a server is overloaded or temporarily failing, as with status 429 or 503.
-  public static final class ServerBusyException extends IOException {
+  public static final class ServerBusyException extends TransferException {
     private static final long serialVersionUID = 1L;
     private final transient Optional<Duration> retryAfter;
 
     public ServerBusyException(HttpResponse response) {
-      super("the server returned HTTP status " + response.status());
+      super(
+          ReasonCode.HTTP_STATUS.with(response.status()),
+          "the server returned HTTP status " + response.status());
       this.retryAfter = response.header("Retry-After").flatMap(Backoff::parseRetryAfter);
     }
   }
@@ -60,10 +75,47 @@ public final class NetworkErrorClassifier {
   }
 
   public static Hint hint(IOException error) {
-    return error instanceof SSLException && !isTransient(error)
+    return isCertificateError(error)
         ? Hint.of(
             "if the server uses a private CA, set `SSL_CERT_FILE` or pip's `cert` to its certificate")
         : Hint.of("check your network connection, the URL and your proxy settings");
+  }
+
+  /// Returns the error for a request whose last attempt failed with `error`.
+  public static AsamanException requestFailed(
+      URI url, IOException error, int attempts, Duration timeout) {
+    CodedReason cause = classify(error, timeout);
+    CodedReason reason =
+        (isCertificateError(error) ? ReasonCode.CERTIFICATE_ERROR : ReasonCode.NETWORK_ERROR)
+            .with(attempts > 1 ? ReasonCode.RETRIED.with(cause, attempts) : cause);
+    Message message =
+        Message.of(
+                "the request failed" + (attempts > 1 ? " (tried " + attempts + " times)" : ""),
+                hint(error))
+            .withCause(describe(error, timeout));
+    return new AsamanException(
+        new Problem.IndexFailed(Urls.redact(url), message, Optional.of(reason)), error);
+  }
+
+  private static CodedReason classify(IOException error, Duration timeout) {
+    String text = String.valueOf(error.getMessage());
+    return switch (error) {
+      case ServerBusyException e -> e.reason;
+      case TransferException e -> ReasonCode.CONNECTION_LOST.with(e.reason);
+      case UnknownHostException _ -> ReasonCode.UNKNOWN_HOST.with();
+      case ConnectTimeoutException _ -> ReasonCode.CONNECT_TIMEOUT.with();
+      case ConnectException _, NoRouteToHostException _ -> ReasonCode.UNREACHABLE.with();
+      case SocketTimeoutException _ -> ReasonCode.READ_TIMEOUT.with(timeout.toSeconds());
+      case SSLException e
+          when e.getCause() instanceof ServerCertificateVerifier.NoCertificatesException cause ->
+          ReasonCode.NO_CERTIFICATES.with(text.replace(String.valueOf(cause.getMessage()), ""));
+      case SSLException _ -> ReasonCode.TLS_FAILED.with(text);
+      default -> ReasonCode.CONNECTION_LOST.with(text);
+    };
+  }
+
+  private static boolean isCertificateError(IOException error) {
+    return error instanceof SSLException && !isTransient(error);
   }
 
   private static boolean hasCause(Throwable error, Class<? extends Throwable> type) {
@@ -73,15 +125,16 @@ public final class NetworkErrorClassifier {
   }
 
   /// Returns the error for a response that only the server's administrator can correct.
-  public static AsamanException responseError(URI url, String message) {
-    return responseError(url, Message.of(message));
-  }
-
-  public static AsamanException responseError(URI url, Message message) {
-    // Findings hash this hint, so `DownloadErrorMessageNormalizer` must match its wording.
+  public static AsamanException responseError(URI url, CodedReason reason, Message message) {
     return requestError(
         url,
+        reason,
         message.withHints(Hint.of("check the URL, or report this to the server's administrator")));
+  }
+
+  public static AsamanException requestError(URI url, CodedReason reason, Message message) {
+    return new AsamanException(
+        new Problem.IndexFailed(Urls.redact(url), message, Optional.of(reason)));
   }
 
   public static AsamanException requestError(URI url, String message, Hint... hints) {

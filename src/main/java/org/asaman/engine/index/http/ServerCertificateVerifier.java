@@ -100,8 +100,14 @@ public final class ServerCertificateVerifier extends X509ExtendedTrustManager {
 
   private boolean needsVerification() throws CertificateException {
     if (delegate.isPresent() && getAcceptedIssuers().length == 0) {
-      throw new CertificateException("no CA certificates were found on this machine");
+      throw new NoCertificatesException();
     }
     return delegate.isPresent();
+  }
+
+  static final class NoCertificatesException extends CertificateException {
+    NoCertificatesException() {
+      super("no CA certificates were found on this machine");
+    }
   }
 }

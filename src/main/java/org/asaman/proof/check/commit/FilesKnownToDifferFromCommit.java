@@ -15,8 +15,7 @@ import org.asaman.proof.result.VerificationFinding;
 public record FilesKnownToDifferFromCommit(
     Set<FindingFingerprint> reportedFiles, Set<FindingFingerprint> acceptedFiles) {
   static FindingFingerprint toFileNameKey(FindingFingerprint file) {
-    return new FindingFingerprint(
-        ArchiveMemberPaths.fileName(file.path()), file.sha256(), file.source());
+    return file.withPath(ArchiveMemberPaths.fileName(file.path()));
   }
 
   /// Returns true if a finding about a wheel's file duplicates an earlier finding about the
@@ -31,7 +30,7 @@ public record FilesKnownToDifferFromCommit(
             reportedFiles.contains(file)
                 || predictedContents
                     .findSourcePath(file.path())
-                    .map(path -> new FindingFingerprint(path, file.sha256(), file.source()))
+                    .map(file::withPath)
                     .filter(reportedFiles::contains)
                     .isPresent())
         .isPresent();

@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
@@ -78,14 +79,7 @@ public final class ReleaseToCommitComparer {
         break;
       }
     }
-    describeProjectMismatch(commit, project)
-        .ifPresent(description ->
-            collector.findings.addUndeclaredInCommit(
-                StaticallyAnalyzedProject.PROJECT_FILE_NAMES.stream()
-                    .filter(commit::hasFile)
-                    .findFirst()
-                    .orElse("PKG-INFO"),
-                description));
+    reportProjectMismatch(commit, project, collector.findings);
     if (!releaseFiles.isWheel()
         && !collector.findings.sortedFindings().stream().allMatch(VerificationFinding::isNote)
         && hasGeneratedBuildConfig(releaseFiles.files(), project)) {
@@ -129,10 +123,8 @@ public final class ReleaseToCommitComparer {
 
   /// Checks that the Git commit holds the released project, rather than another version or a sample
   /// project in the same repository.
-  ///
-  /// @return a description of the mismatch, or empty if there is none
-  private static Optional<String> describeProjectMismatch(
-      CommitFileTree commit, StaticallyAnalyzedProject project) {
+  private static void reportProjectMismatch(
+      CommitFileTree commit, StaticallyAnalyzedProject project, FindingCollector findings) {
     Release release = project.release();
 
     Optional<String> name = project.metadata().name();
@@ -147,22 +139,36 @@ public final class ReleaseToCommitComparer {
                         (name.isEmpty() && !commit.hasFile("setup.py"))
                             || StaticallyAnalyzedProject.analyze(parentTree, release)
                                 .declaresReleaseName()));
-    return name.filter(Predicate.not(release::hasName))
-        .map("it is the project "::concat)
-        .or(() ->
-            project
-                .metadata()
-                .version()
-                .filter(versionText ->
-                    Version.tryParse(versionText)
-                        .filter(version -> !version.equals(release.version()))
-                        .isPresent())
-                .filter(versionText ->
-                    !AllowVersionFromGitTagRule.mayTagOverrideVersion(project, versionText))
-                .map("it has the version "::concat))
-        .or(() ->
-            Optional.of(commit.projectDirectory() + " is not the project's own folder")
-                .filter(_ -> isSampleProject));
+    Optional<String> otherName = name.filter(Predicate.not(release::hasName));
+    Optional<String> otherVersion =
+        project
+            .metadata()
+            .version()
+            .filter(text ->
+                Version.tryParse(text).filter(Predicate.not(release.version()::equals)).isPresent())
+            .filter(text -> !AllowVersionFromGitTagRule.mayTagOverrideVersion(project, text));
+    String path =
+        StaticallyAnalyzedProject.PROJECT_FILE_NAMES.stream()
+            .filter(commit::hasFile)
+            .findFirst()
+            .orElse("PKG-INFO");
+    if (otherName.isPresent()) {
+      findings.addUndeclaredInCommit(
+          path,
+          ReasonCode.OTHER_PROJECT.with(otherName.get()),
+          "it is the project " + otherName.get());
+    } else if (otherVersion.isPresent()) {
+      findings.addUndeclaredInCommit(
+          path,
+          ReasonCode.OTHER_VERSION.with(otherVersion.get()),
+          "it has the version " + otherVersion.get());
+    } else if (isSampleProject) {
+      String directory = commit.projectDirectory();
+      findings.addUndeclaredInCommit(
+          path,
+          ReasonCode.SAMPLE_PROJECT.with(directory),
+          directory + " is not the project's own folder");
+    }
   }
 
   /// Compares a wheel directly with the commit, for a release that has no sdist.

@@ -8,7 +8,9 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockHeader;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.buildsystem.EggInfoMetadata;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
@@ -65,7 +67,9 @@ record SdistToCommitComparer(
       return StaticallyAnalyzedProject.analyze(sdist, commitProject.release());
     } catch (AsamanException e) {
       collector.findings.addUndeclaredInCommit(
-          "pyproject.toml", ProblemFormatter.oneLine(e.problem()));
+          "pyproject.toml",
+          ReasonCode.UNREADABLE_PROJECT.with(CodedReason.of(e.problem())),
+          ProblemFormatter.oneLine(e.problem()));
       return commitProject.withFiles(sdist);
     }
   }
@@ -106,7 +110,7 @@ record SdistToCommitComparer(
             .map(linkTarget ->
                 ArchiveMemberPaths.join(ArchiveMemberPaths.parentDirectory(path), linkTarget))
             .equals(Optional.of(target))) {
-      reportUndeclared(path, "a link to " + target);
+      reportUndeclared(path, ReasonCode.LINK.with(target), "a link to " + target);
     }
   }
 
@@ -141,7 +145,9 @@ record SdistToCommitComparer(
               ? commit.hasFile(entry.sourcePath())
               : !commitEntry.sourcePath().equals(entry.sourcePath())) {
             reportUndeclared(
-                entry.sourcePath(), "the source distribution installs it as " + installedPath);
+                entry.sourcePath(),
+                ReasonCode.OTHER_INSTALL_PATH.with(installedPath),
+                "the source distribution installs it as " + installedPath);
           }
         });
     commitContents
@@ -166,7 +172,10 @@ record SdistToCommitComparer(
               && (sdistEntry == null
                   || (!isSelectedForWheel(sdistEntry)
                       && !FileExecutionRisk.isTestOrSample(installedPath)))) {
-            reportUndeclared(sourcePath, "the source distribution does not install it");
+            reportUndeclared(
+                sourcePath,
+                ReasonCode.NOT_INSTALLED.with(),
+                "the source distribution does not install it");
           }
         });
   }
@@ -267,9 +276,9 @@ record SdistToCommitComparer(
         : configPath.equals("setup.cfg") || configPath.equals("hatch.toml");
   }
 
-  private void reportUndeclared(String path, String description) {
+  private void reportUndeclared(String path, CodedReason reason, String description) {
     if (!collector.findings.hasFinding(path)) {
-      collector.findings.addUndeclaredInCommit(path, description);
+      collector.findings.addUndeclaredInCommit(path, reason, description);
     }
   }
 }

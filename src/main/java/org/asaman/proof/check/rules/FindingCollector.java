@@ -12,7 +12,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.proof.compare.diff.TextLineComparer;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
@@ -42,11 +44,12 @@ public final class FindingCollector {
             .withMessageDetail(new VerificationFindingDetail.Remark(sanitizeDetail(reason))));
   }
 
-  public void addUndeclaredInCommit(String path, String declaration) {
+  public void addUndeclaredInCommit(String path, CodedReason reason, String declaration) {
     add(
         VerificationFinding.of(FindingType.NOT_DECLARED_IN_COMMIT, path)
             .withMessageDetail(
-                new VerificationFindingDetail.ChangedDeclaration(sanitizeDetail(declaration))));
+                new VerificationFindingDetail.ChangedDeclaration(
+                    sanitizeDetail(declaration), Optional.of(reason))));
   }
 
   /// Adds the finding, replacing any earlier finding about the same file.
@@ -118,20 +121,20 @@ public final class FindingCollector {
         !finding.type().isAboutArchiveStructure()
             && !Set.of(FindingType.LINK, FindingType.FILE_TYPE, FindingType.NOT_DECLARED_IN_COMMIT)
                 .contains(finding.type());
+    String sourceHash = sourceFingerprint.map(FileContentFingerprint::sha256).orElse("");
+    if (isAboutContent) {
+      return finding.withFingerprint(new FindingFingerprint(path, publishedHash, sourceHash));
+    }
+    String scope = publishedHash + finding.type();
+    VerificationFindingDetail detail = finding.messageDetail().orElse(null);
     return finding.withFingerprint(
-        new FindingFingerprint(
-            path,
-            isAboutContent
-                ? publishedHash
-                : Digest.ofUtf8(
-                        publishedHash
-                            + finding.type()
-                            + finding
-                                .messageDetail()
-                                .map(VerificationFindingDetail::text)
-                                .orElse(""))
-                    .hash(),
-            sourceFingerprint.map(FileContentFingerprint::sha256).orElse("")));
+        detail instanceof VerificationFindingDetail.ChangedDeclaration declaration
+                && declaration.reason().isPresent()
+            ? FindingFingerprint.ofReason(path, scope, declaration.reason().get(), sourceHash)
+            : new FindingFingerprint(
+                path,
+                Digest.ofUtf8(scope + (detail == null ? "" : detail.text())).hash(),
+                sourceHash));
   }
 
   /// Returns a copy of the finding with a fingerprint: the hashes of the affected file in
@@ -233,6 +236,14 @@ public final class FindingCollector {
                   mismatch.missingEntries().stream().map("+"::concat))
               .map(FindingCollector::sanitizeDetail)
               .toList();
+      CodedReason firstEntry =
+          mismatch.unexpectedEntries().isEmpty()
+              ? ReasonCode.MISSING_ENTRY.with(mismatch.missingEntries().getFirst())
+              : ReasonCode.EXTRA_ENTRY.with(mismatch.unexpectedEntries().getFirst());
+      CodedReason reason =
+          changedEntries.size() > 1
+              ? ReasonCode.MORE_ENTRIES.with(firstEntry, changedEntries.size() - 1)
+              : firstEntry;
       boolean needsBuildToConfirm = mismatch.mayBeDynamic() && mismatch.missingEntries().isEmpty();
       add(
           new VerificationFinding(
@@ -257,7 +268,8 @@ public final class FindingCollector {
               .withMessageDetail(
                   needsBuildToConfirm
                       ? new VerificationFindingDetail.Remark("only a build can confirm " + detail)
-                      : new VerificationFindingDetail.ChangedDeclaration(detail)));
+                      : new VerificationFindingDetail.ChangedDeclaration(
+                          detail, Optional.of(reason))));
     });
     return metadataMismatch.isPresent();
   }

@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.check.update.RiskyWheelCapabilities.Ability;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
@@ -39,11 +41,9 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
       Release previousRelease,
       Supplier<List<WheelToVerify.Published>> previousWheels) {
     List<VerificationFinding> findings = new ArrayList<>();
-    BiConsumer<String, RiskyWheelCapabilities.Ability> addFinding =
-        (member, capability) ->
-            findings.add(createFinding(wheel.release(), member, capability.words(), capability));
-    Consumer<String> addReleaseFinding =
-        description -> addFinding.accept("", new RiskyWheelCapabilities.Ability(description, ""));
+    BiConsumer<String, Ability> addFinding =
+        (member, capability) -> findings.add(createFinding(wheel.release(), member, capability));
+    Version previousVersion = previousRelease.version();
     try {
       List<WheelToVerify.Published> closestWheels =
           previousWheels.get().stream()
@@ -55,32 +55,38 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
               .limit(MAX_PREVIOUS_WHEELS)
               .toList();
       if (closestWheels.isEmpty()) {
-        addReleaseFinding.accept(
-            "could not be compared with "
-                + previousRelease.version()
-                + ", of which the index has no wheel");
+        addFinding.accept(
+            "",
+            new Ability(
+                ReasonCode.NO_PREVIOUS_WHEEL.with(previousVersion),
+                "could not be compared with "
+                    + previousVersion
+                    + ", of which the index has no wheel"));
       } else if (closestWheels.stream()
           .noneMatch(previousWheel -> previousWheel.sha256().equals(wheel.sha256()))) {
         scanCapabilities(wheel)
             .findAddedSince(closestWheels.stream().map(this::scanCapabilities).toList())
             .forEach(entry -> addFinding.accept(entry.getKey(), entry.getValue()));
         if (closestWheels.getFirst().source().isPresent() && wheel.source().isEmpty()) {
-          addReleaseFinding.accept(
-              "has no source distribution, but " + previousRelease.version() + " had one");
+          addFinding.accept(
+              "",
+              new Ability(
+                  ReasonCode.LOST_SDIST.with(previousVersion),
+                  "has no source distribution, but " + previousVersion + " had one"));
         }
-        describeAttestationChange(
+        findAttestationChange(
                 fetcher.findWheelFile(wheel), fetcher.findWheelFile(closestWheels.getFirst()))
-            .ifPresent(addReleaseFinding);
+            .ifPresent(change -> addFinding.accept("", change));
       }
     } catch (AsamanException e) {
-      String prefix = "could not be compared with " + previousRelease.version() + ": ";
-      findings.add(
-          createFinding(
-              wheel.release(),
-              "",
-              prefix + ProblemFormatter.oneLine(e.problem()),
-              new RiskyWheelCapabilities.Ability(
-                  prefix + DownloadErrorMessageNormalizer.normalize(e.problem()), "")));
+      addFinding.accept(
+          "",
+          new Ability(
+              ReasonCode.FAILED_COMPARISON.with(previousVersion, CodedReason.of(e.problem())),
+              "could not be compared with "
+                  + previousVersion
+                  + ": "
+                  + ProblemFormatter.oneLine(e.problem())));
     }
     Set<List<?>> seenKeys = new HashSet<>();
     return findings.stream()
@@ -89,22 +95,18 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
   }
 
   private static VerificationFinding createFinding(
-      Release release,
-      String pathInWheel,
-      String description,
-      RiskyWheelCapabilities.Ability capability) {
-    // The user sees the description. The hash of the capability identifies the same finding in
-    // later runs.
+      Release release, String pathInWheel, Ability capability) {
     return VerificationFinding.of(FindingType.NEW_IN_UPDATE, pathInWheel)
         .withMessageDetail(
             new VerificationFindingDetail.NewCapability(
-                FindingCollector.sanitizeDetail(description)))
+                FindingCollector.sanitizeDetail(capability.description())))
         .withFingerprint(
-            new FindingFingerprint(
+            FindingFingerprint.ofReason(
                 pathInWheel.isEmpty()
                     ? "the release"
                     : pathInWheel.replaceFirst("^[^/]+(\\.dist-info/)", "$1"),
-                Digest.ofUtf8(release + "\n" + capability).hash(),
+                release + "\n",
+                capability.reason(),
                 ""));
   }
 
@@ -120,7 +122,7 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
     }
   }
 
-  private Optional<String> describeAttestationChange(
+  private Optional<Ability> findAttestationChange(
       DistributionFile currentFile, DistributionFile previousFile) {
     return fetcher
         .index()
@@ -129,15 +131,19 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
           Optional<String> publisher = fetcher.index().fetchPublisher(currentFile);
           return publisher.isEmpty()
               ? Optional.of(
-                  "has no attestation that could be read; the release before had one of "
-                      + previousPublisher)
+                  new Ability(
+                      ReasonCode.LOST_ATTESTATION.with(previousPublisher),
+                      "has no attestation that could be read; the release before had one of "
+                          + previousPublisher))
               : publisher
                   .filter(name -> !name.equals(previousPublisher))
                   .map(name ->
-                      "has an attestation of another publisher: "
-                          + name
-                          + ", not "
-                          + previousPublisher);
+                      new Ability(
+                          ReasonCode.OTHER_PUBLISHER.with(name, previousPublisher),
+                          "has an attestation of another publisher: "
+                              + name
+                              + ", not "
+                              + previousPublisher));
         });
   }
 }

@@ -11,6 +11,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.problem.CodedReason;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.WheelName;
@@ -31,26 +33,18 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
       Pattern.compile("(?s)(.*/)?[^/]*\\.(dy)?libs/[^/]+");
 
   /// A risky ability of a wheel, such as running code at startup.
-  ///
-  /// Do not rename this record or its components: the abilities that users have approved are saved
-  /// as hashes of `toString()`.
-  ///
-  /// @param words the words that describe the ability in reports
-  /// @param key a value, such as a file hash, that distinguishes abilities described by the same
-  ///   words
-  record Ability(String words, String key) {}
+  record Ability(CodedReason reason, String description) {}
 
   static RiskyWheelCapabilities of(WheelName name, WheelFileTree wheel) {
     Map<Ability, String> pathByCapability = new LinkedHashMap<>();
-    BiConsumer<String, String> addCapability =
-        (description, member) -> pathByCapability.putIfAbsent(new Ability(description, ""), member);
+    BiConsumer<Ability, String> addCapability = pathByCapability::putIfAbsent;
     String distInfoDirectory = wheel.findDistInfoDirectory(name.release());
     for (String path : wheel.paths()) {
       if (FileExecutionRisk.runsAtPythonStartup(path)) {
         pathByCapability.put(
             new Ability(
-                "is new or changed, and runs whenever Python starts",
-                wheel.fingerprint(path).normalizedSha256()),
+                ReasonCode.STARTUP_FILE.with(wheel.fingerprint(path).normalizedSha256()),
+                "is new or changed, and runs whenever Python starts"),
             path);
       }
     }
@@ -62,10 +56,9 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
                 .orElseGet(() -> {
                   pathByCapability.put(
                       new Ability(
-                          "is new or changed, and too large to read",
-                          ArchiveMemberPaths.fileName(path)
-                              + " "
-                              + wheel.fingerprint(path).sha256()),
+                          ReasonCode.OVERSIZED_METADATA.with(
+                              ArchiveMemberPaths.fileName(path), wheel.fingerprint(path).sha256()),
+                          "is new or changed, and too large to read"),
                       path);
                   return new byte[0];
                 });
@@ -78,24 +71,31 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
         .map(DeclaredRequirement::requiredPackage)
         .forEach(dependency ->
             addCapability.accept(
-                "has a new dependency: "
-                    + dependency.name()
-                    + (dependency.url().isEmpty() ? "" : " from " + dependency.url()),
+                dependency.url().isEmpty()
+                    ? new Ability(
+                        ReasonCode.DEPENDENCY.with(dependency.name()),
+                        "has a new dependency: " + dependency.name())
+                    : new Ability(
+                        ReasonCode.URL_DEPENDENCY.with(dependency.name(), dependency.url()),
+                        "has a new dependency: " + dependency.name() + " from " + dependency.url()),
                 distInfoDirectory + "METADATA"));
     byte[] entryPoints = metadataReader.apply(distInfoDirectory + "entry_points.txt");
     EntryPoints.parseLeniently(new String(entryPoints, UTF_8).replace("\r\n", "\n"))
+        .map(line -> EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"))
         .forEach(line ->
             addCapability.accept(
-                "has a new entry point: "
-                    + EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"),
+                new Ability(ReasonCode.ENTRY_POINT.with(line), "has a new entry point: " + line),
                 distInfoDirectory + "entry_points.txt"));
     for (String path : wheel.paths()) {
       if (AllowDeclaredNativeBinaryRule.isMachineCode(wheel, path)) {
-        addCapability.accept("is the package's first machine code", path);
+        addCapability.accept(
+            new Ability(ReasonCode.MACHINE_CODE.with(), "is the package's first machine code"),
+            path);
         if (BUNDLED_LIBRARY_PATH.matcher(path).matches()) {
           pathByCapability.put(
               new Ability(
-                  "is a bundled library that is new or changed", wheel.fingerprint(path).sha256()),
+                  ReasonCode.BUNDLED_LIBRARY.with(wheel.fingerprint(path).sha256()),
+                  "is a bundled library that is new or changed"),
               path);
         } else if (FileContentClassifier.isElf(wheel.readFirstBytes(path, 4))) {
           ElfSymbolAndStringComparer.RiskIndicators riskIndicators =
@@ -103,24 +103,40 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
                   wheel.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]));
           riskIndicators
               .riskyImports()
-              .forEach(symbol -> addCapability.accept("newly imports " + symbol, path));
+              .forEach(symbol ->
+                  addCapability.accept(
+                      new Ability(
+                          ReasonCode.IMPORTED_SYMBOL.with(symbol), "newly imports " + symbol),
+                      path));
           riskIndicators
               .hosts()
-              .forEach(host -> addCapability.accept("names a new host: " + host, path));
+              .forEach(host ->
+                  addCapability.accept(
+                      new Ability(ReasonCode.HOST_NAME.with(host), "names a new host: " + host),
+                      path));
           riskIndicators
               .libraries()
-              .forEach(library -> addCapability.accept("needs a new library: " + library, path));
+              .forEach(library ->
+                  addCapability.accept(
+                      new Ability(
+                          ReasonCode.LINKED_LIBRARY.with(library),
+                          "needs a new library: " + library),
+                      path));
           String module = ArchiveMemberPaths.toModulePath(path).orElse(path);
           // Start at 2, because compilers add one ELF constructor on their own.
           IntStream.rangeClosed(2, Math.min(riskIndicators.constructorCount(), 1000))
               .forEach(count ->
                   pathByCapability.put(
                       new Ability(
-                          "has a new constructor, which runs when it is loaded",
-                          module + " " + count),
+                          ReasonCode.CONSTRUCTOR.with(module, count),
+                          "has a new constructor, which runs when it is loaded"),
                       path));
           if (!riskIndicators.readable()) {
-            addCapability.accept("is machine code that could not be read", path);
+            addCapability.accept(
+                new Ability(
+                    ReasonCode.UNREADABLE_MACHINE_CODE.with(),
+                    "is machine code that could not be read"),
+                path);
           }
         }
       }

@@ -201,6 +201,17 @@ public record VerificationPolicyViolation(
         Optional.empty());
   }
 
+  /// Returns each subject under which the user may have accepted this violation.
+  Stream<AcceptedFinding.Subject> acceptableSubjects() {
+    return Stream.concat(
+        Stream.of(subject),
+        finding.flatMap(VerificationFinding::fingerprint).stream()
+            .flatMap(fingerprint ->
+                fingerprint.legacySha256().stream()
+                    .map(hash ->
+                        new AcceptedFinding.File(fingerprint.path(), hash, fingerprint.source()))));
+  }
+
   /// Returns the ID of the finding type or failure cause, such as `added-file` or `no-sdist`.
   public String id() {
     return subject instanceof AcceptedFinding.Cause cause

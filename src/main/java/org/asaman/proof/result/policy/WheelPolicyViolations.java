@@ -49,12 +49,13 @@ public record WheelPolicyViolations(
       // A finding accepted after a rebuild of this release applies whatever the rebuilt file's hash
       // is, because build output can vary between machines.
       Stream.concat(
-              entriesBySubject
-                  .getOrDefault(withoutSourceHash(violation.subject()), List.of())
-                  .stream()
-                  .filter(entry ->
-                      entry.subject().equals(violation.subject())
-                          || comesFromRebuildOfSameRelease(wheel, entry))
+              violation
+                  .acceptableSubjects()
+                  .flatMap(subject ->
+                      entriesBySubject.getOrDefault(withoutSourceHash(subject), List.of()).stream()
+                          .filter(entry ->
+                              entry.subject().equals(subject)
+                                  || comesFromRebuildOfSameRelease(wheel, entry)))
                   .filter(entry -> !isExpiredNoSdistWaiver(wheel, entry)),
               globEntries.stream()
                   .filter(entry ->

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Verifies each sample package in `src/test/cases` and compares the report with that sample's
-/// `expected.txt`. CONTRIBUTING.md describes the format.
+/// `expected.txt`. contributing/recipes.md describes the format.
 class VerificationGoldenFileTest {
   private static final Path CASES_DIRECTORY = Path.of("src/test/cases");
 

@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -22,6 +23,7 @@ import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexHttpClient;
 import org.asaman.engine.index.IndexOptionsFixture;
@@ -29,8 +31,12 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.CodedReason;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.ReasonCode;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -52,6 +58,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests that the fingerprint (identifying hash) of each finding stays the same across asaman
 /// versions. Users store fingerprints in `asaman-accepted.toml`, so never update an expected value.
+///
+/// A new decision stores the hash of a code and its fields. An older decision has the hash of a
+/// sentence, which is the fingerprint's `legacySha256`.
 class FindingFingerprintStabilityTest {
   private static final ProjectName FOO = ProjectName.of("foo");
   private static final Release PREVIOUS = new Release(FOO, Version.parse("1"));
@@ -118,7 +127,10 @@ class FindingFingerprintStabilityTest {
     try (WheelFileTree files = openWheel(publish("1", "pyproject.toml", toml))) {
       Problem problem = catchProblem(() -> StaticallyAnalyzedProject.analyze(files, PREVIOUS));
       FindingCollector collector = new FindingCollector();
-      collector.addUndeclaredInCommit("pyproject.toml", ProblemFormatter.oneLine(problem));
+      collector.addUndeclaredInCommit(
+          "pyproject.toml",
+          ReasonCode.UNREADABLE_PROJECT.with(CodedReason.of(problem)),
+          ProblemFormatter.oneLine(problem));
       collector.attachMissingFingerprints(
           finding -> FindingCollector.attachFingerprint(finding, files, files));
       assertFingerprintsHashTo(collector.sortedFindings(), expected);
@@ -185,6 +197,19 @@ class FindingFingerprintStabilityTest {
   }
 
   @Test
+  void keepsFingerprintOfDeletedFileErrorStable() {
+    URI url = server.url("/files/" + WHEEL);
+    DistributionFile file = new DistributionFile(WHEEL, url, List.of(Hash.sha256("0".repeat(64))));
+    assertErrorFingerprintUsesText(
+        () -> createFetcher().download(FOO, file),
+        WHEEL
+            + ": not found at "
+            + url
+            + ", and nowhere else with its hash;"
+            + " name a folder that has it with --find-links DIR, or run asaman lock again");
+  }
+
+  @Test
   void keepsFingerprintsOfConnectionErrorsStable() {
     IndexHttpClient client =
         new IndexHttpClient(
@@ -218,7 +243,8 @@ class FindingFingerprintStabilityTest {
   @CsvSource({
     "text/plain, x, its content type is 'text/plain'",
     "application/vnd.pypi.simple.v1+json, x, not JSON",
-    "application/vnd.pypi.simple.v1+json, {}, it lists no files"
+    "application/vnd.pypi.simple.v1+json, {}, it lists no files",
+    "text/html, <a href=a%zz%00.whl>, it links to a wheel by an invalid name or address"
   })
   void keepsFingerprintsOfIndexParsingErrorsStable(String contentType, String body, String reason) {
     server.addPage("/simple/foo/", contentType, body);
@@ -228,6 +254,34 @@ class FindingFingerprintStabilityTest {
             + ": is not a page of a package index: "
             + reason
             + "; check the index url");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "METADATA, Requires-Dist: bar, DEPENDENCY(3:bar)",
+    "METADATA, Requires-Dist: bar @ file:///b.zip, 'URL_DEPENDENCY(3:bar,13:file:///b.zip)'",
+    "entry_points.txt, [a]|b = c:d, ENTRY_POINT(11:[a] b = c:d)"
+  })
+  void hashesCodeAndFieldsForNewDecision(String file, String content, String encodedReason)
+      throws IOException {
+    assertThat(compareWithEmptyWheel("foo-2.dist-info/" + file, content.replace('|', '\n')))
+        .map(finding -> finding.fingerprint().orElseThrow().sha256())
+        .containsExactly(
+            Digest.ofUtf8(new Release(FOO, Version.parse("2")) + "\n\0" + encodedReason).hash());
+  }
+
+  @Test
+  void keepsBothHashesWhenDownloadErrorIsReworded() {
+    FakeIndex.Fault fault = new FakeIndex.Fault.Status(451, Map.of());
+    server.injectFaults("/simple/foo/", fault, fault);
+    Problem.IndexFailed error =
+        (Problem.IndexFailed) catchProblem(() -> createFetcher().index().listFiles(FOO));
+    VerificationFinding finding = createFindingForError(error);
+    VerificationFinding rewordedFinding =
+        createFindingForError(
+            new Problem.IndexFailed(error.url(), Message.of("other words"), error.reason()));
+    assertThat(rewordedFinding.messageDetail()).isNotEqualTo(finding.messageDetail());
+    assertThat(rewordedFinding.fingerprint()).isEqualTo(finding.fingerprint());
   }
 
   @Test
@@ -259,7 +313,8 @@ class FindingFingerprintStabilityTest {
     List<String> fingerprints =
         findings.stream()
             .map(finding -> finding.fingerprint().orElseThrow())
-            .map(fingerprint -> fingerprint.path() + " " + fingerprint.sha256())
+            .map(fingerprint ->
+                fingerprint.path() + " " + fingerprint.legacySha256().orElse(fingerprint.sha256()))
             .toList();
     assertThat(Digest.ofUtf8(fingerprints.toString()).hash())
         .as("%s", findings)
@@ -270,23 +325,25 @@ class FindingFingerprintStabilityTest {
   private void assertErrorFingerprintUsesText(Runnable failingFetch, String text) {
     // A fixed hash cannot be expected here, because the text contains the server's random port.
     Problem problem = catchProblem(failingFetch);
-    WheelToVerify.Published wheel =
-        new WheelToVerify.Published("foo-2-py3-none-any.whl", "0".repeat(64), Optional.empty());
-    List<VerificationFinding> findings =
-        new RiskyPackageUpdateDetector(createFetcher())
-            .findNewCapabilities(
-                wheel,
-                PREVIOUS,
-                () -> {
-                  throw new AsamanException(problem);
-                });
-    // If an error message is reworded, adapt DownloadErrorMessageNormalizer so that the hashed text
-    // stays the same.
     String hashedText =
-        wheel.release() + "\nAbility[words=could not be compared with 1: " + text + ", key=]";
-    assertThat(findings.getFirst().fingerprint().orElseThrow().sha256())
+        new Release(FOO, Version.parse("2"))
+            + "\nAbility[words=could not be compared with 1: "
+            + text
+            + ", key=]";
+    assertThat(createFindingForError(problem).fingerprint().orElseThrow().legacySha256())
         .as("'%s' is hashed as '%s'", ProblemFormatter.oneLine(problem), text)
-        .isEqualTo(Digest.ofUtf8(hashedText).hash());
+        .contains(Digest.ofUtf8(hashedText).hash());
+  }
+
+  private VerificationFinding createFindingForError(Problem problem) {
+    return new RiskyPackageUpdateDetector(createFetcher())
+        .findNewCapabilities(
+            new WheelToVerify.Published("foo-2-py3-none-any.whl", "0".repeat(64), Optional.empty()),
+            PREVIOUS,
+            () -> {
+              throw new AsamanException(problem);
+            })
+        .getFirst();
   }
 
   private static Problem catchProblem(Runnable action) {

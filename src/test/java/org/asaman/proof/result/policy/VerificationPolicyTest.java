@@ -12,6 +12,7 @@ import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
@@ -105,6 +106,39 @@ class VerificationPolicyTest {
     assertThat(decision.fails()).isTrue();
     assertThat(decision.allowEntries()).isEqualTo(config.allow());
     assertThat(decision.remainingResult().findings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, false", "b, false", "c, true"})
+  void acceptsUpdateFindingByItsNewOrItsLegacyHash(
+      String acceptedDigit, boolean fails, @TempDir Path directory) throws IOException {
+    Files.writeString(
+        directory.resolve("asaman-accepted.toml"),
+        """
+        version = 1
+        [[accepted.tool]]
+        check = "update"
+        path = "a.pth"
+        sha256 = "%s"
+        source = "nothing"
+        reason = "read"
+        """
+            .formatted(acceptedDigit.repeat(64)));
+    VerificationFinding finding =
+        VerificationFinding.of(FindingType.NEW_IN_UPDATE, "a.pth")
+            .withFingerprint(
+                new FindingFingerprint("a.pth", "a".repeat(64), "", Optional.of("b".repeat(64))));
+    WheelVerificationResult wheel =
+        createResult(WheelMatchLevel.MATCH)
+            .withPublication(
+                WheelPublicationInfo.INDEX_NOT_QUERIED.withYankReasonAndCapabilities(
+                    Optional.empty(), List.of(finding)));
+    VerificationConfig config =
+        createPolicyWithAllowEntry(directory, "differs", "d".repeat(64))
+            .config()
+            .withFlagIf(BooleanVerificationSetting.STRICT, true);
+    VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), config);
+    assertThat(policy.evaluate(wheel).wheelDecision().fails()).isEqualTo(fails);
   }
 
   @Test

@@ -1,0 +1,67 @@
+package org.asaman.formats.problem;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Identifies a finding or an error by a code and its fields, so that a user's decision about it
+/// outlives a change of its message.
+///
+/// @param fields values such as a URL or a version, or nested reasons
+public record CodedReason(ReasonCode code, List<?> fields) {
+  /// A field with the message of an error that has no code. Only older decisions hash it.
+  private record Quote(String text) {}
+
+  /// Returns the reason for an error that a finding quotes. An error without a code is identified
+  /// by the file or URL that it is about.
+  public static CodedReason of(Problem problem) {
+    return switch (problem) {
+      case Problem.IndexFailed p ->
+          p.reason()
+              .map(reason -> ReasonCode.AT_URL.with(reason, p.url()))
+              .orElseGet(() -> otherError(p.url(), p));
+      case Problem.NotFound p -> p.reason().orElseGet(() -> otherError(p.description(), p));
+      case Problem.Quarantined p ->
+          ReasonCode.QUARANTINED.with(p.project(), ProblemReportWording.quarantineReason(p));
+      case Problem.HashMismatch p ->
+          ReasonCode.HASH_MISMATCH.with(p.file(), String.join(" or ", p.expected()), p.actual());
+      case Problem.BadArchive p -> badArchive(p.archive(), p.member(), p.message());
+      case Problem.BadWheel p -> badArchive(p.wheel(), p.member(), p.message());
+      case Problem.InvalidInput p -> otherError(ProblemReportWording.position(p), p);
+      case Problem.BadFile p -> otherError(p.path(), p);
+      default -> otherError("", problem);
+    };
+  }
+
+  private static CodedReason badArchive(String archive, String member, String defect) {
+    return member.isEmpty()
+        ? ReasonCode.BAD_ARCHIVE.with(archive, new Quote(defect))
+        : ReasonCode.BAD_MEMBER.with(archive, member, new Quote(defect));
+  }
+
+  private static CodedReason otherError(String subject, Problem problem) {
+    return ReasonCode.OTHER_ERROR.with(subject, new Quote(ProblemFormatter.oneLine(problem)));
+  }
+
+  /// Returns the text that a new decision hashes, such as `HOST_NAME(11:example.com)`. The lengths
+  /// keep untrusted text in one field from imitating another field.
+  public String encode() {
+    return fields.stream()
+        .filter(field -> !(field instanceof Quote))
+        .map(field -> field instanceof CodedReason nested ? nested.encode() : field.toString())
+        .map(text -> text.length() + ":" + text)
+        .collect(Collectors.joining(",", code.name() + "(", ")"));
+  }
+
+  /// Returns the sentence that older versions of asaman hashed for a decision.
+  public String formatLegacy() {
+    return code.formatLegacy(
+        fields.stream()
+            .map(field ->
+                switch (field) {
+                  case CodedReason nested -> DisplayTextSanitizer.escape(nested.formatLegacy());
+                  case Quote(String text) -> text;
+                  default -> field;
+                })
+            .toArray());
+  }
+}
