@@ -2,11 +2,9 @@
 ///
 /// Start at [Sync], or at [DryRun] for `--dry-run`.
 ///
-/// Each step has a package of its name, and `Sync.sync` shows them in order. `Sync.run` first asks
-/// `LastRunCache` whether anything has changed. It returns a [SyncReport], which
-/// `SyncReportFormatter` prints.
+/// `Sync.run` first asks `LastRunCache` whether anything has changed, and `Sync.sync` shows the
+/// steps in order. The result is a [SyncReport], which `SyncReportFormatter` prints.
 ///
-/// `verify` runs `asaman verify wheels` with the same reader, plan, build step and rendering.
-/// [ProjectSbom] (`asaman sbom`), [ProjectBundle] (`asaman bundle`), `describe` (`asaman affected`)
-/// and `asamangenerate` (`asaman-generate`) use the same reader.
+/// [ProjectSbom] (`asaman sbom`), [ProjectBundle] (`asaman bundle`), `verify`, `describe` and
+/// `asamangenerate` read the project with the same reader as a sync.
 package org.asaman.sync;

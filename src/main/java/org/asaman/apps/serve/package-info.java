@@ -12,5 +12,5 @@
 /// database.
 ///
 /// The web pages are templates in `src/main/jte`, which are compiled with the program. They can be
-/// read without JavaScript.
+/// read without JavaScript. `apps/serve/live.js` refreshes the status page.
 package org.asaman.apps.serve;

@@ -1,7 +1,8 @@
 /// Resolves, downloads and unpacks conda-forge packages. Assembles them into a pinned compiler
 /// toolchain, or into the root file system of a hermetic build.
 ///
-/// Start at [CondaToolchainProvider].
+/// Start at [CondaToolchainProvider]. In `engine/toolchain`, `client.py` calls py-rattler, and
+/// `compiler.sh` and `rustc.sh` start the pinned compilers.
 ///
 /// py-rattler resolves and unpacks the packages, and runs none of their install scripts
 /// ([RattlerCondaClient]). `CondaChannelClient` downloads them, and relays the channel's index to

@@ -1,5 +1,6 @@
 /// Locates Python interpreters and queries their paths, environment markers and supported wheel
 /// tags. It also reads the Python version that a project or virtual environment requests.
 ///
-/// Start at [PythonInterpreter].
+/// Start at [PythonInterpreter]. In `engine/python`, `describe.py` describes an interpreter, and
+/// `installed.py` lists its packages.
 package org.asaman.engine.python;

@@ -2,6 +2,6 @@
 ///
 /// Start at [ClasspathResources].
 ///
-/// The scripts and tables are in `src/main/resources`, and Java loads them by their paths. Their
-/// directories do not mirror the Java packages.
+/// The scripts and tables are below `src/main/resources/org/asaman`, in directories that do not
+/// mirror the Java packages. Each `package-info.java` gives its scripts' paths from there.
 package org.asaman.formats.resource;

@@ -3,5 +3,5 @@
 ///
 /// Start at [ReproducibilityCheckRunner].
 ///
-/// [BuildScriptNondeterminismScanner] finds the lines of a build script that may cause a difference.
+/// [BuildScriptNondeterminismScanner] finds the build script lines that may cause a difference.
 package org.asaman.proof.stress;

@@ -10,12 +10,13 @@
 /// cached without the compilers' fingerprint, so a new compiler does not rebuild it.
 ///
 /// Unless the result is cached, [BuildActionRunner] gives the action to `LocalActionExecutor` or to
-/// `RemoteExecutor`. There, `runner.py` calls the backend.
+/// `RemoteExecutor`. There, `runner.py` calls the backend. All scripts are in `engine/frontend`.
 ///
 /// Because `runner.py` is an input of every build, any change to it rebuilds every package. So it
-/// holds only what every build needs. What a few builds need, such as imitating a release from
-/// Windows, is in `variant.py`, which a build gets only if its `BuildVariant` has options for it.
-/// On Windows, `windows.py` makes a backend write the bytes that it would write on Linux.
+/// holds only what every build needs. A build gets `variant.py` only if its `BuildVariant` has
+/// options for it, such as imitating a release from Windows. Likewise, `compiler.py` imitates a
+/// publisher's compiler options, and `with_mypyc.py` compiles modules with mypyc. On Windows,
+/// `windows.py` makes a backend write the bytes that it would write on Linux.
 ///
 /// [UnoptimizedBuildDetector] uses the [CompilerCommands] in a log to notice that a variable such
 /// as `CFLAGS` has turned off optimization.

@@ -1,5 +1,6 @@
 /// Checks that a wheel's modules load, by importing them in a sandbox. This finds crashes, missing
 /// libraries and undefined symbols before the user installs the wheel.
 ///
-/// Start at [WheelLoadChecker].
+/// Start at [WheelLoadChecker]. In `engine/load`, `load.py` installs the wheel, and `imports.py`
+/// imports its modules in a process that may crash.
 package org.asaman.engine.build.loadtest;

@@ -1,7 +1,7 @@
 /// Creates the reproducible, relocatable virtual environments that build backends run in. An
 /// environment is first computed as a file listing, and is written to disk only when needed.
 ///
-/// Start at [BuildEnvironmentFactory].
+/// Start at [BuildEnvironmentFactory]. `engine/environment/compile.py` compiles the bytecode.
 ///
 /// [WheelInstallSimulator] computes the file listing. It must list exactly the files that uv would
 /// install, because the listing is part of a build's cache key.

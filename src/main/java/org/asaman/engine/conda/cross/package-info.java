@@ -5,9 +5,9 @@
 /// Start at [NativeOrCrossBuildStrategy].
 ///
 /// Few packages support cross-compiling, and a whole build in QEMU is many times slower, so asaman
-/// relies on neither. [CrossBuildRootfsAssembler] puts both architectures into one `/usr`.
-/// `disguise.py` and a preloaded `disguise.c` report an Arm processor, and start Arm programs in
-/// QEMU.
+/// relies on neither. [CrossBuildRootfsAssembler] puts both architectures into one `/usr`. In
+/// `engine/cross`, `disguise.py` and `disguise.c` report an Arm processor. `disguise.sh` preloads
+/// `disguise.c`, which also starts Arm programs in QEMU through `emulator.sh`.
 ///
 /// Other code asks the strategy for requirements, a layout or a command. A `TargetSystem` has both
 /// the `python()` that the wheels are for and the `toolPython()` that builds them.

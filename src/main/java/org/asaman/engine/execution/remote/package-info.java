@@ -4,6 +4,6 @@
 ///
 /// Start at [RemoteBuildClient]. [ActionResultCache] combines the local and remote caches.
 ///
-/// [RemoteWorkerProbe] hashes a sample of files on a worker, to check what the workers really have.
-/// The results of a server are cached separately from local ones.
+/// [RemoteWorkerProbe] runs `engine/remote/look.py`, which hashes a sample of a worker's files, to
+/// check what the workers really have. A server's results are cached separately from local ones.
 package org.asaman.engine.execution.remote;

@@ -18,9 +18,11 @@
 /// Landlock's supervisor is written in Python, because it must fork, and must outlive a killed
 /// asaman to end the build. Its scripts are in the resource directory `engine/exec`:
 ///
-/// - `confine.py` starts the build.
+/// - `confine.py` starts the build, and `kernel.py` wraps the system calls.
 /// - `restrictions.py` and `supervisor.py` protect the machine.
 /// - `view.py` hides the paths that the other sandboxes do not mount.
-/// - `keeper.py` ends the build's processes after a kill.
+/// - After a kill, `keeper.py` ends the build's processes, and `leftovers.py` removes its files.
 /// - `emulated_root.py` traces a hermetic build and rewrites its paths ([LandlockRootfsSandbox]).
+/// - In the build's Python, `stand_ins.py` emulates `/etc/passwd` and `/dev/shm`, and `listings.py`
+///   lists directories in a fixed order.
 package org.asaman.engine.execution.sandbox;

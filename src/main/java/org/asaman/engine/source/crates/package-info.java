@@ -2,7 +2,7 @@
 /// downloads the crates in a sandbox, after asaman has removed untrusted URLs from each
 /// `Cargo.toml`. asaman then verifies the crates' checksums.
 ///
-/// Start at [CrateVendorer].
+/// Start at [CrateVendorer]. In `engine/crates`, `fetch.py` and `update.py` run Cargo.
 ///
 /// Only Cargo knows its registries, which is why it does the download ([CrateFetcher]).
 /// [GitCrateVendorer] checks out the crates that come from git. [LockedCrates] is what the build

@@ -1,6 +1,6 @@
 /// Compares the files of a release with those of its git commit.
 ///
-/// Start at [ReleaseToCommitComparer].
+/// Start at [ReleaseToCommitComparer]. `proof/check/source/cython_backend.py` runs Cython again.
 ///
 /// [SdistToCommitComparer] also requires that the sdist and the commit have the same
 /// `PredictedWheelContents`. So the comparison of the wheel with the sdist needs no commit, and can

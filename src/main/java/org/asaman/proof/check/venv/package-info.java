@@ -1,6 +1,6 @@
 /// Compares the files in a virtual environment with the wheels that they were installed from.
 ///
-/// Start at [VenvFileVerifier].
+/// Start at [VenvFileVerifier]. `proof/check/installed/other_bytecode.py` checks the `.pyc` files.
 ///
 /// Every file must come from one of three origins:
 ///
