@@ -134,8 +134,8 @@ class VerificationPolicyTest {
                 WheelPublicationInfo.INDEX_NOT_QUERIED.withYankReasonAndCapabilities(
                     Optional.empty(), List.of(finding)));
     VerificationConfig config =
-        createPolicyWithAllowEntry(directory, "differs", "d".repeat(64))
-            .config()
+        UnixFileOwnership.readVerifyConfig(directory.resolve("requirements.txt"))
+            .verify()
             .withFlagIf(BooleanVerificationSetting.STRICT, true);
     VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), config);
     assertThat(policy.evaluate(wheel).wheelDecision().fails()).isEqualTo(fails);
