@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from harness import CHECKOUT
-from harness.packages import sha256
+from harness.packages import format_url_with_hash
 
 TOOL_PINS = "PyYAML==6.0.5 yamllint==1.38.0 pre-commit==4.7.0"
 IS_FORK_EXPRESSION = "github.event.pull_request.head.repo.id != github.event.pull_request.base.repo.id"
@@ -27,14 +27,10 @@ def parse_yaml(shared, text):
     return json.loads(shared.directory.run([install_ci_tool(shared, "python"), "-c", code], input=text))
 
 
-def file_url_with_sha256(wheel):
-    return f"{wheel.as_uri()}#sha256={sha256(wheel)}"
-
-
 def read_example_ci_config(shared, name, wheel=None):
     """Parses a YAML file from examples/ci. If `wheel` is given, its URL replaces the file's placeholder for the URL of the asaman wheel."""
     text = (CHECKOUT / "examples/ci" / name).read_text()
-    return parse_yaml(shared, text.replace("WHEEL_URL#sha256=HASH", file_url_with_sha256(wheel)) if wheel else text)
+    return parse_yaml(shared, text.replace("WHEEL_URL#sha256=HASH", format_url_with_hash(wheel)) if wheel else text)
 
 
 def with_ci_runner_environment(shared, project):

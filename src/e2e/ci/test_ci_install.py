@@ -3,9 +3,10 @@
 import shutil
 
 import pytest
-from ci.runners import IS_FORK_EXPRESSION, Action, file_url_with_sha256
+from ci.runners import IS_FORK_EXPRESSION, Action
 from harness import CHECKOUT, packages
 from harness.checkouts import copy_checkout
+from harness.packages import format_url_with_hash
 
 WRONG_HASH = "0" * 64
 
@@ -55,7 +56,7 @@ def test_action_never_installs_asaman_from_index(github_action):
 
 
 def test_action_requires_matching_hash_in_wheel_url(github_action, local_asaman_wheel):
-    github_action.install("stand-in 1.0.0", wheel=file_url_with_sha256(local_asaman_wheel))
+    github_action.install("stand-in 1.0.0", wheel=format_url_with_hash(local_asaman_wheel))
     github_action.install("Expected sha256", code=1, wheel=f"{local_asaman_wheel.as_uri()}#sha256={WRONG_HASH}")
     github_action.install("must be an address", code=2, wheel=local_asaman_wheel.as_uri())
 
@@ -74,7 +75,7 @@ def test_pip_and_uv_reject_build_dependency_with_wrong_hash_in_its_url(project, 
     """
     pyproject_template = """[build-system]\nrequires = ["asaman @ {} ; sys_platform == 'linux'"]\nbuild-backend = "asaman"\n"""
     project.run("uv venv -q --python python3 ../env")
-    project.write({"pyproject.toml": pyproject_template.format(file_url_with_sha256(local_asaman_wheel))}).run(command, "stand-in 1.0.0", code=code)
+    project.write({"pyproject.toml": pyproject_template.format(format_url_with_hash(local_asaman_wheel))}).run(command, "stand-in 1.0.0", code=code)
     project.write({"pyproject.toml": pyproject_template.format(f"{local_asaman_wheel.as_uri()}#sha256={WRONG_HASH}")})
     assert "stand-in" not in project.run(command, WRONG_HASH, code=code)
 

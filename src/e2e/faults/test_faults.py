@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 from harness import packages, seed
+from harness.checkouts import find_built_program
 from harness.index import JSON_PAGE
 
 BUILD = 'build "$REQUIREMENTS" -o wheels --cache-dir store'
@@ -195,8 +196,9 @@ def test_build_succeeds_when_clock_jumps_back_a_week(project, reference_build):
 def uv_binary_in_checkout_copy(workspace):
     """Copies the asaman checkout, and returns the path of uv in that copy. Tests can safely replace this binary."""
     checkout_copy = workspace.at("program")
-    checkout_copy.run(f"""cd "$CHECKOUT"
-        cp -a --parents asaman pom.xml .mvn src/main src/python tools .tools/current $(sed -n '1,2s|^|.tools/|p' .tools/current) {checkout_copy}""")
+    program = find_built_program()
+    built_files = f".tools/current .tools/{program.folder.name} .tools/{program.uv.parent.name}"
+    checkout_copy.run(f'cd "$CHECKOUT"; cp -a --parents asaman pom.xml .mvn src/main src/python tools {built_files} {checkout_copy}')
     # The JVM's startup cache (*.jsa) has a file name that depends on the checkout's path. Rename that file for the new path.
     # Otherwise the launcher would spend time regenerating it.
     print_archive_path = "import sys; from asaman import launcher; print(launcher.get_cds_archive_path(sys.argv[1]), end='')"

@@ -78,6 +78,10 @@ def sha256(file):
     return hashlib.sha256(Path(file).read_bytes()).hexdigest()
 
 
+def format_url_with_hash(file):
+    return f"{file.as_uri()}#sha256={sha256(file)}"
+
+
 def built_wheel_hashes(project):
     """Returns {file name: SHA-256} for the wheels in the project's `wheels` directory, which may be empty or missing."""
     return {file.name: sha256(file) for file in project.path.glob("wheels/*.whl")}

@@ -110,6 +110,11 @@ def wrapped_text(text):
     return re.compile(r"\s+".join(map(re.escape, text.split())))
 
 
+def offline_command(arguments):
+    """Returns a command line that runs asaman with no network and an empty cache, so that all inputs must come from ../bundle.tar."""
+    return f"unshare --map-current-user --net asaman {arguments} --bundle ../bundle.tar --cache-dir ../empty"
+
+
 def as_user(number=65534):
     """Returns a shell prefix that runs a command as the user with this ID (default: nobody). If not run as root, the prefix has no effect."""
     return f"setpriv --reuid {number} --regid {number} --clear-groups" if os.geteuid() == 0 else "env"

@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 from harness import CHECKOUT
-from harness.packages import example_pins, file_hashes, sha256
+from harness.packages import example_pins, file_hashes
 
 PYTHON = shlex.quote(sys.executable)
 EXAMPLE_WHEEL_HASHES = {name: digest for digest, name in map(str.split, (CHECKOUT / "examples/wheels.sha256").read_text().splitlines())}
@@ -30,10 +30,6 @@ def command_prefix_hiding_java():
 # This command runs asaman as a user would after `uv tool install`. It hides the machine's JDKs.
 # It also hides the checkout's uv, whose directory is the first PATH entry.
 INSTALLED_ASAMAN = command_prefix_hiding_java() + ' PATH="${PATH#*:}" "$UV_TOOL_BIN_DIR"/asaman'
-
-
-def format_url_with_hash(wheel):
-    return f"{wheel.as_uri()}#sha256={sha256(wheel)}"
 
 
 def add_packaging_tools_to_path(shared, project):

@@ -8,14 +8,13 @@ import time
 
 import pytest
 from harness import CHECKOUT
-from harness.packages import example_pins, file_hashes, read_archive
+from harness.packages import example_pins, file_hashes, format_url_with_hash, read_archive
 from harness.project import ONE_ERROR, Project, as_user, free_port
 from installation.installations import (
     add_packaging_tools_to_path,
     assert_build_works_on_terminal,
     assert_verify_works_on_terminal,
     command_prefix_hiding_java,
-    format_url_with_hash,
 )
 
 pytestmark = [pytest.mark.root, pytest.mark.patchelf, pytest.mark.curl, pytest.mark.slow, pytest.mark.heavy]

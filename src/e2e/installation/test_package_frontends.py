@@ -5,8 +5,8 @@ import json
 import os
 
 import pytest
-from harness.packages import file_hashes
-from installation.installations import PYTHON, add_packaging_tools_to_path, format_url_with_hash
+from harness.packages import file_hashes, format_url_with_hash
+from installation.installations import PYTHON, add_packaging_tools_to_path
 
 pytestmark = pytest.mark.heavy
 

@@ -12,6 +12,7 @@ import tarfile
 import pytest
 from harness.crates import Registry
 from harness.packages import file_hashes, read_archive
+from harness.project import offline_command
 from released.releases import (
     ASSERT_CLEAN_TREE,
     EARLIER_VERSIONS_DIR,
@@ -114,10 +115,8 @@ def test_sbom_and_vex_documents_match_those_of_earlier_asaman_version(project, a
 
 
 def test_offline_bundle_from_earlier_asaman_version_works_without_network(project, stored_project_dir):
-    """The test uses an empty cache and no network (`unshare --net`), so every file must come from the `--bundle` archive."""
     restore_offline_bundle(project, stored_project_dir)
-    offline = "unshare --map-current-user --net asaman {} --bundle ../bundle.tar --cache-dir ../empty"
     count = len(EXPECTED_MODULES[stored_project_dir.name])
-    project.run(offline.format("verify wheels"), f"{count} of {count} wheels match")
-    project.run("rm -r wheels; " + offline.format("sync --locked --no-install"))
+    project.run(offline_command("verify wheels"), f"{count} of {count} wheels match")
+    project.run("rm -r wheels; " + offline_command("sync --locked --no-install"))
     assert_wheels_match_earlier_asaman(project, stored_project_dir)

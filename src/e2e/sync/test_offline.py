@@ -4,16 +4,14 @@ import pytest
 from harness.cross_projects import cross_built_project
 from harness.index import Index
 from harness.packages import file_hashes, make_sdist, make_wheel, tiny
-from harness.project import Project, wrapped_text
+from harness.project import Project, offline_command, wrapped_text
 from sync.sample_projects import all_built_from_source, installed_package_origins, lock_dependencies, set_up_project_and_index
 
 FLIT_BUILD_SYSTEM = '[build-system]\nrequires = ["flit_core"]\nbuild-backend = "flit_core.buildapi"\n'
 
 
 def run_asaman_offline(project: Project, command: str, *expected: str, code: int = 0) -> str:
-    """Runs asaman with no network and an empty cache. asaman must read all inputs from ../bundle.tar, which `asaman bundle` wrote."""
-    command_line = f"unshare --map-current-user --net asaman {command} --bundle ../bundle.tar --cache-dir ../empty"
-    return project.run(command_line, *map(wrapped_text, expected), code=code)
+    return project.run(offline_command(command), *map(wrapped_text, expected), code=code)
 
 
 def assert_wheels_can_be_rebuilt_offline(project: Project, *expected: str) -> None:

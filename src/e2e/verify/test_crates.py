@@ -4,7 +4,7 @@ import pytest
 from harness import CHECKOUT
 from harness.crates import Registry
 from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, read_archive
-from harness.project import Project, wrapped_text
+from harness.project import Project, offline_command, wrapped_text
 
 pytestmark = [pytest.mark.cargo]
 WHEEL = "tool-1.0-py3-none-linux_x86_64.whl"
@@ -94,8 +94,8 @@ def test_verify_rejects_outdated_crate_version_if_sdist_has_no_cargo_lock(projec
 def build_wheel_then_verify_it_offline(project: Project, source: dict[str, str]) -> str:
     settings = 'no-hash = true\n[sync."requirements.txt"]\nhermetic = false\n'
     project.write(make_sdist("tool", "1.0", source) | {"requirements.txt": "./tool-1.0.tar.gz\n", "asaman.toml": settings})
-    project.run("asaman sync --no-install; asaman bundle")
-    return project.run("unshare --map-current-user --net asaman verify wheels --bundle bundle.tar --cache-dir ../empty", "1 of 1 wheel matches")
+    project.run("asaman sync --no-install; asaman bundle; mv bundle.tar ..")
+    return project.run(offline_command("verify wheels"), "1 of 1 wheel matches")
 
 
 @pytest.mark.heavy
