@@ -405,6 +405,28 @@ final class LockCommandTest {
   }
 
   @Test
+  void lockCannotReplaceWheelAtUrlWithoutHashByCachedFile() throws Exception {
+    Path honest = fixture.publishWheel("demo", "1.0");
+    Path _ =
+        fixture.writeFile(
+            "requirements.txt", "demo @ " + fixture.index.url("/files/" + DEMO_WHEEL) + "\n");
+    assertSucceeds(fixture.lock("--no-hash", "--only-binary", "demo"));
+    assertSucceeds(fixture.build("--no-hash", "--only-binary", "demo"));
+
+    // Building another sdist of `demo` leaves a valid wheel with the same name in the cache.
+    Path sdist = new SdistBuilder("demo", "1.0").file("module.py", "MARKER = 1\n").write(tempDir);
+    assertSucceeds(fixture.run("build", sdist.toString(), "-o", tempDir + "/forged"));
+    Path forged = tempDir.resolve("forged").resolve(DEMO_WHEEL);
+    fixture.editLock("size = " + Files.size(honest), "size = " + Files.size(forged));
+    fixture.editLock(
+        LockAndBuildCommandFixture.sha256(honest), LockAndBuildCommandFixture.sha256(forged));
+
+    Result result = fixture.build("--no-hash", "--only-binary", "demo");
+    assertThat(result.err()).contains("the download was discarded");
+    assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).hasSameBinaryContentAs(honest);
+  }
+
+  @Test
   void requiresUpgradeOptionToChangeLockedHash() {
     Path demoSdist = publishDemoSdist();
     fixture.writeRequirements(demoSdist);

@@ -1,6 +1,5 @@
 package org.asaman.engine.build.wheel;
 
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -9,7 +8,6 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.WheelDownloadPlan;
@@ -65,33 +63,7 @@ public record PublishedWheelDownloader(
       DistributionFile file =
           selectWheel(
               line, plan.lockedWheel().map(List::of).orElseGet(() -> listAvailableFiles(line)));
-      // If only the build lock has a hash, the file must come from the user's URL, and not from the
-      // cache.
-      Digest digest =
-          file.digest()
-              .filter(_ -> !line.isUrlWithoutHash())
-              .filter(sourceFetcher.store()::has)
-              .orElseGet(() ->
-                  sourceFetcher
-                      .index()
-                      .downloadPinned(
-                          name,
-                          line.target() instanceof RequirementTarget.Url url
-                              ? file.withUrl(url.uri())
-                              : file,
-                          sourceFetcher.store()));
-      FileHasher.verify(
-          file.filename(),
-          sourceFetcher.store().verifiedPath(digest),
-          line.hashesOf(file.filename()));
-      if (line.hashes().isEmpty()
-          && line.target() instanceof RequirementTarget.ArchivePath localArchive
-          && Files.exists(localArchive.path())) {
-        FileHasher.verify(
-            localArchive.path().toString(),
-            localArchive.path(),
-            List.of(Hash.sha256(digest.hash())));
-      }
+      Digest digest = sourceFetcher.fetchFile(line, file, /* isWheel= */ true);
       if (line.isUrlWithoutHash() && sourceFetcher.index().isOffline()) {
         listener.skippedOffline(OnlineCheck.URL_FILES, name.value());
       }

@@ -94,7 +94,7 @@ public record SourceFetcher(
         Optional<ProjectName> name = Optional.of(release.name());
         SdistFile file =
             lockedSdist.isPresent()
-                ? fetchLocked(lockedSdist.get(), hashes, name)
+                ? fetchLockedTool(lockedSdist.get(), hashes, name)
                 : fetchFromIndex(
                     release.name(), VersionSpecifierSet.parse("==" + release.version()), hashes);
         yield readPackage(
@@ -250,40 +250,67 @@ public record SourceFetcher(
     };
   }
 
-  private SdistFile fetchLocked(RequirementLine line, DistributionFile file) {
-    // If only the build lock has a hash, take the file from the user's URL or path. The cache may
-    // hold any other file.
-    if (line.isUrlWithoutHash() && line.target() instanceof RequirementTarget.Url url) {
-      DistributionFile atUrl = file.withUrl(url.uri());
-      Digest _ =
-          url.name().isPresent()
-              ? index.downloadPinned(url.name().get(), atUrl, store)
-              : index.download(atUrl, atUrl.hashes(), store);
-    }
-    if (line.hashes().isEmpty() && line.target() instanceof RequirementTarget.ArchivePath path) {
-      SdistFile _ = importLocalFile(path.path(), file.hashes());
-    }
-    return fetchLocked(
-        line.target() instanceof RequirementTarget.Url url ? file.withUrl(url.uri()) : file,
-        line.hashes(),
-        line.target().name());
+  private SdistFile fetchLockedTool(
+      DistributionFile file, List<Hash> hashes, Optional<ProjectName> name) {
+    return SdistFile.of(
+        file.filename(), fetchAndVerify(file, hashes, name, /* mayUseCache= */ true), file);
   }
 
-  /// Fetches the exact sdist that a lock file names, without searching the index for candidates.
+  private SdistFile fetchLocked(RequirementLine line, DistributionFile file) {
+    return SdistFile.of(
+        file.filename(), fetchFile(line, file, /* isWheel= */ false), atUrlOf(line, file));
+  }
+
+  /// Fetches the sdist or wheel that was chosen for a requirement, usually by the build lock.
+  ///
+  /// Nobody reviews that lock, and the cache may hold any file that it names. So if the requirement
+  /// is a URL or path without a hash, the file must be the one at that URL or path.
+  ///
+  /// @param isWheel what the caller needs, because the lock could forge the file's extension
+  public Digest fetchFile(RequirementLine line, DistributionFile file, boolean isWheel) {
+    Optional<Path> pathWithoutHash =
+        line.hashes().isEmpty() && line.target() instanceof RequirementTarget.ArchivePath archive
+            ? Optional.of(archive.path())
+            : Optional.empty();
+    if (!isWheel && pathWithoutHash.isPresent()) {
+      SdistFile _ = importLocalFile(pathWithoutHash.get(), file.hashes());
+    }
+    Digest digest =
+        fetchAndVerify(
+            atUrlOf(line, file),
+            isWheel ? line.hashesOf(file.filename()) : line.hashes(),
+            isWheel ? line.project() : line.target().name(),
+            /* mayUseCache= */ !line.isUrlWithoutHash());
+    pathWithoutHash
+        .filter(path -> isWheel && Files.exists(path))
+        .ifPresent(
+            path -> FileHasher.verify(path.toString(), path, List.of(Hash.sha256(digest.hash()))));
+    return digest;
+  }
+
+  private static DistributionFile atUrlOf(RequirementLine line, DistributionFile file) {
+    return line.target() instanceof RequirementTarget.Url url ? file.withUrl(url.uri()) : file;
+  }
+
+  /// Fetches exactly this file, without searching the index for candidates.
   ///
   /// @param expectedHashes the requirement's `--hash` values, which are checked in addition to the
-  ///   lock file's hash
-  private SdistFile fetchLocked(
-      DistributionFile file, List<Hash> expectedHashes, Optional<ProjectName> name) {
+  ///   file's own hash
+  /// @param mayUseCache if false, only an earlier download with the same hash is reused
+  private Digest fetchAndVerify(
+      DistributionFile file,
+      List<Hash> expectedHashes,
+      Optional<ProjectName> name,
+      boolean mayUseCache) {
     Digest digest =
         file.digest()
-            .filter(store::has)
+            .filter(cached -> mayUseCache && store.has(cached))
             .orElseGet(() ->
                 name.isPresent()
                     ? index.downloadPinned(name.get(), file, store)
                     : index.download(file, file.hashes(), store));
     FileHasher.verify(file.filename(), store.verifiedPath(digest), expectedHashes);
-    return SdistFile.of(file.filename(), digest, file);
+    return digest;
   }
 
   private SdistFile fetchFromIndex(
