@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Helpers for slash-separated paths inside archives. A directory path ends with a slash, and the
 /// root directory is the empty string.
@@ -26,6 +28,11 @@ public final class ArchiveMemberPaths {
 
   public static String parentDirectory(String path) {
     return path.substring(0, path.lastIndexOf('/') + 1);
+  }
+
+  /// Like [#parentDirectory], but without the trailing slash.
+  public static String parent(String path) {
+    return path.substring(0, Math.max(0, path.lastIndexOf('/')));
   }
 
   /// Returns the first directory of a path, such as `a/` for `a/b/c.py`, or an empty string for a
@@ -60,6 +67,11 @@ public final class ArchiveMemberPaths {
             join(
                 parentDirectory(path), matcher.group(1).equals("__init__") ? "" : matcher.group(1)))
         : Optional.empty();
+  }
+
+  /// Returns true for a relative path without empty, `.` or `..` segments.
+  public static boolean hasOnlyPlainSegments(String path) {
+    return Stream.of(path.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains);
   }
 
   /// Resolves `.` and `..` segments, and removes leading and trailing slashes. A path that escapes

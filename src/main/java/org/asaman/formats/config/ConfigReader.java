@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -432,7 +433,7 @@ public record ConfigReader(Path folder) {
   /// Returns true for a relative path that cannot escape its base folder: it has no empty, `.` or
   /// `..` segment, no backslash and no control character.
   static boolean isSafeRelativePath(String text) {
-    return Stream.of(text.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains)
+    return ArchiveMemberPaths.hasOnlyPlainSegments(text)
         && text.chars().noneMatch(c -> c < 0x20 || c == '\\');
   }
 }

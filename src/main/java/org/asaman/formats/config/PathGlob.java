@@ -1,14 +1,13 @@
 package org.asaman.formats.config;
 
 import java.util.BitSet;
-import java.util.Set;
-import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 
 /// A glob pattern for paths inside a release. `*` matches within one path segment, and `**` matches
 /// across segments.
 public record PathGlob(String text) {
   public PathGlob {
-    if (Stream.of(text.split("/", -1)).anyMatch(Set.of("", ".", "..")::contains)) {
+    if (!ArchiveMemberPaths.hasOnlyPlainSegments(text)) {
       throw new IllegalArgumentException("'" + text + "' is not a relative path such as src/*.c");
     }
     if (text.matches("[*/]+")) {

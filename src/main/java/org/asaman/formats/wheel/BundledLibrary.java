@@ -3,6 +3,7 @@ package org.asaman.formats.wheel;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 
 /// A shared library that auditwheel copied into a wheel, such as `demo.libs/libssl-1a2b3c4d.so.3`.
 /// The `1a2b3c4d` is a hash that auditwheel adds.
@@ -38,7 +39,7 @@ public record BundledLibrary(String project, String stem) {
   /// Returns the name of a shared library without its folder, hash and version: `libssl` for
   /// `demo.libs/libssl-1a2b3c4d.so.3`.
   public static String stemOf(String path) {
-    return originalName(path.substring(path.lastIndexOf('/') + 1))
+    return originalName(ArchiveMemberPaths.fileName(path))
         .replaceFirst("(-r?\\d[\\w.]*)?\\.so\\b.*", "");
   }
 }

@@ -4,7 +4,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -16,8 +15,6 @@ import java.util.regex.Pattern;
 /// `-march=haswell --param=l1-cache-size=32`. This class looks for `l1-cache-size`, because an
 /// explicit `-march=haswell` does not add that parameter.
 final class CpuSpecificCodeDetector {
-  private static final byte[] ELF_MAGIC = {0x7f, 'E', 'L', 'F'};
-
   /// The start of the debug string in which GCC records its version and flags (`DW_AT_producer`).
   private static final byte[] PRODUCER_PREFIX = "GNU ".getBytes(StandardCharsets.US_ASCII);
 
@@ -36,7 +33,7 @@ final class CpuSpecificCodeDetector {
   /// Detects whether an ELF file was compiled with `-march=native` or `-mtune=native`. If so,
   /// returns the flag as GCC expanded it for the build machine's CPU, such as `-march=znver3`.
   static Optional<String> detect(InputStream content) throws IOException {
-    if (!isElf(content)) {
+    if (!ElfSignature.isElf(content)) {
       return Optional.empty();
     }
     InputStream in = new BufferedInputStream(content, 1 << 16);
@@ -53,11 +50,6 @@ final class CpuSpecificCodeDetector {
       }
     }
     return Optional.empty();
-  }
-
-  /// Returns true if the stream starts with the ELF magic number. Consumes those bytes.
-  static boolean isElf(InputStream content) throws IOException {
-    return Arrays.equals(content.readNBytes(ELF_MAGIC.length), ELF_MAGIC);
   }
 
   /// Reads a NUL-terminated string, truncated to `MAX_PRODUCER_LENGTH`.

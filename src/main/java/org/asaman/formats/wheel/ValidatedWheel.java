@@ -366,7 +366,7 @@ public final class ValidatedWheel implements AutoCloseable {
   private Digest scanMember(ZipMember member, InputStream content) throws IOException {
     boolean fitsInCache = member.size() < freeCacheBytes;
     byte[] head = content.readNBytes(fitsInCache ? Integer.MAX_VALUE : 4);
-    if (CpuSpecificCodeDetector.isElf(new ByteArrayInputStream(head))) {
+    if (ElfSignature.isElf(head)) {
       elfFiles.add(member.name());
     }
     if (fitsInCache) {

@@ -31,8 +31,8 @@ import org.asaman.formats.sbom.KnownNativeLibrary;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.formats.wheel.ElfSignature;
 import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
-import org.asaman.proof.compare.filetree.FileContentClassifier;
 
 /// Finds the native libraries and Rust crates inside a wheel.
 final class WheelNativeDependencyScanner {
@@ -287,7 +287,7 @@ final class WheelNativeDependencyScanner {
 
   private static boolean isElf(ZipArchive archive, ZipMember member) throws IOException {
     try (InputStream in = archive.read(member)) {
-      return FileContentClassifier.isElf(in.readNBytes(4));
+      return ElfSignature.isElf(in);
     }
   }
 

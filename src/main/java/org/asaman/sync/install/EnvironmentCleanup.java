@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -72,7 +73,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
   /// Deletes empty package folders, which Python would import as namespace packages.
   void removeEmptyFolders() {
     manifest.files().stream()
-        .map(member -> member.substring(0, member.lastIndexOf('/') + 1))
+        .map(ArchiveMemberPaths::parentDirectory)
         .distinct()
         .flatMap(folder -> PortablePath.parse(folder).stream())
         .forEach(folder ->

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -18,10 +17,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.wheel.ElfSignature;
 
 /// Which binaries of a wheel link to which of its bundled libraries.
 ///
@@ -30,7 +31,6 @@ import org.asaman.formats.problem.AsamanException;
 ///
 /// @param modules the links of the package's own binaries, taken together
 record WheelLinkGraph(Links modules, Map<BuildRecord.Graft, Links> libraries) {
-  private static final byte[] ELF_MAGIC = {0x7f, 'E', 'L', 'F'};
   private static final int MAX_NAME_BYTES = 255;
   private static final Pattern SYMBOL_VERSION_PATTERN =
       Pattern.compile("[A-Z]+_\\d{1,4}([._]\\d{1,4}){1,2}");
@@ -46,7 +46,7 @@ record WheelLinkGraph(Links modules, Map<BuildRecord.Graft, Links> libraries) {
     Map<String, BuildRecord.Graft> graftsByName = new HashMap<>();
     grafts.stream()
         .filter(graft -> !graft.sonames().isEmpty())
-        .forEach(graft -> graftsByName.put(fileName(graft.file()), graft));
+        .forEach(graft -> graftsByName.put(ArchiveMemberPaths.fileName(graft.file()), graft));
     Links modules = new Links(new HashSet<>(), new HashSet<>());
     Map<BuildRecord.Graft, Links> libraries = new HashMap<>();
     graftsByName
@@ -57,7 +57,7 @@ record WheelLinkGraph(Links modules, Map<BuildRecord.Graft, Links> libraries) {
         // Other files beside the bundled libraries are their plugins, which leave with them.
         Links links =
             member.name().matches("[^/]+\\.libs/.*")
-                ? libraries.get(graftsByName.get(fileName(member.name())))
+                ? libraries.get(graftsByName.get(ArchiveMemberPaths.fileName(member.name())))
                 : modules;
         if (links != null) {
           try (InputStream content = archive.read(member)) {
@@ -79,14 +79,10 @@ record WheelLinkGraph(Links modules, Map<BuildRecord.Graft, Links> libraries) {
     return new WheelLinkGraph(modules, libraries);
   }
 
-  private static String fileName(String path) {
-    return path.substring(path.lastIndexOf('/') + 1);
-  }
-
   /// Passes on each C string of an ELF file that could be a name. Other files have none.
   private static void readElfStrings(InputStream content, Consumer<String> consumer)
       throws IOException {
-    if (!Arrays.equals(content.readNBytes(ELF_MAGIC.length), ELF_MAGIC)) {
+    if (!ElfSignature.isElf(content)) {
       return;
     }
     StringBuilder text = new StringBuilder();

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.asaman.engine.host.files.ExtractionDirectory;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 
 /// A directory that is being filled with files. This class remembers which subfolders it has
 /// created, to avoid repeated file system calls. Callers must therefore not delete anything from
@@ -31,7 +32,7 @@ final class CachingSubfolderCreator {
   /// Creates the parent folders of a file, and returns the file's path.
   Path prepareFile(String file) throws IOException {
     ExtractionDirectory.requireValidPath(file);
-    createFolder(file.substring(0, Math.max(0, file.lastIndexOf('/'))));
+    createFolder(ArchiveMemberPaths.parent(file));
     return path().resolve(file);
   }
 

@@ -14,10 +14,10 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.wheel.ElfSignature;
 
 /// Detects x86 machine code in a wheel that was cross-built for Arm.
 final class X86MachineCodeDetector {
-  private static final String ELF_MAGIC = "\177ELF";
   private static final String AR_MAGIC = "!<arch>\n";
   private static final int ELF_PREFIX_BYTES = 20;
   private static final int AR_HEADER_BYTES = 60;
@@ -86,7 +86,7 @@ final class X86MachineCodeDetector {
   }
 
   private static Architecture parseElfArchitecture(String header) {
-    if (!header.startsWith(ELF_MAGIC) || header.length() < ELF_PREFIX_BYTES) {
+    if (!ElfSignature.isElf(header.getBytes(ISO_8859_1)) || header.length() < ELF_PREFIX_BYTES) {
       return Architecture.NONE;
     }
     // The last two bytes are e_machine: EM_386 (3), EM_X86_64 (62) or EM_AARCH64 (183).

@@ -14,6 +14,7 @@ import org.asaman.engine.execution.sandbox.ArchiveExtractor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
 
@@ -42,8 +43,8 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
   /// Resolves an entry's parent folders within the rootfs, since a lower layer may have made them
   /// symlinks. For example, `lib/a` becomes `usr/lib/a` if `lib` links to `usr/lib`.
   private String resolveParentSymlinks(String path) {
-    Path parent = rootfs.resolve(parentOf(path));
-    return rootfs.folder().relativize(parent.resolve(fileName(path))).toString();
+    Path parent = rootfs.resolve(ArchiveMemberPaths.parent(path));
+    return rootfs.folder().relativize(parent.resolve(ArchiveMemberPaths.fileName(path))).toString();
   }
 
   /// Makes room for a tar entry by deleting whatever is at its path. An existing directory is kept
@@ -51,21 +52,13 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
   private String prepareDestination(String path, boolean directory) {
     String resolvedPath = resolveParentSymlinks(path);
     for (String ancestor = resolvedPath; !ancestor.isEmpty() && layerPaths.add(ancestor); ) {
-      ancestor = parentOf(ancestor);
+      ancestor = ArchiveMemberPaths.parent(ancestor);
     }
     Path destination = rootfs.folder().resolve(resolvedPath);
     if (!directory || !Files.isDirectory(destination, LinkOption.NOFOLLOW_LINKS)) {
       Uncheck.run(() -> RecursiveDeleter.delete(destination));
     }
     return resolvedPath;
-  }
-
-  private static String fileName(String path) {
-    return path.substring(path.lastIndexOf('/') + 1);
-  }
-
-  private static String parentOf(String path) {
-    return path.substring(0, Math.max(0, path.lastIndexOf('/')));
   }
 
   @Override
@@ -75,7 +68,7 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
-    String name = fileName(path);
+    String name = ArchiveMemberPaths.fileName(path);
     if (!name.startsWith(WHITEOUT_PREFIX)) {
       try (OutputStream out =
           extractor.createFile(prepareDestination(path, /* directory= */ false), executable)) {
@@ -85,7 +78,7 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
     }
     String deletedName = name.substring(WHITEOUT_PREFIX.length());
     if (name.equals(OPAQUE_WHITEOUT)) {
-      applyOpaqueWhiteout(parentOf(resolveParentSymlinks(path)));
+      applyOpaqueWhiteout(ArchiveMemberPaths.parent(resolveParentSymlinks(path)));
     } else if (Set.of("", ".", "..").contains(deletedName)) {
       throw new IOException("an image layer has an invalid deletion marker (whiteout): " + path);
     } else {

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -54,7 +55,7 @@ record CargoWorkspaceSanitizer(DiskCacheStore store) {
   }
 
   private Optional<Digest> sanitizeFile(String path, Digest content, CargoFileReader fileReader) {
-    String fileName = path.substring(path.lastIndexOf('/') + 1);
+    String fileName = ArchiveMemberPaths.fileName(path);
     Optional<String> text =
         switch (fileName) {
           case "Cargo.toml", "Cargo.lock" ->

@@ -1,8 +1,6 @@
 package org.asaman.engine.source.crates;
 
-import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -48,7 +47,7 @@ record OtherCrateFinder(DiskCacheStore store, CrateVendorer.Request request) {
     return new MerkleTreeStore(store)
         .listFiles(request.sourceTree(), "").stream()
             .filter(path -> MARKER_FILES.stream().anyMatch(path::endsWith))
-            .map(path -> path.substring(0, path.lastIndexOf('/')));
+            .map(ArchiveMemberPaths::parent);
   }
 
   /// Returns the directories that a manifest's `[patch]` table puts in the place of published
@@ -60,23 +59,13 @@ record OtherCrateFinder(DiskCacheStore store, CrateVendorer.Request request) {
           TomlTableReader patches = toml.tableAt("patch.crates-io");
           return patches.keys().stream()
               .flatMap(name -> patches.table(name).optionalString("path").stream())
-              .map(path -> normalize(manifest + "/../" + path))
+              .map(path -> ArchiveMemberPaths.normalize(manifest + "/../" + path))
+              // As in a file system, the parent of the root is the root.
+              .map(path -> path.replaceFirst("^(\\.\\.(/|\\z))++", ""))
               .toList();
         })
         .orElse(List.of())
         .stream();
-  }
-
-  private static String normalize(String path) {
-    Deque<String> names = new ArrayDeque<>();
-    for (String name : path.split("/", -1)) {
-      switch (name) {
-        case "", "." -> {}
-        case ".." -> names.pollLast();
-        default -> names.addLast(name);
-      }
-    }
-    return String.join("/", names);
   }
 
   private Optional<OtherCrate> readCrate(String directory) {

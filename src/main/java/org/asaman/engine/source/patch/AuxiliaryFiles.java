@@ -2,6 +2,7 @@ package org.asaman.engine.source.patch;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 
 /// Recognizes changelogs, documentation and tests by their paths. Only changes to these files may
 /// be skipped.
@@ -29,7 +30,7 @@ final class AuxiliaryFiles {
   private AuxiliaryFiles() {}
 
   static boolean contains(String path) {
-    return FILE_PATTERN.matcher(PatchPaths.fileName(path)).matches()
+    return FILE_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches()
         || isInAuxiliaryDirectory(path);
   }
 
@@ -43,7 +44,7 @@ final class AuxiliaryFiles {
   }
 
   static boolean isInAuxiliaryDirectory(String path) {
-    List<String> directories = List.of(PatchPaths.parent(path).split("/", -1));
+    List<String> directories = List.of(ArchiveMemberPaths.parent(path).split("/", -1));
     return directories.stream().anyMatch(TEST_DIRECTORY_PATTERN.asMatchPredicate())
         || directories.stream()
             .limit(isPython(path) || isCompiled(path) ? 1 : directories.size())

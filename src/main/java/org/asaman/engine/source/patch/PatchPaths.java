@@ -4,10 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 
 /// Reads the file names in the headers of a patch.
 final class PatchPaths {
@@ -61,19 +60,10 @@ final class PatchPaths {
 
   private static String requireInsideSource(String path, String name) {
     if (path.chars().anyMatch(Character::isISOControl)
-        || Stream.of(path.split("/", -1)).anyMatch(Set.of("", ".", "..")::contains)) {
+        || !ArchiveMemberPaths.hasOnlyPlainSegments(path)) {
       throw new IllegalArgumentException(
           "'" + name + "' must be a path inside the source, without '.' or '..'");
     }
     return path;
-  }
-
-  static String fileName(String path) {
-    return path.substring(path.lastIndexOf('/') + 1);
-  }
-
-  /// Returns the directory of a path, which is empty at the top.
-  static String parent(String path) {
-    return path.substring(0, Math.max(0, path.lastIndexOf('/')));
   }
 }

@@ -3,6 +3,7 @@ package org.asaman.engine.source.patch;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 
 /// What the user should know about a patch that was applied.
@@ -35,14 +36,14 @@ public record PatchReport(
       if (sourceFiles.isEmpty()) {
         return AuxiliaryFiles.isPython(path)
             && installedPath.contains("/")
-            && endsWith(path, PatchPaths.parent(installedPath) + "/" + PatchPaths.fileName(path));
+            && endsWith(path, ArchiveMemberPaths.parent(installedPath) + "/" + ArchiveMemberPaths.fileName(path));
       }
       // A backend may compile a module, which changes its extension, or install it in another
       // directory.
       return sourceFiles.entrySet().stream()
           .anyMatch(file ->
               endsWith(withoutExtension(file.getKey()), withoutExtension(installedPath))
-                  || (PatchPaths.fileName(file.getKey()).equals(PatchPaths.fileName(installedPath))
+                  || (ArchiveMemberPaths.fileName(file.getKey()).equals(ArchiveMemberPaths.fileName(installedPath))
                       && file.getValue().size() > 0
                       && file.getValue().equals(content.get())));
     }

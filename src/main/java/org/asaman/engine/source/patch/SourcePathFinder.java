@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.asaman.engine.source.sdist.SourceTree;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 
@@ -36,9 +37,9 @@ final class SourcePathFinder {
   SourcePathFinder(SourceTree source, List<FileChange> changes) {
     entries = source.entries().keySet();
     for (String path : entries) {
-      for (String directory = PatchPaths.parent(path);
+      for (String directory = ArchiveMemberPaths.parent(path);
           !directory.isEmpty() && directories.add(directory);
-          directory = PatchPaths.parent(directory)) {
+          directory = ArchiveMemberPaths.parent(directory)) {
         addName(directory);
       }
       addName(path);
@@ -54,7 +55,7 @@ final class SourcePathFinder {
   }
 
   private void addName(String path) {
-    pathsByName.computeIfAbsent(PatchPaths.fileName(path), _ -> new ArrayList<>()).add(path);
+    pathsByName.computeIfAbsent(ArchiveMemberPaths.fileName(path), _ -> new ArrayList<>()).add(path);
   }
 
   private void search(String path) {
@@ -98,7 +99,7 @@ final class SourcePathFinder {
   /// share a directory as well as the name.
   private List<String> findSimilar(String path, Predicate<String> filter) {
     SortedMap<Integer, List<String>> candidatesByLength = new TreeMap<>();
-    for (String candidate : pathsByName.getOrDefault(PatchPaths.fileName(path), List.of())) {
+    for (String candidate : pathsByName.getOrDefault(ArchiveMemberPaths.fileName(path), List.of())) {
       int length = commonSuffixLength(path, candidate);
       if (filter.test(candidate)
           && (length > 1 || !path.contains("/") || !candidate.contains("/"))) {
@@ -141,11 +142,11 @@ final class SourcePathFinder {
 
   /// Places a new file by the nearest of its directories that the sdist has.
   private String placeNewFile(String path) {
-    String directory = PatchPaths.parent(path);
+    String directory = ArchiveMemberPaths.parent(path);
     while (!directory.isEmpty()
         && !movedDirectories.containsKey(directory)
         && !directories.contains(directory)) {
-      directory = PatchPaths.parent(directory);
+      directory = ArchiveMemberPaths.parent(directory);
     }
     Set<String> places = movedDirectories.getOrDefault(directory, Set.of());
     if (places.isEmpty() && !directory.isEmpty()) {
@@ -169,9 +170,9 @@ final class SourcePathFinder {
 
   /// Returns a directory of the sdist that may be meant, if a new file goes into a missing one.
   Optional<String> findSimilarDirectory(String path) {
-    for (String directory = PatchPaths.parent(path);
+    for (String directory = ArchiveMemberPaths.parent(path);
         !directory.isEmpty() && !directories.contains(directory);
-        directory = PatchPaths.parent(directory)) {
+        directory = ArchiveMemberPaths.parent(directory)) {
       List<String> candidates =
           findSimilar(
               directory,
@@ -192,6 +193,6 @@ final class SourcePathFinder {
   }
 
   private static String ancestor(String path, int levels) {
-    return levels == 0 ? path : ancestor(PatchPaths.parent(path), levels - 1);
+    return levels == 0 ? path : ancestor(ArchiveMemberPaths.parent(path), levels - 1);
   }
 }

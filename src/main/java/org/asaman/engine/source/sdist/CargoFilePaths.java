@@ -6,6 +6,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 
 /// The '/'-separated paths of Cargo's files, relative to the source root.
 ///
@@ -31,7 +32,7 @@ public record CargoFilePaths(
     SortedSet<String> folders = new TreeSet<>();
     for (String path : tree.entries().keySet()) {
       if (("/" + path).endsWith("/Cargo.toml") && tree.entries().get(path) instanceof Entry.File) {
-        folders.add(path.substring(0, path.lastIndexOf('/') + 1));
+        folders.add(ArchiveMemberPaths.parentDirectory(path));
       }
     }
     String projectPrefix = directory.isEmpty() ? "" : directory + "/";

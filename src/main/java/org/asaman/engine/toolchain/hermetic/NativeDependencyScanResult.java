@@ -18,6 +18,7 @@ import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SourceTextFileReader;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Requirement;
 
@@ -141,7 +142,7 @@ record NativeDependencyScanResult(
   }
 
   private static String fileName(String path) {
-    return path.substring(path.lastIndexOf('/') + 1).replaceFirst("\\.in$", "");
+    return ArchiveMemberPaths.fileName(path).replaceFirst("\\.in$", "");
   }
 
   private static List<CondaRequirement> findHeaderProviders(Stream<String> headers) {

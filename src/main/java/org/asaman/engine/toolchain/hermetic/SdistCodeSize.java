@@ -9,6 +9,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
 import org.asaman.engine.source.sdist.SdistReader;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
 
@@ -57,7 +58,7 @@ record SdistCodeSize(
       if (NativeDependencyScanResult.isInIgnoredFolder(path)) {
         return;
       }
-      String name = path.substring(path.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT);
+      String name = ArchiveMemberPaths.fileName(path).toLowerCase(Locale.ROOT);
       hasConfigureScript |= name.equals("configure");
       hasArchive |= name.contains(".tar.") || name.endsWith(".tgz");
       switch (name.substring(name.lastIndexOf('.') + 1)) {

@@ -23,8 +23,8 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.wheel.ElfSignature;
 import org.asaman.formats.wheel.WheelMetadataReader;
-import org.asaman.proof.compare.filetree.FileContentClassifier;
 
 /// A wheel's file hashes, and the ZIP details that reveal how the wheel was built.
 ///
@@ -66,7 +66,7 @@ record WheelArchiveProperties(
         modesByPath.put(member.name(), member.unixMode() & 0777);
         try (InputStream in = new BufferedInputStream(archive.read(member))) {
           in.mark(4);
-          if (FileContentClassifier.isElf(in.readNBytes(4)) || hasLibraryName(member.name())) {
+          if (ElfSignature.isElf(in) || hasLibraryName(member.name())) {
             machineCodePaths.add(member.name());
           }
           in.reset();

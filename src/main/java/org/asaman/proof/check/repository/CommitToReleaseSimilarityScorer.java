@@ -178,7 +178,7 @@ final class CommitToReleaseSimilarityScorer {
     // No directory declares the project's name, so search upwards for any build configuration.
     for (String directory = rootPath;
         ;
-        directory = directory.substring(0, Math.max(0, directory.lastIndexOf('/')))) {
+        directory = ArchiveMemberPaths.parent(directory)) {
       if (findTreeId(commit, directory)
           .map(gitClone::readTree)
           .filter(entries ->

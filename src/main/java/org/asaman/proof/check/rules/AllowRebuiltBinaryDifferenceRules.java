@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.wheel.ElfSignature;
 import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
-import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
@@ -62,7 +62,7 @@ public final class AllowRebuiltBinaryDifferenceRules {
 
   private static boolean isElf(FileTree tree, String path) {
     return tree.hasFile(path)
-        && FileContentClassifier.isElf(tree.readFirstBytes(path, 4))
+        && ElfSignature.isElf(tree.readFirstBytes(path, 4))
         && tree.fingerprint(path).size() <= MAX_BINARY_BYTES;
   }
 

@@ -14,12 +14,12 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.wheel.CoreMetadata;
+import org.asaman.formats.wheel.ElfSignature;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
 import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
-import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
@@ -97,7 +97,7 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
                   ReasonCode.BUNDLED_LIBRARY.with(wheel.fingerprint(path).sha256()),
                   "is a bundled library that is new or changed"),
               path);
-        } else if (FileContentClassifier.isElf(wheel.readFirstBytes(path, 4))) {
+        } else if (ElfSignature.isElf(wheel.readFirstBytes(path, 4))) {
           ElfSymbolAndStringComparer.RiskIndicators riskIndicators =
               ElfSymbolAndStringComparer.scanRiskIndicators(
                   wheel.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]));

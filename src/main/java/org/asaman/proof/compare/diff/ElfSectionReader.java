@@ -10,10 +10,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.InflaterInputStream;
+import org.asaman.formats.wheel.ElfSignature;
 
 /// Reads the sections of a 32-bit or 64-bit ELF file in either byte order.
 final class ElfSectionReader {
-  private static final int ELF_MAGIC = 0x7f << 24 | 'E' << 16 | 'L' << 8 | 'F';
   private static final int MAX_NAME_BYTES = 200;
   private static final int SHT_NOBITS = 8;
   private static final int SHF_COMPRESSED = 0x800;
@@ -67,7 +67,7 @@ final class ElfSectionReader {
 
   /// Returns the sections by name. A repeated name gets a numeric suffix, such as `.text#2`.
   static Map<String, Section> readSections(byte[] content) throws IOException {
-    if (content.length <= 16 || ByteBuffer.wrap(content).getInt() != ELF_MAGIC) {
+    if (content.length <= 16 || !ElfSignature.isElf(content)) {
       throw new IOException("is no ELF file");
     }
     JvmHeapTrimmer.collectGarbageIfHeapGrew();

@@ -2,6 +2,7 @@ package org.asaman.proof.compare.filetree;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.asaman.formats.wheel.ElfSignature;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -22,14 +23,10 @@ public final class FileContentClassifier {
     return decodeLatin1(content).replace("\r\n", "\n");
   }
 
-  public static boolean isElf(byte[] content) {
-    return startsWith(content, "\177ELF");
-  }
-
   /// Returns true if the content starts like an ELF binary, a `#!` script or a ZIP archive. ZIP
   /// archives count because Python can import code from them.
   public static boolean isProgram(byte[] content) {
-    return isElf(content) || startsWith(content, "#!") || startsWith(content, "PK\3\4");
+    return ElfSignature.isElf(content) || startsWith(content, "#!") || startsWith(content, "PK\3\4");
   }
 
   public static boolean isPlainText(byte[] content) {
