@@ -259,10 +259,7 @@ public final class BuildRequirementPinner {
       // Otherwise show it only in verbose mode, because the date rarely matters once the build
       // tools are pinned.
       listener.onEvent(
-          resolution
-                  .cutoff()
-                  .filter(cutoff -> cutoff.reason() == ExcludeNewerCutoff.Reason.ASKED)
-                  .isPresent()
+          resolution.cutoff().filter(ExcludeNewerCutoff::isExplicit).isPresent()
               ? warning
               : new ProgressEvent.VerboseMessage(warning));
     }

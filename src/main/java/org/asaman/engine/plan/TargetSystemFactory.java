@@ -225,7 +225,7 @@ public final class TargetSystemFactory {
     return request
         .settings()
         .cutoff()
-        .filter(date -> date.reason() == ExcludeNewerCutoff.Reason.ASKED)
+        .filter(ExcludeNewerCutoff::isExplicit)
         .map(ExcludeNewerCutoff::instant)
         .or(() ->
             Stream.concat(

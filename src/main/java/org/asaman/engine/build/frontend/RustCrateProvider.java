@@ -124,7 +124,7 @@ public final class RustCrateProvider {
   /// cooldown of uv or pip.
   private Optional<Instant> cutoff(InstallerBuildSettings installer) {
     return excludeNewer
-        .filter(cutoff -> cutoff.reason() == ExcludeNewerCutoff.Reason.ASKED)
+        .filter(ExcludeNewerCutoff::isExplicit)
         .map(ExcludeNewerCutoff::instant)
         .or(() -> ExcludeNewerCutoff.latestAllowedUpload(installer.excludeNewer(), Instant.now()));
   }

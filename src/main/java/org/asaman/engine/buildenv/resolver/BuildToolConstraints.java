@@ -116,7 +116,7 @@ public record BuildToolConstraints(
       ExcludeNewerCutoff firstCutoff,
       PackageIndexClient index,
       Instant now) {
-    if (firstCutoff.reason() == ExcludeNewerCutoff.Reason.ASKED) {
+    if (firstCutoff.isExplicit()) {
       return List.of();
     }
     Stream<ExcludeNewerCutoff> cutoffs =

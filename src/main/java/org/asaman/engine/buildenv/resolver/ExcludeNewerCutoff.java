@@ -120,6 +120,11 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
     return new ExcludeNewerCutoff(now.truncatedTo(ChronoUnit.DAYS), Reason.TODAY);
   }
 
+  /// Returns true if the user set this date, for example with `--exclude-newer`.
+  public boolean isExplicit() {
+    return reason == Reason.ASKED;
+  }
+
   /// Returns the newest upload time that a cooldown allows today, or empty if it sets no limit.
   public static Optional<Instant> latestAllowedUpload(DependencyCooldown cooldown, Instant now) {
     return Optional.of(cooldown.cutoff(today(now).instant)).filter(Instant.MAX::isAfter);
@@ -131,7 +136,7 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
     // When building a git commit, subtract the minimum release age from the commit time.
     // Subtracting it from today's date would let a later rebuild select newer build tools.
     Instant cutoff = cooldown.cutoff(reason == Reason.COMMIT ? instant : today(now).instant);
-    if (reason == Reason.ASKED || !cutoff.isBefore(instant)) {
+    if (isExplicit() || !cutoff.isBefore(instant)) {
       return this;
     }
     return new ExcludeNewerCutoff(

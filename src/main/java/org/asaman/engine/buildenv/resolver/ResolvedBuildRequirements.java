@@ -87,13 +87,11 @@ public record ResolvedBuildRequirements(
         .map(date ->
             Message.of(
                     "build dependencies may be newer than "
-                        + (date.reason() == ExcludeNewerCutoff.Reason.ASKED
-                            ? "the `--exclude-newer` date "
-                            : "the cutoff date ")
+                        + (date.isExplicit() ? "the `--exclude-newer` date " : "the cutoff date ")
                         + date.instant().toString().substring(0, 10))
                 .withCause("the index has no upload time for " + String.join(", ", undatedReleases))
                 .withDetails(
-                    date.reason() == ExcludeNewerCutoff.Reason.ASKED
+                    date.isExplicit()
                         ? List.of()
                         : List.of("asaman ignores later releases to keep the build reproducible"))
                 .withDetail("asaman estimated the dates from the timestamps in the archives")
@@ -104,7 +102,7 @@ public record ResolvedBuildRequirements(
   /// `--find-links`. uv does not filter such files by date.
   public Optional<Message> findLinksWarning(PackageIndexClient index) {
     return cutoff
-        .filter(date -> date.reason() == ExcludeNewerCutoff.Reason.ASKED)
+        .filter(ExcludeNewerCutoff::isExplicit)
         .map(_ ->
             pins.stream()
                 .map(PinnedBuildRequirement::release)

@@ -92,7 +92,7 @@ public record LockedPackage(
   /// Returns the cutoff date for the build tools, if the user set it with asaman's
   /// `--exclude-newer`.
   public Optional<ExcludeNewerCutoff> explicitCutoff() {
-    return cutoff.filter(date -> date.reason() == ExcludeNewerCutoff.Reason.ASKED);
+    return cutoff.filter(ExcludeNewerCutoff::isExplicit);
   }
 
   public DistributionFile sdist() {
