@@ -49,9 +49,7 @@ public record ProjectSbom(
     }
     List<SyncTarget> targets = targets(plan);
     SyncPlan complete = withAllWheels(plan);
-    // An installer could take any other hash in the verified file, which this list would then lack.
-    String _ =
-        GeneratedFiles.render(complete).verified().requireSameMeaning("asaman sync", _ -> {});
+    GeneratedFiles.requireCurrentVerifiedFile(complete);
     List<PlannedWheel> wheels = new ArrayList<>();
     for (SyncTarget target : targets) {
       Predicate<RequirementLine> isInstalled =

@@ -51,7 +51,7 @@ public final class ListedPlan {
       throw plan.request().wouldChange(layout.verifiedFile(), outdated);
     }
     if (plan.hasAllWheels()) {
-      String _ = GeneratedFiles.render(plan).verified().requireSameMeaning("asaman sync", _ -> {});
+      GeneratedFiles.requireCurrentVerifiedFile(plan);
     }
     return plan;
   }

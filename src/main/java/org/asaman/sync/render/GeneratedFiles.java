@@ -38,6 +38,12 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
         verified(plan, OutputFormat.REQUIREMENTS), () -> verified(plan, OutputFormat.PYLOCK));
   }
 
+  /// Throws unless the verified file lists exactly the wheels of this plan. An installer could take
+  /// any other hash in that file, which a description of the plan would then lack.
+  public static void requireCurrentVerifiedFile(SyncPlan plan) {
+    String _ = render(plan).verified().requireSameMeaning("asaman sync", _ -> {});
+  }
+
   /// Returns a copy that no longer accepts the format of older asaman versions, which listed the
   /// hashes of all platforms on one line.
   public GeneratedFiles withoutOlderForm() {
