@@ -79,24 +79,21 @@ public final class BundleCheck {
   private void requireBuild(BuildLock lock, Release release) {
     lock.toolchain().ifPresent(toolchain -> toolchain.packages().forEach(this::require));
     Set<Release> builtReleases = lock.sourceBuildClosure(release);
-    for (Release built : builtReleases) {
-      LockedPackage entry = lock.packages().get(built);
-      if (entry != null) {
-        entry.source().ifPresent(this::require);
-        entry.pins().packages().forEach(this::require);
-        entry
-            .crates()
-            .crates()
-            .forEach(crate -> require(crate.fileName(), List.of(crate.sha256())));
-        entry.buildRequirements().stream()
-            .filter(tool -> !builtReleases.contains(tool))
-            .forEach(tool ->
-                require(
-                    "a wheel of " + tool.displayName(),
-                    lock.requirement(tool).files().stream()
-                        .flatMap(file -> file.sha256().stream())
-                        .toList()));
-      }
+    for (LockedPackage entry : lock.sourceBuildEntries(release).toList()) {
+      entry.source().ifPresent(this::require);
+      entry.pins().packages().forEach(this::require);
+      entry
+          .crates()
+          .crates()
+          .forEach(crate -> require(crate.fileName(), List.of(crate.sha256())));
+      entry.buildRequirements().stream()
+          .filter(tool -> !builtReleases.contains(tool))
+          .forEach(tool ->
+              require(
+                  "a wheel of " + tool.displayName(),
+                  lock.requirement(tool).files().stream()
+                      .flatMap(file -> file.sha256().stream())
+                      .toList()));
     }
   }
 

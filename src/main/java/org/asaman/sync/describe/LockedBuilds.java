@@ -63,10 +63,7 @@ public final class LockedBuilds {
   /// Returns a package's build tools, and then the tools that built any of them from source.
   private static List<SbomPythonPackage> tools(
       LockedPackage entry, BuildLock lock, ProjectConfig config) {
-    return Stream.concat(
-            Stream.of(entry),
-            lock.sourceBuildClosure(entry.release()).stream()
-                .flatMap(tool -> Stream.ofNullable(lock.packages().get(tool))))
+    return Stream.concat(Stream.of(entry), lock.sourceBuildEntries(entry.release()))
         .flatMap(user -> lock.toolPins(user).stream())
         .map(pin -> tool(pin, lock).withPatches(toolPatches(pin.release(), lock, config)))
         .distinct()

@@ -3,7 +3,6 @@ package org.asaman.sync.plan;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.BuildLock;
@@ -159,8 +158,7 @@ public record PlannedWheel(
   public boolean hasInstallerSettings() {
     BuildLock lock = buildLock();
     return entry().stream()
-        .flatMap(entry -> lock.sourceBuildClosure(entry.release()).stream())
-        .flatMap(release -> Stream.ofNullable(lock.packages().get(release)))
+        .flatMap(entry -> lock.sourceBuildEntries(entry.release()))
         .allMatch(entry ->
             LockedSettingsTamperCheck.findMismatch(
                     lockFile(false),

@@ -374,8 +374,7 @@ public record BuildLock(
                     sharedToolchain.spec().toString() + sharedToolchain.packageLines())
                 .orElse(python()),
             fromSource,
-            sourceBuildClosure(release).stream()
-                .flatMap(dependency -> Stream.ofNullable(packages.get(dependency)))
+            sourceBuildEntries(release)
                 .map(entry ->
                     List.of(
                         entry.sdist().sha256().orElse(""),
@@ -388,6 +387,11 @@ public record BuildLock(
                         entry.pins().wrapLines()))
                 .toList())
         .toString();
+  }
+
+  /// Returns this lock's entries for the releases in [#sourceBuildClosure].
+  public Stream<LockedPackage> sourceBuildEntries(Release release) {
+    return sourceBuildClosure(release).stream().flatMap(key -> Stream.ofNullable(packages.get(key)));
   }
 
   /// Returns the given release, plus all its direct and transitive build tools that must be built

@@ -13,7 +13,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
@@ -139,8 +138,8 @@ public enum DependencyGraphFormat {
     target
         .builders()
         .forEach((release, builder) ->
-            builder.sourceBuildClosure(release).stream()
-                .flatMap(dependency -> Stream.ofNullable(builder.packages().get(dependency)))
+            builder
+                .sourceBuildEntries(release)
                 .forEach(entry -> {
                   packages.putIfAbsent(entry.release(), entry);
                   entry
