@@ -6,7 +6,6 @@ import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +13,6 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 
 /// Serves downloads of wheels, sdists and wheel metadata. If `policy` is `STRICT`, unverified
@@ -48,7 +46,7 @@ record FileDownloadHandler(
             .filter(name -> name.endsWith(METADATA_SUFFIX))
             .map(name -> name.substring(0, name.length() - METADATA_SUFFIX.length()))
             .flatMap(name -> listing.flatMap(projectListing -> findFile(projectListing, name)))
-            .flatMap(this::fetchMetadata);
+            .flatMap(wheel -> index.fetchMetadata(wheel, MAX_METADATA_BYTES));
     if (metadata.isPresent()) {
       response.header(HeaderNames.CONTENT_TYPE, HttpResponseSender.OCTET_STREAM_TYPE);
       response.send(metadata.get());
@@ -65,16 +63,6 @@ record FileDownloadHandler(
     return listing.project().files().stream()
         .filter(file -> file.filename().equals(name))
         .findFirst();
-  }
-
-  /// Fetches a wheel's `.metadata` file (PEP 658) from the upstream index. Returns empty if the
-  /// file is unavailable or does not match the hash that the index lists.
-  private Optional<byte[]> fetchMetadata(DistributionFile file) {
-    return file.metadataHash()
-        .flatMap(hash ->
-            index
-                .fetchBytes(URI.create(file.url() + METADATA_SUFFIX), MAX_METADATA_BYTES)
-                .filter(content -> Hash.sha256(Digest.of(content).hash()).equals(hash)));
   }
 
   private void sendDistribution(

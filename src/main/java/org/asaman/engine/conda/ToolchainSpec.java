@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,8 +17,10 @@ import java.util.stream.Stream;
 import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 
 /// The requested compiler versions, such as `gcc=14.2,rust=1.89`. A partial version such as `14`
@@ -100,6 +103,14 @@ public record ToolchainSpec(
 
   static boolean isVersion(String text) {
     return VERSION_PATTERN.matcher(text).matches();
+  }
+
+  /// Returns the toolchain that a build record names. A malformed one counts as absent, and the
+  /// rebuild reports it as an error later.
+  public static Optional<ToolchainSpec> recordedIn(BuildRecord.Inputs inputs) {
+    return inputs
+        .pinnedToolchain()
+        .flatMap(toolchain -> ExceptionTranslator.tryParse(() -> parse(toolchain.spec())));
   }
 
   /// Parses the value of `--toolchain`. Omitted components take their versions from [#DEFAULT].

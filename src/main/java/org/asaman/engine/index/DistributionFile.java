@@ -70,6 +70,13 @@ public record DistributionFile(
     this(filename, url, hashes, Optional.empty(), OptionalLong.empty());
   }
 
+  /// Describes a file whose SHA-256 and size are known.
+  public static DistributionFile of(
+      String filename, URI url, Digest digest, Optional<Instant> uploadTime) {
+    List<Hash> hashes = List.of(Hash.sha256(digest.hash()));
+    return new DistributionFile(filename, url, hashes, uploadTime, OptionalLong.of(digest.size()));
+  }
+
   /// Describes a file for which only the URL is known. The name comes from the URL's path, and the
   /// hash from a fragment such as `#sha256=...`.
   public static DistributionFile of(URI url) {

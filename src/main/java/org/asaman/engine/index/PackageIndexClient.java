@@ -178,6 +178,10 @@ public final class PackageIndexClient {
     return findProject(name).map(IndexProjectPage::files).orElse(List.of());
   }
 
+  public List<DistributionFile> listFiles(Release release) {
+    return listFiles(release.name()).stream().filter(file -> file.belongsTo(release)).toList();
+  }
+
   /// Like [#findProject], but bypasses the in-memory cache, so that a long-running server sees new
   /// releases. If the request fails, this throws and keeps the cached page.
   public Optional<IndexProjectPage> refreshProject(ProjectName name) {
@@ -340,6 +344,15 @@ public final class PackageIndexClient {
   /// Returns true if this client queries no index, as with `--no-index`.
   public boolean isIndexDisabled() {
     return noIndex;
+  }
+
+  /// Fetches the `.metadata` file (PEP 658) that the index serves beside a file. Returns empty if
+  /// it is unavailable or does not match the hash that the index lists.
+  public Optional<byte[]> fetchMetadata(DistributionFile file, int maxBytes) {
+    return file.metadataHash()
+        .flatMap(hash ->
+            fetchBytes(URI.create(file.url() + ".metadata"), maxBytes)
+                .filter(content -> Hash.sha256(Digest.of(content).hash()).equals(hash)));
   }
 
   /// Returns true if this client takes all files from a bundle.

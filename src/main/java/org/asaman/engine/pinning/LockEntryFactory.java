@@ -86,8 +86,7 @@ public record LockEntryFactory(
   /// The hash of `installedWheel` is always known, because asaman has downloaded that file.
   private static List<DistributionFile> listIndexFiles(
       PackageIndexClient index, PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
-    return index.listFiles(pin.name()).stream()
-        .filter(file -> file.belongsTo(pin.release()))
+    return index.listFiles(pin.release()).stream()
         .flatMap(file -> {
           boolean isInstalled = file.filename().equals(installedWheel.fileName());
           Set<Hash> hashes = new TreeSet<>(file.hashes());

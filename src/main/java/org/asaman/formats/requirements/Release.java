@@ -1,6 +1,7 @@
 package org.asaman.formats.requirements;
 
 import java.util.Comparator;
+import java.util.Optional;
 
 /// One version of a project, written `NAME==VERSION`.
 public record Release(ProjectName name, Version version) implements Comparable<Release> {
@@ -14,6 +15,14 @@ public record Release(ProjectName name, Version version) implements Comparable<R
       throw new IllegalArgumentException("'" + text + "' is not NAME==VERSION, such as idna==3.7");
     }
     return new Release(ProjectName.of(parts[0]), Version.parse(parts[1]));
+  }
+
+  /// Returns true for this release's `name-version` in any spelling, as in `a_b-1.0.dist-info`.
+  public boolean hasNameAndVersion(String text) {
+    int dash = text.lastIndexOf('-');
+    return dash > 0
+        && hasName(text.substring(0, dash))
+        && Version.tryParse(text.substring(dash + 1)).equals(Optional.of(version));
   }
 
   /// Returns true if `projectName` equals this release's name after normalization.

@@ -25,6 +25,13 @@ public sealed interface RequirementTarget {
     return true;
   }
 
+  /// Returns the version of a requirement of the form `name==version`.
+  default Optional<Version> pinnedVersion() {
+    return this instanceof Named(Requirement requirement)
+        ? requirement.specifier().pinnedVersion()
+        : Optional.empty();
+  }
+
   /// Returns the file name if the requirement points directly to an archive.
   default Optional<String> fileName() {
     return Optional.empty();

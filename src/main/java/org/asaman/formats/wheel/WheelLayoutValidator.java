@@ -2,12 +2,9 @@ package org.asaman.formats.wheel;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.formats.archive.ZipMember;
-import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Version;
 
 /// Validates the layout of a wheel: exactly one `.dist-info` folder, no `.data` folder of another
 /// release, and no symlinks.
@@ -66,11 +63,7 @@ record WheelLayoutValidator(
 
   private boolean matchesWheelName(String folder, String suffix) {
     String stem = folder.substring(0, folder.length() - suffix.length());
-    int dash = stem.lastIndexOf('-');
-    return folder.endsWith(suffix)
-        && dash > 0
-        && ProjectName.normalize(stem.substring(0, dash)).equals(wheelName.name().value())
-        && Version.tryParse(stem.substring(dash + 1)).equals(Optional.of(wheelName.version()));
+    return folder.endsWith(suffix) && wheelName.release().hasNameAndVersion(stem);
   }
 
   /// Ignores case, because a case-insensitive file system treats `.DIST-INFO` as `.dist-info`.

@@ -1,9 +1,7 @@
 package org.asaman.proof.input;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
@@ -11,7 +9,6 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
 /// Pairs a wheel in a project's `dist` directory with the sdist next to it, if the release is not
@@ -39,11 +36,7 @@ record UnpublishedSdistFinder(PackageIndexClient index, DiskCacheStore store) {
   static DistributionFile importLocalFile(Path file, DiskCacheStore store) {
     Digest digest = store.putFile(file);
     store.indexBySha256(digest);
-    return new DistributionFile(
-        String.valueOf(file.getFileName()),
-        file.toUri(),
-        List.of(Hash.sha256(digest.hash())),
-        Optional.empty(),
-        OptionalLong.of(digest.size()));
+    return DistributionFile.of(
+        String.valueOf(file.getFileName()), file.toUri(), digest, Optional.empty());
   }
 }

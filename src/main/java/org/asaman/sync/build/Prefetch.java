@@ -27,9 +27,6 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.Version;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
@@ -100,7 +97,7 @@ final class Prefetch implements AutoCloseable {
       wheels =
           plan.wheels(target).stream()
               .filter(wheel ->
-                  wheel.action() == PlannedWheel.Action.BUILD && pin(wheel.line()).isPresent())
+                  wheel.action() == PlannedWheel.Action.BUILD && wheel.line().target().pinnedVersion().isPresent())
               .toList();
       store = planner.resources().store();
       indexes = planner.hermeticIndexClients(request, List.of(target.input()), target.markers());
@@ -112,12 +109,6 @@ final class Prefetch implements AutoCloseable {
               : target.lock().hermeticToolchain()::orElseThrow;
       ComputeOnceMap<PythonBuildTarget, PinnedToolchain> solutions = new ComputeOnceMap<>();
       shared = () -> solutions.get(target.key(), solver::get);
-    }
-
-    private static Optional<Version> pin(RequirementLine line) {
-      return line.target() instanceof RequirementTarget.Named(Requirement named)
-          ? named.specifier().pinnedVersion()
-          : Optional.empty();
     }
 
     private boolean isOnIndex(ProjectName tool) {

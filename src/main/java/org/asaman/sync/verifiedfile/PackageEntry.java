@@ -9,7 +9,6 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -24,10 +23,7 @@ public record PackageEntry(Release release, Optional<Marker> marker, Set<Hash> h
 
   /// Converts a line of a requirements file. Throws if it has no package name or no `==` pin.
   static PackageEntry of(RequirementLine line) {
-    Optional<Version> version =
-        line.target() instanceof RequirementTarget.Named named
-            ? named.requirement().specifier().pinnedVersion()
-            : Optional.empty();
+    Optional<Version> version = line.target().pinnedVersion();
     Release release =
         new Release(
             line.target()

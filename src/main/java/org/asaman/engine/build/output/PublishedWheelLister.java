@@ -119,10 +119,7 @@ public final class PublishedWheelLister {
     PackageIndexClient index =
         sdistIndex.isIndexDisabled() ? sdistIndex : sdistIndex.withoutFindLinks();
     List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));
-    List<DistributionFile> files =
-        index.listFiles(source.name()).stream()
-            .filter(file -> file.belongsTo(source.release()))
-            .toList();
+    List<DistributionFile> files = index.listFiles(source.release());
     return files.stream().anyMatch(file -> !file.isWheel() && file.mayHaveAnyHash(sdistHashes))
         ? wheelSelector.select(source.release(), files)
         : Optional.empty();

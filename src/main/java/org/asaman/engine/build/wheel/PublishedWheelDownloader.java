@@ -2,7 +2,6 @@ package org.asaman.engine.build.wheel;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -19,7 +18,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.OnlineCheck;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -78,12 +76,8 @@ public record PublishedWheelDownloader(
                 digest,
                 Optional.of(file.url())));
       }
-      return new DistributionFile(
-          file.filename(),
-          PackageIndexClient.urlForLock(file.url()),
-          List.of(Hash.sha256(digest.hash())),
-          file.uploadTime(),
-          OptionalLong.of(digest.size()));
+      return DistributionFile.of(
+          file.filename(), PackageIndexClient.urlForLock(file.url()), digest, file.uploadTime());
     } catch (AsamanException e) {
       throw new AsamanException(plan.toSdistRequest().addContext(e.problem()), e);
     }

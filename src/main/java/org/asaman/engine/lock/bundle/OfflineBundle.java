@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -190,13 +189,7 @@ public final class OfflineBundle {
       if (member.group(1).equals(COMMITS_FOLDER)) {
         GitObjectImporter.offerArchive(store, name.replace(".tar.gz", ""), digest);
       } else if (member.group(1).equals("sdists") && DistributionFile.isValidFileName(name)) {
-        sdists.add(
-            new DistributionFile(
-                name,
-                file.toUri(),
-                List.of(Hash.sha256(digest.hash())),
-                Optional.empty(),
-                OptionalLong.of(digest.size())));
+        sdists.add(DistributionFile.of(name, file.toUri(), digest, Optional.empty()));
       }
     }
 

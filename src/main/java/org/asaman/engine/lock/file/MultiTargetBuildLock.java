@@ -10,7 +10,6 @@ import org.asaman.engine.conda.ToolchainSpec;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonVersionName;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.WheelName;
 
 /// The content of a `*.build.toml` file: one [BuildLock] per target (Python version and platform).
@@ -101,10 +100,7 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
   /// pinned toolchain if possible, because `inputs.python()` omits the `t` that marks a
   /// free-threaded Python.
   private static String recordedPython(BuildRecord.Inputs inputs) {
-    return inputs
-        .pinnedToolchain()
-        .flatMap(
-            toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())))
+    return ToolchainSpec.recordedIn(inputs)
         .filter(ToolchainSpec::isHermetic)
         .map(ToolchainSpec::python)
         .orElseGet(() -> PythonVersionName.of(inputs.python().version()).minor());

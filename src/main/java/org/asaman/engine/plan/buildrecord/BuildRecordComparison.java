@@ -330,7 +330,7 @@ public final class BuildRecordComparison {
                 "",
                 imageVariables,
                 recorded.pinnedToolchain().isPresent() && !isHermetic(recorded),
-                ExpectedBuildInputs.recordedToolchain(recorded)
+                ToolchainSpec.recordedIn(recorded)
                     .map(ToolchainSpec::environmentVariables)
                     .orElse(Map.of()))
             .forBuild(

@@ -18,7 +18,6 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.SettingsListSorter;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
@@ -195,7 +194,7 @@ public record ExpectedBuildInputs(
             : lockedPins
                 .map(pins -> pins.lock().defaults())
                 .orElseGet(
-                    () -> recordedToolchain(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
+                    () -> ToolchainSpec.recordedIn(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
                 .mergeWithUserConfig(userConfig, installerSettings(), wheel.release());
     return lockedPins
         .filter(_ -> !isLocalProjectWithLock())
@@ -204,15 +203,7 @@ public record ExpectedBuildInputs(
   }
 
   static HermeticBuildRules recordedRules(BuildRecord.Inputs recorded) {
-    return recordedToolchain(recorded).map(ToolchainSpec::rules).orElse(HermeticBuildRules.FIRST);
-  }
-
-  static Optional<ToolchainSpec> recordedToolchain(BuildRecord.Inputs recorded) {
-    // Treat a malformed toolchain spec as absent. The rebuild reports it as an error later.
-    return recorded
-        .pinnedToolchain()
-        .flatMap(
-            toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())));
+    return ToolchainSpec.recordedIn(recorded).map(ToolchainSpec::rules).orElse(HermeticBuildRules.FIRST);
   }
 
   /// Returns the pip or uv settings that the build lock saved for this package. If the package is

@@ -76,10 +76,7 @@ public record SourceFetcher(
               RequirementLine line,
               ProjectConfig config,
               Optional<DistributionFile> lockedSdist) -> {
-        Optional<Version> pinnedVersion =
-            line.target() instanceof RequirementTarget.Named(Requirement requirement)
-                ? requirement.specifier().pinnedVersion()
-                : Optional.empty();
+        Optional<Version> pinnedVersion = line.target().pinnedVersion();
         SdistFile file =
             lockedSdist.isPresent() ? fetchLocked(line, lockedSdist.get()) : fetchRequirement(line);
         yield readPackage(

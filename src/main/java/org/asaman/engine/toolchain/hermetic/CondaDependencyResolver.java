@@ -82,10 +82,7 @@ public record CondaDependencyResolver(
       return Optional.empty();
     }
     List<String> files =
-        index.listFiles(source.name()).stream()
-            .filter(file -> file.belongsTo(source.release()))
-            .map(DistributionFile::filename)
-            .toList();
+        index.listFiles(source.release()).stream().map(DistributionFile::filename).toList();
     List<String> wheels = files.stream().filter(name -> name.endsWith(".whl")).toList();
     return wheels.isEmpty() || !files.contains(source.sdist().fileName())
         ? Optional.empty()

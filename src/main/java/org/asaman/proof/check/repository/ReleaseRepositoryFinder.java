@@ -2,7 +2,6 @@ package org.asaman.proof.check.repository;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +58,7 @@ public record ReleaseRepositoryFinder(
   }
 
   private Optional<Repository> find(ProjectName project, DistributionFile file) {
-    if (!isSmall(file) && ExceptionTranslator.tryFind(() -> fetchMetadataFile(file)).isEmpty()) {
+    if (!isSmall(file) && ExceptionTranslator.tryFind(() -> index.fetchMetadata(file, MAX_METADATA_BYTES)).isEmpty()) {
       return Optional.empty();
     }
     // If the two differ, prefer the metadata: an attestation may name a repository that only
@@ -113,17 +112,8 @@ public record ReleaseRepositoryFinder(
             }));
   }
 
-  /// Returns the metadata that the index serves beside a file (PEP 658).
-  private Optional<byte[]> fetchMetadataFile(DistributionFile file) {
-    return file.metadataHash()
-        .flatMap(hash ->
-            index
-                .fetchBytes(URI.create(file.url() + ".metadata"), MAX_METADATA_BYTES)
-                .filter(content -> Digest.of(content).hash().equals(hash.hex())));
-  }
-
   private byte[] fetchMetadata(ProjectName project, DistributionFile file) {
-    return fetchMetadataFile(file)
+    return index.fetchMetadata(file, MAX_METADATA_BYTES)
         .orElseGet(() -> {
           try (SdistOrWheelWithGitBlobIds files =
               SdistOrWheelWithGitBlobIds.read(

@@ -21,7 +21,6 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.Version;
 
 /// A [FileTree] that reads files directly from a wheel archive.
 public final class WheelFileTree implements FileTree, AutoCloseable {
@@ -107,24 +106,15 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
         .map(ArchiveMemberPaths::topLevelDirectory)
         .filter(topLevelDirectory ->
             topLevelDirectory.endsWith(DIST_INFO_DIRECTORY)
-                && matchesRelease(
+                && release.hasNameAndVersion(
                     topLevelDirectory.substring(
-                        0, topLevelDirectory.length() - DIST_INFO_DIRECTORY.length()),
-                    release))
+                        0, topLevelDirectory.length() - DIST_INFO_DIRECTORY.length())))
         .findFirst()
         .orElse(
             release.name().value().replace('-', '_')
                 + "-"
                 + release.version()
                 + DIST_INFO_DIRECTORY);
-  }
-
-  private static boolean matchesRelease(String nameAndVersion, Release release) {
-    int dashIndex = nameAndVersion.lastIndexOf('-');
-    return dashIndex > 0
-        && release.hasName(nameAndVersion.substring(0, dashIndex))
-        && Version.tryParse(nameAndVersion.substring(dashIndex + 1))
-            .equals(Optional.of(release.version()));
   }
 
   /// Returns a view of the wheel's files at their install paths, relative to `site-packages`. For
