@@ -82,10 +82,7 @@ public final class BundleCheck {
     for (LockedPackage entry : lock.sourceBuildEntries(release).toList()) {
       entry.source().ifPresent(this::require);
       entry.pins().packages().forEach(this::require);
-      entry
-          .crates()
-          .crates()
-          .forEach(crate -> require(crate.fileName(), List.of(crate.sha256())));
+      entry.crates().crates().forEach(crate -> require(crate.fileName(), List.of(crate.sha256())));
       entry.buildRequirements().stream()
           .filter(tool -> !builtReleases.contains(tool))
           .forEach(tool ->

@@ -97,7 +97,8 @@ final class Prefetch implements AutoCloseable {
       wheels =
           plan.wheels(target).stream()
               .filter(wheel ->
-                  wheel.action() == PlannedWheel.Action.BUILD && wheel.line().target().pinnedVersion().isPresent())
+                  wheel.action() == PlannedWheel.Action.BUILD
+                      && wheel.line().target().pinnedVersion().isPresent())
               .toList();
       store = planner.resources().store();
       indexes = planner.hermeticIndexClients(request, List.of(target.input()), target.markers());

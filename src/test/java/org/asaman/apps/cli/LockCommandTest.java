@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.testing.CliTestRunner.Result;
@@ -422,8 +423,42 @@ final class LockCommandTest {
         LockAndBuildCommandFixture.sha256(honest), LockAndBuildCommandFixture.sha256(forged));
 
     Result result = fixture.build("--no-hash", "--only-binary", "demo");
-    assertThat(result.err()).contains("the download was discarded");
+    assertThat(result.err()).contains("hash mismatch");
     assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).hasSameBinaryContentAs(honest);
+  }
+
+  @Test
+  void lockCannotReplaceSdistAtUrlWithoutHashByEarlierDownloadFromAnotherUrl() throws Exception {
+    Path honest = publishDemoSdist();
+    Path forged =
+        new SdistBuilder("demo", "1.0")
+            .file("module.py", "MARKER = 1\n")
+            .write(Files.createDirectory(tempDir.resolve("forged")));
+    Path _ = fixture.writeFile("requirements.txt", "demo @ " + forged.toUri() + "\n");
+    assertSucceeds(fixture.build("--no-hash"));
+    Files.delete(tempDir.resolve("wheels").resolve(DEMO_WHEEL));
+
+    Path _ =
+        fixture.writeFile(
+            "requirements.txt", "demo @ " + fixture.index.url("/files/demo-1.0.tar.gz") + "\n");
+    assertSucceeds(fixture.lock("--no-hash"));
+    fixture.editLock("size = " + Files.size(honest), "size = " + Files.size(forged));
+    fixture.editLock(
+        LockAndBuildCommandFixture.sha256(honest), LockAndBuildCommandFixture.sha256(forged));
+
+    assertThat(fixture.build("--no-hash").err()).contains("hash mismatch");
+    assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
+  }
+
+  @Test
+  void buildsLockedUrlWithoutHashFromCacheIfThatUrlServedIt() {
+    Path _ = publishDemoSdist();
+    Path _ =
+        fixture.writeFile(
+            "requirements.txt", "demo @ " + fixture.index.url("/files/demo-1.0.tar.gz") + "\n");
+    assertSucceeds(fixture.lock("--no-hash"));
+    fixture.index.injectFaults("/files/demo-1.0.tar.gz", new FakeIndex.Fault.Status(403, Map.of()));
+    assertSucceeds(fixture.build("--no-hash", "--no-index"));
   }
 
   @Test

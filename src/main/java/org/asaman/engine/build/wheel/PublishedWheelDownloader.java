@@ -61,7 +61,8 @@ public record PublishedWheelDownloader(
       DistributionFile file =
           selectWheel(
               line, plan.lockedWheel().map(List::of).orElseGet(() -> listAvailableFiles(line)));
-      Digest digest = sourceFetcher.fetchFile(line, file, /* isWheel= */ true);
+      Digest digest =
+          sourceFetcher.fetchFile(line, file, line.hashesOf(file.filename()), line.project());
       if (line.isUrlWithoutHash() && sourceFetcher.index().isOffline()) {
         listener.skippedOffline(OnlineCheck.URL_FILES, name.value());
       }

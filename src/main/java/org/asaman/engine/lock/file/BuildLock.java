@@ -391,7 +391,8 @@ public record BuildLock(
 
   /// Returns this lock's entries for the releases in [#sourceBuildClosure].
   public Stream<LockedPackage> sourceBuildEntries(Release release) {
-    return sourceBuildClosure(release).stream().flatMap(key -> Stream.ofNullable(packages.get(key)));
+    return sourceBuildClosure(release).stream()
+        .flatMap(key -> Stream.ofNullable(packages.get(key)));
   }
 
   /// Returns the given release, plus all its direct and transitive build tools that must be built

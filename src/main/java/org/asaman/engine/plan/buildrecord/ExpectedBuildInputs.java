@@ -193,8 +193,8 @@ public record ExpectedBuildInputs(
             ? userConfig
             : lockedPins
                 .map(pins -> pins.lock().defaults())
-                .orElseGet(
-                    () -> ToolchainSpec.recordedIn(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
+                .orElseGet(() ->
+                    ToolchainSpec.recordedIn(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
                 .mergeWithUserConfig(userConfig, installerSettings(), wheel.release());
     return lockedPins
         .filter(_ -> !isLocalProjectWithLock())
@@ -203,7 +203,9 @@ public record ExpectedBuildInputs(
   }
 
   static HermeticBuildRules recordedRules(BuildRecord.Inputs recorded) {
-    return ToolchainSpec.recordedIn(recorded).map(ToolchainSpec::rules).orElse(HermeticBuildRules.FIRST);
+    return ToolchainSpec.recordedIn(recorded)
+        .map(ToolchainSpec::rules)
+        .orElse(HermeticBuildRules.FIRST);
   }
 
   /// Returns the pip or uv settings that the build lock saved for this package. If the package is

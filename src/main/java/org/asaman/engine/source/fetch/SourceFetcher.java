@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
@@ -34,6 +35,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
@@ -78,7 +80,13 @@ public record SourceFetcher(
               Optional<DistributionFile> lockedSdist) -> {
         Optional<Version> pinnedVersion = line.target().pinnedVersion();
         SdistFile file =
-            lockedSdist.isPresent() ? fetchLocked(line, lockedSdist.get()) : fetchRequirement(line);
+            lockedSdist
+                .map(locked ->
+                    SdistFile.of(
+                        locked.filename(),
+                        fetchFile(line, locked, line.hashes(), line.target().name()),
+                        atUrlOf(line, locked)))
+                .orElseGet(() -> fetchRequirement(line));
         yield readPackage(
                 Kind.ARCHIVE, file, line.target().name(), pinnedVersion, config, Optional.of(line))
             .withUploadTimeFrom(line.files());
@@ -91,7 +99,10 @@ public record SourceFetcher(
         Optional<ProjectName> name = Optional.of(release.name());
         SdistFile file =
             lockedSdist.isPresent()
-                ? fetchLockedTool(lockedSdist.get(), hashes, name)
+                ? SdistFile.of(
+                    lockedSdist.get().filename(),
+                    fetchByHash(lockedSdist.get(), hashes, name),
+                    lockedSdist.get())
                 : fetchFromIndex(
                     release.name(), VersionSpecifierSet.parse("==" + release.version()), hashes);
         yield readPackage(
@@ -239,23 +250,12 @@ public record SourceFetcher(
           fetchFromIndex(requirement.name(), requirement.specifier(), line.hashes());
       case RequirementTarget.Unbuildable target -> throw unbuildableError(target);
       case RequirementTarget.ArchivePath path -> importLocalFile(path.path(), line.hashes());
-      case RequirementTarget.Url url -> {
-        DistributionFile file = DistributionFile.of(url.uri());
-        yield SdistFile.of(
-            safeFileName(url.uri()), index.download(file, line.hashes(), store), file);
-      }
+      case RequirementTarget.Url url ->
+          SdistFile.of(
+              safeFileName(url.uri()),
+              downloadFromUrl(url.uri(), line.hashes()),
+              DistributionFile.of(url.uri()));
     };
-  }
-
-  private SdistFile fetchLockedTool(
-      DistributionFile file, List<Hash> hashes, Optional<ProjectName> name) {
-    return SdistFile.of(
-        file.filename(), fetchAndVerify(file, hashes, name, /* mayUseCache= */ true), file);
-  }
-
-  private SdistFile fetchLocked(RequirementLine line, DistributionFile file) {
-    return SdistFile.of(
-        file.filename(), fetchFile(line, file, /* isWheel= */ false), atUrlOf(line, file));
   }
 
   /// Fetches the sdist or wheel that was chosen for a requirement, usually by the build lock.
@@ -263,45 +263,50 @@ public record SourceFetcher(
   /// Nobody reviews that lock, and the cache may hold any file that it names. So if the requirement
   /// is a URL or path without a hash, the file must be the one at that URL or path.
   ///
-  /// @param isWheel what the caller needs, because the lock could forge the file's extension
-  public Digest fetchFile(RequirementLine line, DistributionFile file, boolean isWheel) {
-    Optional<Path> pathWithoutHash =
-        line.hashes().isEmpty() && line.target() instanceof RequirementTarget.ArchivePath archive
-            ? Optional.of(archive.path())
-            : Optional.empty();
-    if (!isWheel && pathWithoutHash.isPresent()) {
-      SdistFile _ = importLocalFile(pathWithoutHash.get(), file.hashes());
+  /// @param name the project to search for a copy if the file's URL is dead
+  public Digest fetchFile(
+      RequirementLine line,
+      DistributionFile chosenFile,
+      List<Hash> hashes,
+      Optional<ProjectName> name) {
+    DistributionFile file = atUrlOf(line, chosenFile);
+    if (line.hashes().isEmpty() && line.target() instanceof RequirementTarget.ArchivePath archive) {
+      return importLocalFile(archive.path(), file.hashes()).digest();
     }
-    Digest digest =
-        fetchAndVerify(
-            atUrlOf(line, file),
-            isWheel ? line.hashesOf(file.filename()) : line.hashes(),
-            isWheel ? line.project() : line.target().name(),
-            /* mayUseCache= */ !line.isUrlWithoutHash());
-    pathWithoutHash
-        .filter(path -> isWheel && Files.exists(path))
-        .ifPresent(
-            path -> FileHasher.verify(path.toString(), path, List.of(Hash.sha256(digest.hash()))));
-    return digest;
+    if (line.isUrlWithoutHash() && !index.isOffline()) {
+      Supplier<Digest> download = () -> downloadFromUrl(file.url(), file.hashes());
+      return name.isPresent()
+          ? index.downloadOrRelocate(name.get(), file, store, download)
+          : download.get();
+    }
+    return fetchByHash(file, hashes, name);
   }
 
   private static DistributionFile atUrlOf(RequirementLine line, DistributionFile file) {
     return line.target() instanceof RequirementTarget.Url url ? file.withUrl(url.uri()) : file;
   }
 
-  /// Fetches exactly this file, without searching the index for candidates.
+  /// Downloads a URL, unless this URL has already served a file with one of the hashes.
+  private Digest downloadFromUrl(URI url, List<Hash> hashes) {
+    Digest key = Digest.ofLines("file at URL 1", url.toString());
+    Digest digest =
+        store
+            .findDigest(key)
+            .filter(cached -> hashes.contains(Hash.sha256(cached.hash())) && store.has(cached))
+            .orElseGet(() -> index.download(DistributionFile.of(url), hashes, store));
+    store.putValue(key, digest);
+    return digest;
+  }
+
+  /// Takes exactly this file from the cache or downloads it, without searching for candidates.
   ///
   /// @param expectedHashes the requirement's `--hash` values, which are checked in addition to the
   ///   file's own hash
-  /// @param mayUseCache if false, only an earlier download with the same hash is reused
-  private Digest fetchAndVerify(
-      DistributionFile file,
-      List<Hash> expectedHashes,
-      Optional<ProjectName> name,
-      boolean mayUseCache) {
+  private Digest fetchByHash(
+      DistributionFile file, List<Hash> expectedHashes, Optional<ProjectName> name) {
     Digest digest =
         file.digest()
-            .filter(cached -> mayUseCache && store.has(cached))
+            .filter(store::has)
             .orElseGet(() ->
                 name.isPresent()
                     ? index.downloadPinned(name.get(), file, store)
@@ -341,7 +346,11 @@ public record SourceFetcher(
   private SdistFile importLocalFile(Path path, List<Hash> hashes) {
     if (!Files.isRegularFile(path)) {
       throw AsamanException.badFile(
-          path, "the sdist is missing or is not a file", Hint.of("check the path"));
+          path,
+          "the "
+              + (ArchiveFileExtensions.isWheel(path.toString()) ? "wheel" : "sdist")
+              + " is missing or is not a file",
+          Hint.of("check the path"));
     }
     Digest digest = FileDependentResultCache.put(path, store);
     if (!hashes.isEmpty()) {

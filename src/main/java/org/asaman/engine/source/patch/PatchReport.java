@@ -36,14 +36,17 @@ public record PatchReport(
       if (sourceFiles.isEmpty()) {
         return AuxiliaryFiles.isPython(path)
             && installedPath.contains("/")
-            && endsWith(path, ArchiveMemberPaths.parent(installedPath) + "/" + ArchiveMemberPaths.fileName(path));
+            && endsWith(
+                path,
+                ArchiveMemberPaths.parent(installedPath) + "/" + ArchiveMemberPaths.fileName(path));
       }
       // A backend may compile a module, which changes its extension, or install it in another
       // directory.
       return sourceFiles.entrySet().stream()
           .anyMatch(file ->
               endsWith(withoutExtension(file.getKey()), withoutExtension(installedPath))
-                  || (ArchiveMemberPaths.fileName(file.getKey()).equals(ArchiveMemberPaths.fileName(installedPath))
+                  || (ArchiveMemberPaths.fileName(file.getKey())
+                          .equals(ArchiveMemberPaths.fileName(installedPath))
                       && file.getValue().size() > 0
                       && file.getValue().equals(content.get())));
     }

@@ -55,7 +55,9 @@ final class SourcePathFinder {
   }
 
   private void addName(String path) {
-    pathsByName.computeIfAbsent(ArchiveMemberPaths.fileName(path), _ -> new ArrayList<>()).add(path);
+    pathsByName
+        .computeIfAbsent(ArchiveMemberPaths.fileName(path), _ -> new ArrayList<>())
+        .add(path);
   }
 
   private void search(String path) {
@@ -99,7 +101,8 @@ final class SourcePathFinder {
   /// share a directory as well as the name.
   private List<String> findSimilar(String path, Predicate<String> filter) {
     SortedMap<Integer, List<String>> candidatesByLength = new TreeMap<>();
-    for (String candidate : pathsByName.getOrDefault(ArchiveMemberPaths.fileName(path), List.of())) {
+    for (String candidate :
+        pathsByName.getOrDefault(ArchiveMemberPaths.fileName(path), List.of())) {
       int length = commonSuffixLength(path, candidate);
       if (filter.test(candidate)
           && (length > 1 || !path.contains("/") || !candidate.contains("/"))) {

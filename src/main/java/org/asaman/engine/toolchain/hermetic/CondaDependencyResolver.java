@@ -181,7 +181,8 @@ public record CondaDependencyResolver(
                       notFound.location(),
                       List.of(librariesSettingHints(source)),
                       Optional.empty(),
-                      notFound.cause())),
+                      notFound.cause(),
+                      Optional.empty())),
           e);
     }
   }

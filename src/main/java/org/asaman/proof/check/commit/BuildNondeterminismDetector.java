@@ -25,8 +25,8 @@ final class BuildNondeterminismDetector {
       return !firstBuild.hasFile(path) || !secondBuild.hasFile(path);
     }
     if (Stream.of(firstBuild, secondBuild, releaseWheel)
-        .allMatch(wheel ->
-            wheel.hasFile(path) && ElfSignature.isElf(wheel.readFirstBytes(path, 4)))) {
+        .allMatch(
+            wheel -> wheel.hasFile(path) && ElfSignature.isElf(wheel.readFirstBytes(path, 4)))) {
       return true; // ELF files cannot be compared line by line.
     }
     List<List<String>> linesPerWheel =

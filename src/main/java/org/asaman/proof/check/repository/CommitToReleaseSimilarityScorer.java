@@ -176,9 +176,7 @@ final class CommitToReleaseSimilarityScorer {
       return declaringDirectory.get();
     }
     // No directory declares the project's name, so search upwards for any build configuration.
-    for (String directory = rootPath;
-        ;
-        directory = ArchiveMemberPaths.parent(directory)) {
+    for (String directory = rootPath; ; directory = ArchiveMemberPaths.parent(directory)) {
       if (findTreeId(commit, directory)
           .map(gitClone::readTree)
           .filter(entries ->

@@ -58,7 +58,9 @@ public record ReleaseRepositoryFinder(
   }
 
   private Optional<Repository> find(ProjectName project, DistributionFile file) {
-    if (!isSmall(file) && ExceptionTranslator.tryFind(() -> index.fetchMetadata(file, MAX_METADATA_BYTES)).isEmpty()) {
+    if (!isSmall(file)
+        && ExceptionTranslator.tryFind(() -> index.fetchMetadata(file, MAX_METADATA_BYTES))
+            .isEmpty()) {
       return Optional.empty();
     }
     // If the two differ, prefer the metadata: an attestation may name a repository that only
@@ -113,7 +115,8 @@ public record ReleaseRepositoryFinder(
   }
 
   private byte[] fetchMetadata(ProjectName project, DistributionFile file) {
-    return index.fetchMetadata(file, MAX_METADATA_BYTES)
+    return index
+        .fetchMetadata(file, MAX_METADATA_BYTES)
         .orElseGet(() -> {
           try (SdistOrWheelWithGitBlobIds files =
               SdistOrWheelWithGitBlobIds.read(

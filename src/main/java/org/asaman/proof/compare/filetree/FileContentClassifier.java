@@ -26,7 +26,9 @@ public final class FileContentClassifier {
   /// Returns true if the content starts like an ELF binary, a `#!` script or a ZIP archive. ZIP
   /// archives count because Python can import code from them.
   public static boolean isProgram(byte[] content) {
-    return ElfSignature.isElf(content) || startsWith(content, "#!") || startsWith(content, "PK\3\4");
+    return ElfSignature.isElf(content)
+        || startsWith(content, "#!")
+        || startsWith(content, "PK\3\4");
   }
 
   public static boolean isPlainText(byte[] content) {
