@@ -1,5 +1,6 @@
-"""Measures asaman's build speed against its four speed goals. bench/run.py runs these benchmarks by default.
+"""Checks whether `asaman build` is fast enough in four cases: an empty cache, cached build environments, no changes, and many packages.
 
+bench/run.py runs these benchmarks by default.
 With `bench/run.py --released`, this module also compares `asaman verify` with a released version of asaman.
 """
 
@@ -47,7 +48,7 @@ class GoalResult:
         return f"| {self.description} | {self.goal} | {self.measured} | {verdict if self.runs else ''} |"
 
 
-def copy_pure_requirements(requirements: Path, destination: Path) -> Path:
+def copy_pure_python_requirements(requirements: Path, destination: Path) -> Path:
     """Copies a file of pinned requirements to `destination`, omitting the packages that contain machine code. Returns `destination`."""
     lines = requirements.read_text().replace("\\\n", " ").splitlines(keepends=True)
     destination.write_text("".join(line for line in lines if re.match(r"\w", line) and line.partition("==")[0] not in NATIVE_PACKAGES))
@@ -66,8 +67,8 @@ def read_verify_results(report: Path) -> dict[str, str]:
     return {wheel["name"]: wheel["result"] for wheel in json.loads(report.read_text())["wheels"]} if report.exists() else {}
 
 
-def list_regressions(before: dict[str, str], now: dict[str, str]) -> list[str]:
-    """Returns a message for each package whose `asaman verify` result got worse. A change from one failing result to another also counts."""
+def list_worsened_verify_results(before: dict[str, str], now: dict[str, str]) -> list[str]:
+    """Returns a message for each package whose `asaman verify` result got worse, or changed from one kind of failure to another."""
     changes = []
     for name, old in before.items():
         new = now.get(name, "missing")
@@ -77,11 +78,11 @@ def list_regressions(before: dict[str, str], now: dict[str, str]) -> list[str]:
     return changes
 
 
-def format_result_counts(results: dict[str, str]) -> str:
+def format_verify_result_counts(results: dict[str, str]) -> str:
     return ", ".join(f"{count} `{result}`" for result, count in Counter(results.values()).most_common()) or "no results"
 
 
-def format_goal_tables(rows: list[GoalResult]) -> str:
+def format_speed_goals_as_markdown(rows: list[GoalResult]) -> str:
     lines = ["| | goal | measured | met |", "| --- | --- | --- | --- |", *(row.format_table_row() for row in rows)]
     lines += ["", "| | runs | wall, s | CPU, s | asaman's own share of the CPU | largest process, MB |", "| --- " * 6 + "|"]
     for row in rows:
@@ -100,7 +101,7 @@ class Goals:
         self.work, self.asaman, self.uv, self.runs = work, asaman, tool("uv"), runs
         self.sdists = work / "sdists"
         self.sdists.mkdir(parents=True)
-        self.requirements = copy_pure_requirements(requirements, work / "build.txt")
+        self.requirements = copy_pure_python_requirements(requirements, work / "build.txt")
         self.builds = Builds(SimpleNamespace(work=work, asaman=asaman, tool=tool), self.requirements)
         for sdist in self.builds.sdists:
             shutil.copy(sdist, self.sdists)
@@ -110,11 +111,12 @@ class Goals:
         rows = []
         verify_goal: list[Callable[[], GoalResult]] = [partial(self.measure_verify_speedup, released, to_verify)] if released else []
         measures: list[Callable[[], GoalResult]] = [
-            self.measure_cold_build, self.measure_warm_build, self.measure_no_op_build, *verify_goal, partial(self.measure_scaling, package_count),
+            self.measure_cold_build, self.measure_warm_build, self.measure_no_op_build, *verify_goal,
+            partial(self.measure_build_time_by_package_count, package_count),
         ]
         for measure in measures:
             rows.append(measure())
-            yield format_goal_tables(rows)
+            yield format_speed_goals_as_markdown(rows)
 
     def measure_asaman_build(self, *options: object, cache: int = 0) -> Figures:
         return Figures([(self.work, [self.asaman, "-q", "--python", sys.executable, "--cache-dir", f"cache-{cache}", *options])])
@@ -137,9 +139,9 @@ class Goals:
         return GoalResult(description, "at least 1.3 x", f"{speedup:.2f} x", speedup >= 1.3, runs, note)
 
     def measure_warm_build(self) -> GoalResult:
-        """Compares asaman's build time, when its build environments are cached, with the time of calling the build backends directly."""
+        """Times asaman with cached build environments, and compares that time with direct calls to the build backends."""
         self.builds.prepare(compiled=False)
-        # Run the backends once, untimed, to write bytecode for the modules that they import. That is faster than compiling all modules.
+        # An untimed first build compiles the modules that the build backends import. Compiling every installed module would take longer.
         self.builds.floor(0, env=dict(os.environ, PYTHONDONTWRITEBYTECODE=""))
         runs = in_turn(self.runs, {
             "environments at hand: asaman": lambda run: self.measure_asaman_build("-d", self.sdists, "--sde", EPOCH + 1 + run),
@@ -168,31 +170,31 @@ class Goals:
         return GoalResult("nothing changed, time against `asaman --help`", "at most 2 x", measured, met, runs)
 
     def measure_verify_speedup(self, released: Path, requirements: Path) -> GoalResult:
-        """Compares the speed and the results of `asaman verify` with those of the released asaman executable `released`."""
-        file = copy_pure_requirements(requirements, self.work / "verify.txt")
+        """Runs `asaman verify` with the current asaman and with the older version `released`, and compares their times and results."""
+        file = copy_pure_python_requirements(requirements, self.work / "verify.txt")
         pure_count = len(file.read_text().splitlines())
         description = f"`verify` of the {pure_count} pure packages of `{requirements.name}`, empty cache, speed against the release"
         goal = "at least 2 x, no worse result"
         # If `released` is a checkout's ./asaman script, it builds its jar on the first run, so run it once before measuring.
         subprocess.run([released, "--version"], check=True)
 
-        def measure_verify(program: Path, name: str) -> Figures:
+        def measure_asaman_verify(program: Path, name: str) -> Figures:
             command = [program, "verify", "-q", file, "--cache-dir", name, "--json", f"{name}.json"]
-            # If asaman exits with 1 but writes a report, a wheel failed verification. The timing of such a run is still valid.
+            # Exit code 1 with a report means that a wheel failed verification. Such a run is complete, so its time is valid.
             return Figures([(self.work, command)], fine=lambda code: code in (0, 1) and (self.work / f"{name}.json").exists())
 
         runs = in_turn(1, {
-            "`verify`: the released asaman": lambda _: measure_verify(released, "before"),
-            "`verify`: asaman": lambda _: measure_verify(self.asaman, "now"),
+            "`verify`: the released asaman": lambda _: measure_asaman_verify(released, "before"),
+            "`verify`: asaman": lambda _: measure_asaman_verify(self.asaman, "now"),
         })
         released_seconds, current_seconds = get_median_wall_times(runs)
         before, now = read_verify_results(self.work / "before.json"), read_verify_results(self.work / "now.json")
-        regressions = list_regressions(before, now)
+        regressions = list_worsened_verify_results(before, now)
         measured = f"{released_seconds / current_seconds:.2f} x, {', '.join(regressions) or 'no worse result'}"
-        note = f"`verify` gives {format_result_counts(now)}. The release gives {format_result_counts(before)}."
+        note = f"`verify` gives {format_verify_result_counts(now)}. The release gives {format_verify_result_counts(before)}."
         return GoalResult(description, goal, measured, released_seconds / current_seconds >= 2 and not regressions, runs, note)
 
-    def measure_scaling(self, package_count: int) -> GoalResult:
+    def measure_build_time_by_package_count(self, package_count: int) -> GoalResult:
         """Compares the time to build `package_count` generated packages with the time to build ten times as many."""
         lines = projects.write_index(self.work / "index", 10 * package_count)
         with projects.served(self.work / "index") as url:

@@ -1,4 +1,4 @@
-"""Builds examples/requirements.txt in two sandboxes, bubblewrap and Landlock, and compares the build times and the wheels' hashes.
+"""Builds the packages in examples/requirements.txt with the bubblewrap sandbox and with the Landlock sandbox. Compares the times and the hashes.
 
 Usage: python3 -m bench.building.sandboxes PAIRS
 
@@ -20,7 +20,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 EXAMPLE_REQUIREMENTS = CHECKOUT / "examples/requirements.txt"
 
 
-def measure_build(folder: Path, *command: object) -> tuple[float, dict[str, str]]:
+def measure_build_and_hash_wheels(folder: Path, *command: object) -> tuple[float, dict[str, str]]:
     """Runs a build command with a fresh copy of the prefilled cache, and returns the elapsed seconds and each wheel's SHA-256 hash."""
     for name in ("cache", "wheels"):
         shutil.rmtree(folder / name, ignore_errors=True)
@@ -36,12 +36,12 @@ def main(pairs: int) -> None:
     without_user_namespaces = (sys.executable, CHECKOUT / "src/test/python/deny.py", "namespaces")
     with tempfile.TemporaryDirectory(prefix="asaman-bench-") as name:
         folder = Path(name)
-        # Fill the cache with an unsandboxed build. Sandboxed builds reuse its downloads and build tools, but never its wheels.
+        # Fill the cache by building without a sandbox. The sandboxed builds reuse the cached downloads and build tools, but not the cached wheels.
         subprocess.run([*map(str, build_command), "-q", "--sandbox", "none", "--cache-dir", "filled"], cwd=folder, check=True)
         ratios = []
         for _ in range(pairs):
-            bwrap_seconds, bwrap_hashes = measure_build(folder, *build_command, "--sandbox", "bwrap")
-            landlock_seconds, landlock_hashes = measure_build(folder, *without_user_namespaces, *build_command)
+            bwrap_seconds, bwrap_hashes = measure_build_and_hash_wheels(folder, *build_command, "--sandbox", "bwrap")
+            landlock_seconds, landlock_hashes = measure_build_and_hash_wheels(folder, *without_user_namespaces, *build_command)
             ratios.append(landlock_seconds / bwrap_seconds)
             equal_count = len(landlock_hashes.items() & bwrap_hashes.items())
             print(f"bubblewrap {bwrap_seconds:.1f} s, Landlock {landlock_seconds:.1f} s; {equal_count} of {len(bwrap_hashes)} wheels equal")

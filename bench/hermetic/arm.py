@@ -9,8 +9,8 @@
     python3 -m bench.hermetic.arm speed FOLDER
         Times the builds of three releases for x86-64 and for Arm, with the build tools already in the cache.
 
-The tests run Debian's Python for Arm in the emulator qemu. The script needs mmdebstrap to download both.
-It saves the built wheels in FOLDER, so an interrupted run resumes where it stopped.
+The tests run Debian's Python for Arm in the qemu emulator. The script needs mmdebstrap to download Python and qemu.
+The script saves the built wheels in FOLDER, so an interrupted run resumes where it stopped.
 """
 
 import argparse
@@ -27,12 +27,13 @@ from xml.etree import ElementTree
 
 import tomllib
 
-from bench.hermetic.hermetic import CHECKOUT, SCRIPT_DIR, run_command, write_project
+from bench.hermetic.hermetic import CHECKOUT, SCRIPT_DIR, create_project_dir, run_command
 from bench.measure import Figures, in_turn, table
 
 ASAMAN_ARM_OPTIONS = "--platform linux-aarch64 --python 3.11 --no-hash".split()
 UV_ARM_OPTIONS = "--python /usr/bin/python3 --python-version 3.11 --python-platform aarch64-manylinux_2_36 --native-tls".split()
-# Only a part of cffi's tests runs, because most of the others need a compiler on Arm. numpy ships its tests in its wheel, so it needs --pyargs.
+# Most of cffi's tests need a compiler on Arm, so this list selects only a few test files.
+# numpy's tests are inside the installed package, so pytest needs --pyargs to find them.
 PYTEST_ARGUMENTS_BY_PACKAGE = {
     "cffi": ["src/c/test_c.py", *(f"testing/cffi0/test_{name}.py" for name in ("function", "ffi_backend", "parsing", "model"))],
     "markupsafe": ["tests"],
@@ -42,15 +43,16 @@ PYTEST_ARGUMENTS_BY_PACKAGE = {
 RELEASES_TO_TIME = ["markupsafe==3.0.4", "cffi==2.1.1", "pyyaml==6.0.5"]
 
 
-def describe_missing_files(wheel: Any) -> str:
-    """Returns a table cell that lists the published wheel's files that the built wheel lacks. `wheel` is an entry of asaman's JSON report."""
+def format_files_missing_from_wheel(wheel: Any) -> str:
+    """Returns a table cell that lists the files that exist only in the published wheel. `wheel` is a built wheel's entry in a JSON report."""
     return ", ".join(wheel.get("lacks", ["not compared"])) or "none"
 
 
 def read_test_outcomes(report: Path) -> dict[tuple[str, str], str]:
     """Returns the outcome of each test in a JUnit XML report, keyed by class name and test name.
 
-    A class name can start with the installation directory, which is named like the report. That prefix is removed, so that reports are comparable.
+    pytest can prefix a class name with the name of the installation directory, which differs between two reports of the same tests.
+    This function removes that prefix. It expects the report file to have the same name as the directory.
     """
     cases = ElementTree.parse(report).iter("testcase")
     return {
@@ -64,7 +66,7 @@ class ArmBenchmark:
         self.uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
     def extract_debian_packages(self, architecture: str, packages: str) -> Path:
-        """Returns a directory with the comma-separated Debian packages for one architecture. Reuses the directory if it already exists."""
+        """Unpacks Debian packages into a directory, unless it already exists, and returns the directory. `packages` is a comma-separated list."""
         root = self.folder / f"debian-{architecture}"
         if not root.exists():
             run_command("mmdebstrap", "--variant=extract", f"--architectures={architecture}", f"--include={packages}", "bookworm", root)
@@ -74,7 +76,7 @@ class ArmBenchmark:
         """Runs Debian's Python for Arm in qemu with `site` on PYTHONPATH, and returns the output, even if Python fails."""
         qemu = self.extract_debian_packages("amd64", "qemu-user-static") / "usr/bin/qemu-aarch64-static"
         root = self.extract_debian_packages("arm64", "python3,libstdc++6")
-        # TMPDIR must not be /tmp, because under qemu a program lists the /tmp of the Debian root but writes to the /tmp of the host.
+        # Avoid /tmp as TMPDIR. Under qemu, a program writes files to the host's /tmp, but listing /tmp shows the directory inside `root`.
         variables = ["-E", f"PYTHONPATH={site}", "-E", f"TMPDIR={site}"]
         return run_command(qemu, "-cpu", "neoverse-n1", "-L", root, *variables, root / "usr/bin/python3", *arguments, cwd=cwd, check=False)
 
@@ -83,20 +85,20 @@ class ArmBenchmark:
         return site
 
     def build_arm_wheels(self, project_dir: Path, *options: str | Path) -> list[Any]:
-        """Runs `asaman build` for Arm unless the project already has a JSON report, and returns the report's entries for the wheels."""
+        """Builds the project for Arm, and returns the wheel entries of asaman's JSON report. Skips the build if the report already exists."""
         if not (project_dir / "result.json").exists():
             log = run_command(self.asaman, "build", *ASAMAN_ARM_OPTIONS, "--json", "result.json", *options, cwd=project_dir, check=False)
             (project_dir / "log").write_text(log)
         return list(json.loads((project_dir / "result.json").read_text())["wheels"])
 
-    def compare_sandboxes(self) -> None:
+    def compare_bubblewrap_and_landlock_builds(self) -> None:
         print("| release | bubblewrap | Landlock | files that it lacks | job |\n| --- | --- | --- | --- | --- |")
         releases = re.findall(r"(?m)^\w.*", (SCRIPT_DIR / "hermetic.txt").read_text())
         for release in releases:
             name = release.partition("=")[0]
             dependencies = [other for other in releases if name in ("cryptography", "pynacl") and re.match("cffi|pycparser", other)]
             requirements = "\n".join([release, *dependencies])
-            bwrap_project, landlock_project = (write_project(self.folder / sandbox / name, requirements) for sandbox in ("bwrap", "landlock"))
+            bwrap_project, landlock_project = (create_project_dir(self.folder / sandbox / name, requirements) for sandbox in ("bwrap", "landlock"))
             wheel = self.build_arm_wheels(bwrap_project, "--sandbox", "bwrap")[0]
             if wheel["result"] == "failed":
                 print(f"| {release} | {wheel['problem'][0]} | | | |", flush=True)
@@ -107,13 +109,13 @@ class ArmBenchmark:
             hashes = (hashlib.sha256(file.read_bytes()).hexdigest()[:12] for file in wheel_files)
             site = self.install_arm_packages(bwrap_project / "site", *bwrap_project.glob("wheels/*.whl"), *(["pycparser"] if name == "cffi" else []))
             test_result = self.run_arm_python(site, SCRIPT_DIR / "hermetic_uses.py", "", "", name.replace("-", "_")).strip() or "works"
-            print(f"| {release} | {' | '.join(hashes)} | {describe_missing_files(wheel)} | {test_result} |", flush=True)
+            print(f"| {release} | {' | '.join(hashes)} | {format_files_missing_from_wheel(wheel)} | {test_result} |", flush=True)
 
-    def compare_test_suite_results(self) -> None:
+    def run_test_suites_on_built_and_published_wheels(self) -> None:
         print("| release | own wheel | published wheel | tests with another result |\n| --- | --- | --- | --- |")
         for name, pytest_arguments in PYTEST_ARGUMENTS_BY_PACKAGE.items():
             (wheel,) = (self.folder / "bwrap" / name).glob("wheels/*.whl")
-            release, work_dir = "==".join(wheel.name.split("-")[:2]), write_project(self.folder / "suites" / name, "")
+            release, work_dir = "==".join(wheel.name.split("-")[:2]), create_project_dir(self.folder / "suites" / name, "")
             source_dir = work_dir if name == "numpy" else self.download_and_unpack_sdist(wheel, work_dir)
             for variant, requirement in ("own", str(wheel)), ("published", release):
                 site = self.install_arm_packages(work_dir / variant, "--only-binary", ":all:", requirement, "pytest", "hypothesis", "setuptools")
@@ -132,11 +134,11 @@ class ArmBenchmark:
             archive.extractall(work_dir / "source", filter="data")
         return next((work_dir / "source").iterdir())
 
-    def survey_random_sample(self) -> None:
+    def build_and_test_random_packages(self) -> None:
         print("| release | load test | files that it lacks | job |\n| --- | --- | --- | --- |")
         for release, entry in tomllib.loads((SCRIPT_DIR / "arm-fresh.toml").read_text()).items():
             dependencies = entry.get("published", [])
-            project_dir = write_project(self.folder / "fresh" / release, "\n".join([release, *dependencies]))
+            project_dir = create_project_dir(self.folder / "fresh" / release, "\n".join([release, *dependencies]))
             wheel = self.build_arm_wheels(project_dir, *(f"--only-binary={dependency.partition('=')[0]}" for dependency in dependencies))[0]
             if wheel["result"] == "failed":
                 print(f"| {release} | {wheel['problem'][0]} | | |", flush=True)
@@ -144,19 +146,19 @@ class ArmBenchmark:
             site = self.install_arm_packages(project_dir / "site", "--no-deps", *project_dir.glob("wheels/*.whl"))
             output = self.run_arm_python(site, "-c", entry["job"] + "\nprint('works')")
             load_test = " ".join(wheel.get("load", {}).get(key, "") for key in ("status", "reason")).strip()
-            print(f"| {release} | {load_test} | {describe_missing_files(wheel)} | {(output.splitlines() or ['crashes'])[-1]} |", flush=True)
+            print(f"| {release} | {load_test} | {format_files_missing_from_wheel(wheel)} | {(output.splitlines() or ['crashes'])[-1]} |", flush=True)
 
-    def compare_build_times(self) -> None:
+    def compare_x86_and_arm_build_times(self) -> None:
         """Times the build of each release for x86-64 and for Arm, with the build tools already in the cache."""
 
         def measure_build(project_dir: Path, platform: str, run_number: int) -> Figures:
-            # A new SOURCE_DATE_EPOCH prevents a cache hit, so asaman builds, repairs and load-tests the wheel in every run.
+            # Use a new SOURCE_DATE_EPOCH in every run, so that asaman cannot reuse a cached wheel.
             epoch = 1_400_000_000 + 2 * len(list(project_dir.glob("wheels-*"))) + 2 * run_number
             command = [self.asaman, "build", "--no-hash", "--platform", platform, "--source-date-epoch", epoch, "-o", f"wheels-{platform}-{epoch}"]
             return Figures([(project_dir, command)])
 
         for release in RELEASES_TO_TIME:
-            project_dir = write_project(self.folder / "speed" / release, release + ("\npycparser==3.12" if release.startswith("cffi") else ""))
+            project_dir = create_project_dir(self.folder / "speed" / release, release + ("\npycparser==3.12" if release.startswith("cffi") else ""))
             run_command(self.asaman, "build", *ASAMAN_ARM_OPTIONS, "--platform", "linux-x86_64", cwd=project_dir)
             rows = {f"{release}, {platform}": partial(measure_build, project_dir, platform) for platform in ("linux-x86_64", "linux-aarch64")}
             print(table(in_turn(3, rows), next(iter(rows))))
@@ -171,8 +173,8 @@ if __name__ == "__main__":
     options.folder.mkdir(parents=True, exist_ok=True)
     benchmark = ArmBenchmark(options.asaman.resolve(), options.folder.resolve())
     {
-        "sandboxes": benchmark.compare_sandboxes,
-        "suites": benchmark.compare_test_suite_results,
-        "fresh": benchmark.survey_random_sample,
-        "speed": benchmark.compare_build_times,
+        "sandboxes": benchmark.compare_bubblewrap_and_landlock_builds,
+        "suites": benchmark.run_test_suites_on_built_and_published_wheels,
+        "fresh": benchmark.build_and_test_random_packages,
+        "speed": benchmark.compare_x86_and_arm_build_times,
     }[options.part]()

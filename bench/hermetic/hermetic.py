@@ -1,7 +1,7 @@
 """Tests and times `asaman build --hermetic`, and prints tables for docs/reference/survey.md. The script must run as root.
 
     python3 -m bench.hermetic.hermetic systems FOLDER
-        Builds the releases in hermetic.txt from one build lock, on this machine and on a minimal Debian 13. Smoke-tests and compares the wheels.
+        Builds the releases in hermetic.txt on this machine and on a minimal Debian 13, with the same build lock. Tests and compares the wheels.
     python3 -m bench.hermetic.hermetic python FOLDER
         Builds the releases in hermetic.txt for the Python version given by --python. Smoke-tests the wheels with conda-forge's Python.
     python3 -m bench.hermetic.hermetic survey FOLDER
@@ -9,7 +9,7 @@
     python3 -m bench.hermetic.hermetic known FOLDER
         Works like `survey`, but reads hermetic-known.toml. This takes more than an hour.
     python3 -m bench.hermetic.hermetic cost FOLDER
-        Times asaman and uv on a first build of four small releases, and on a version change of one of them.
+        Times asaman and uv as they build four small packages for the first time, and again after one package changes its version.
 
 The script saves the built wheels in FOLDER, so an interrupted run resumes where it stopped.
 """
@@ -37,14 +37,14 @@ SMALL_NATIVE_REQUIREMENTS = "cffi==2.1.1\nmarkupsafe==3.0.4\npsycopg2==2.9.13\np
 
 
 def run_command(*command: str | Path, cwd: Path | None = None, check: bool = True) -> str:
-    """Runs a command, and returns its combined stdout and stderr. With `check`, a failure ends the script and prints that output."""
+    """Runs a command, and returns its combined stdout and stderr. If `check` is true and the command fails, prints the output and exits."""
     process = subprocess.run(command, cwd=cwd, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     if check and process.returncode:
         raise SystemExit(process.stdout)
     return process.stdout
 
 
-def write_project(folder: Path, requirements: str) -> Path:
+def create_project_dir(folder: Path, requirements: str) -> Path:
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "requirements.txt").write_text(requirements)
     return folder
@@ -57,8 +57,8 @@ def list_extension_modules(wheel: Path) -> set[str]:
     return {re.sub(r"[0-9a-f]{20}__mypyc", "mypyc", name.partition(".")[0]) for name in names}
 
 
-def describe_missing_modules(wheel: Path, folder: Path) -> str:
-    """Downloads the release's published wheel, and returns a table cell that lists the extension modules that the built wheel lacks."""
+def format_modules_missing_from_wheel(wheel: Path, folder: Path) -> str:
+    """Downloads the published counterpart of a built wheel. Returns a table cell that lists the extension modules missing from the built wheel."""
     name, version = wheel.name.split("-")[:2]
     run_command("python3", "-m", "pip", "download", "--no-deps", "--only-binary", ":all:", "-d", folder / name, f"{name}=={version}", check=False)
     published_wheels = list((folder / name).glob("*.whl"))
@@ -90,7 +90,7 @@ def smoke_test_wheels(wheels: Path, folder: Path, python: str | Path = "/usr/bin
 
 def compare_builds_on_two_systems(asaman: Path, folder: Path) -> None:
     """Builds the releases in hermetic.txt on this machine and on a minimal Debian 13, and prints the hashes of the wheels from both."""
-    local_project, debian_project = (write_project(folder / name, (SCRIPT_DIR / "hermetic.txt").read_text()) for name in ("here", "there"))
+    local_project, debian_project = (create_project_dir(folder / name, (SCRIPT_DIR / "hermetic.txt").read_text()) for name in ("here", "there"))
     run_command(asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", cwd=local_project)
     smoke_test_wheels(local_project / "wheels", folder)
     (debian_project / "requirements.build.toml").write_bytes((local_project / "requirements.build.toml").read_bytes())
@@ -98,11 +98,11 @@ def compare_builds_on_two_systems(asaman: Path, folder: Path) -> None:
     print("Every package does its work.\n\n| wheel | on both systems | modules that it lacks |\n| --- | --- | --- |")
     for wheel in sorted(local_project.glob("wheels/*.whl")):
         hashes = {hashlib.sha256((directory / "wheels" / wheel.name).read_bytes()).hexdigest()[:12] for directory in (local_project, debian_project)}
-        print(f"| {wheel.name} | {' and '.join(hashes)} | {describe_missing_modules(wheel, folder / 'published')} |")
+        print(f"| {wheel.name} | {' and '.join(hashes)} | {format_modules_missing_from_wheel(wheel, folder / 'published')} |")
 
 
-def build_and_test_wheels_for_python(asaman: Path, folder: Path, version: str) -> None:
-    project_dir, prefix = write_project(folder / version, (SCRIPT_DIR / "hermetic.txt").read_text()), folder / f"python{version}"
+def build_and_test_wheels_for_python_version(asaman: Path, folder: Path, version: str) -> None:
+    project_dir, prefix = create_project_dir(folder / version, (SCRIPT_DIR / "hermetic.txt").read_text()), folder / f"python{version}"
     if not prefix.exists():
         name = "python-freethreading" if version.endswith("t") else "python"
         run_command("micromamba", "create", "-y", "-p", prefix, "-c", "conda-forge", f"{name}={version.rstrip('t')}")
@@ -111,7 +111,7 @@ def build_and_test_wheels_for_python(asaman: Path, folder: Path, version: str) -
     print("Every package does its work.")
 
 
-def create_minimal_debian(folder: Path, packages: list[str]) -> Path:
+def create_minimal_debian_root(folder: Path, packages: list[str]) -> Path:
     """Returns a Debian root file system that has Python and the given Debian packages. Reuses the directory if it already exists."""
     root = folder / "-".join(["debian", *packages])
     if not root.exists():
@@ -121,10 +121,10 @@ def create_minimal_debian(folder: Path, packages: list[str]) -> Path:
     return root
 
 
-def build_and_test_sample(asaman: Path, folder: Path, sample: str, name_pattern: str) -> None:
+def build_and_test_listed_packages(asaman: Path, folder: Path, sample: str, name_pattern: str) -> None:
     """Builds each entry of hermetic-<sample>.toml, runs the entry's smoke test on a minimal Debian, and prints a table.
 
-    The dependencies of an entry are not built, but installed from published wheels.
+    The test uses published wheels for the entry's dependencies.
     """
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     print("| releases | build | load test | job |\n| --- | --- | --- | --- |")
@@ -132,7 +132,7 @@ def build_and_test_sample(asaman: Path, folder: Path, sample: str, name_pattern:
         if not re.search(name_pattern, releases):
             continue
         dependencies = entry.get("published", [])
-        project_dir = write_project(folder / releases, "\n".join([*releases.split(), *dependencies]))
+        project_dir = create_project_dir(folder / releases, "\n".join([*releases.split(), *dependencies]))
         if not (project_dir / "result.json").exists():
             options = [f"--only-binary={release.partition('=')[0]}" for release in dependencies]
             log = run_command(
@@ -146,7 +146,7 @@ def build_and_test_sample(asaman: Path, folder: Path, sample: str, name_pattern:
             continue
         built_wheels = project_dir.glob("wheels/*.whl")
         run_command(uv, "pip", "install", "--python", "/usr/bin/python3", "--reinstall", "--no-deps", "--target", project_dir / "site", *built_wheels)
-        root_mounts = ("--ro-bind", create_minimal_debian(folder, entry.get("debian", [])), "/", "--ro-bind", project_dir / "site", "/opt")
+        root_mounts = ("--ro-bind", create_minimal_debian_root(folder, entry.get("debian", [])), "/", "--ro-bind", project_dir / "site", "/opt")
         sandbox_options = "--unshare-all --as-pid-1 --clearenv --dev /dev --proc /proc --tmpfs /tmp --chdir /tmp".split()
         sandbox_options += "--setenv HOME /tmp --setenv PYTHONPATH /opt".split()
         smoke_test = entry["job"] + "\nprint('works')"
@@ -154,15 +154,15 @@ def build_and_test_sample(asaman: Path, folder: Path, sample: str, name_pattern:
         print(f"| {releases} | built | {load_test} | {(output.splitlines() or ['crashes'])[-1]} |", flush=True)
 
 
-def benchmark_against_uv(asaman: Path, folder: Path) -> None:
-    """Times asaman and uv on a first build of four small releases, and then on a change of psycopg2's version."""
+def compare_build_times_with_uv(asaman: Path, folder: Path) -> None:
+    """Times asaman and uv as they build four small packages for the first time, and again after psycopg2's version changes."""
     project_dir = folder / "cost"
     asaman_build = [asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--cache-dir", "cache"]
     uv_install = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt",
                   "--python", "/usr/bin/python3", "--target", "target", "--cache-dir", "uv"]
 
-    def measure_clean_run(command: Sequence[object], requirements: str, paths_to_delete: str, _run: int) -> Figures:
-        run_command("rm", "-rf", *paths_to_delete.split(), cwd=write_project(project_dir, requirements))
+    def delete_paths_and_time_command(command: Sequence[object], requirements: str, paths_to_delete: str, _run: int) -> Figures:
+        run_command("rm", "-rf", *paths_to_delete.split(), cwd=create_project_dir(project_dir, requirements))
         os.sync()
         figures = Figures([(project_dir, command)])
         if "cache" in paths_to_delete:
@@ -173,13 +173,15 @@ def benchmark_against_uv(asaman: Path, folder: Path) -> None:
     changed_pins = SMALL_NATIVE_REQUIREMENTS.replace("2.9.13", "2.9.11")
     cache_and_outputs = "cache wheels requirements.build.toml verified-requirements.txt"
     first_builds = {
-        "uv, empty cache": partial(measure_clean_run, uv_install, SMALL_NATIVE_REQUIREMENTS, "uv target"),
-        "no lock, empty cache": partial(measure_clean_run, asaman_build, SMALL_NATIVE_REQUIREMENTS, cache_and_outputs),
-        "a lock, empty cache": partial(measure_clean_run, asaman_build, SMALL_NATIVE_REQUIREMENTS, "cache wheels"),
+        "uv, empty cache": partial(delete_paths_and_time_command, uv_install, SMALL_NATIVE_REQUIREMENTS, "uv target"),
+        "no lock, empty cache": partial(delete_paths_and_time_command, asaman_build, SMALL_NATIVE_REQUIREMENTS, cache_and_outputs),
+        "a lock, empty cache": partial(delete_paths_and_time_command, asaman_build, SMALL_NATIVE_REQUIREMENTS, "cache wheels"),
     }
     updates = {
-        "uv, another psycopg2": partial(measure_clean_run, uv_install, changed_pins, ""),
-        "tools in the cache, another psycopg2": partial(measure_clean_run, [asaman, "sync", "--no-install", *asaman_build[2:]], changed_pins, ""),
+        "uv, another psycopg2": partial(delete_paths_and_time_command, uv_install, changed_pins, ""),
+        "tools in the cache, another psycopg2": partial(
+            delete_paths_and_time_command, [asaman, "sync", "--no-install", *asaman_build[2:]], changed_pins, ""
+        ),
     }
     figures_by_label = in_turn(3, first_builds | updates)
     for rows in (first_builds, updates):
@@ -196,8 +198,8 @@ if __name__ == "__main__":
     options = parser.parse_args()
     paths = options.asaman.resolve(), options.folder.resolve()
     if options.part in ("survey", "known"):
-        build_and_test_sample(*paths, options.part.replace("survey", "fresh"), options.only)
+        build_and_test_listed_packages(*paths, options.part.replace("survey", "fresh"), options.only)
     elif options.part == "python":
-        build_and_test_wheels_for_python(*paths, options.python)
+        build_and_test_wheels_for_python_version(*paths, options.python)
     else:
-        (compare_builds_on_two_systems if options.part == "systems" else benchmark_against_uv)(*paths)
+        (compare_builds_on_two_systems if options.part == "systems" else compare_build_times_with_uv)(*paths)

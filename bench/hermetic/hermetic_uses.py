@@ -2,7 +2,7 @@
 
     python bench/hermetic/hermetic_uses.py PORT CERTIFICATE [NAME...]
 
-PORT and CERTIFICATE belong to a local PostgreSQL server with TLS, which only the test of psycopg2 uses.
+PORT is the port of a local PostgreSQL server, and CERTIFICATE is that server's TLS certificate. Only the psycopg2 test uses them.
 If NAMEs are given, the script tests only those packages.
 """
 
@@ -17,7 +17,7 @@ warnings.filterwarnings("always", "The global interpreter lock")
 
 
 def import_module(name: str) -> Any:
-    """Imports a package under test. An import statement would fail mypy, which runs without these packages."""
+    """Imports a package by name. mypy would reject an import statement, because the tested packages are not installed where mypy runs."""
     return importlib.import_module(name)
 
 

@@ -71,10 +71,10 @@ def measure_build_script(project: Path, script: str) -> str:
     return f"{result} | {time_cells} | {monitor.peak_count} compilers | {monitor.peak_megabytes} MB"
 
 
-def create_project(project: Path, pins: list[str]) -> str:
-    """Creates an empty project, and resolves the pins into its requirements.txt.
+def create_project_from_pins(project: Path, pins: list[str]) -> str:
+    """Creates a new project directory, and runs `uv pip compile` on the pins to write its requirements.txt.
 
-    Returns the `--only-binary` options that make asaman use published wheels for the dependencies of the pinned packages.
+    Returns an `--only-binary` option for each dependency, so that asaman builds only the packages in `pins`.
     """
     shutil.rmtree(project, ignore_errors=True)
     run_shell_script(project, f"printf '%s\\n' {' '.join(pins)} | uv pip compile -q --generate-hashes --python python3.14 - -o requirements.txt")
@@ -83,7 +83,7 @@ def create_project(project: Path, pins: list[str]) -> str:
 
 
 def measure_asaman_build(project: Path, pin: str) -> str:
-    options = create_project(project, [pin])
+    options = create_project_from_pins(project, [pin])
     run_shell_script(project, f"{ASAMAN} lock requirements.txt --hermetic --python 3.14 {options}; rm requirements.build.toml")
     return measure_build_script(project, f"{ASAMAN} sync --python 3.14 --no-install {options}")
 
@@ -93,7 +93,7 @@ def find_wheel(folder: Path, pin: str) -> Path:
     return wheel
 
 
-def read_unpacked_size(wheel: Path) -> int:
+def read_unpacked_wheel_size(wheel: Path) -> int:
     with zipfile.ZipFile(wheel) as archive:
         return sum(member.file_size for member in archive.infolist())
 
@@ -101,7 +101,7 @@ def read_unpacked_size(wheel: Path) -> int:
 def compare_with_published_wheel(project: Path, pin: str) -> str:
     """Returns table cells that compare the built wheel with the published wheel.
 
-    The cells have the ratios of the sizes, the ratio of the best CPU times for each benchmark, and the features that the built wheel lacks.
+    The cells compare the wheels' sizes and their best CPU times in each benchmark. The last cell lists the features that the built wheel lacks.
     """
     work_dir = project.with_name(project.name + "-jobs")
     run_shell_script(work_dir, f"""uv venv -q --clear --seed --python python3.14 published; uv venv -q --clear --python python3.14 built
@@ -119,16 +119,16 @@ def compare_with_published_wheel(project: Path, pin: str) -> str:
     built_size, published_size = built_wheel.stat().st_size, published_wheel.stat().st_size
     return " | ".join([
         f"{built_size / 1e6:.1f} / {published_size / 1e6:.1f} MB = {built_size / published_size:.2f}",
-        f"unpacked {read_unpacked_size(built_wheel) / read_unpacked_size(published_wheel):.2f}",
+        f"unpacked {read_unpacked_wheel_size(built_wheel) / read_unpacked_wheel_size(published_wheel):.2f}",
         ", ".join(f"{job} {ratio:.2f}" for job, ratio in ratios.items()),
         "lacks " + (", ".join(sorted(set(published[0]["features"]) - set(built[0]["features"]))) or "nothing"),
     ])
 
 
-def rebuild_and_compare_hashes(folder: Path, pins: list[str]) -> None:
-    """Builds all the pins in one new project with an empty cache, and prints whether each wheel equals the one from the `build` step."""
+def rebuild_wheels_and_compare_hashes(folder: Path, pins: list[str]) -> None:
+    """Rebuilds all pinned packages in one new project with an empty cache, and prints whether each wheel has the same hash as in its first build."""
     project = folder / "rebuild"
-    options = create_project(project, pins)
+    options = create_project_from_pins(project, pins)
     print(f"| all | rebuild | {measure_build_script(project, f'{ASAMAN} sync --python 3.14 --no-install --cache-dir cache --jobs 8 {options}')} |")
     for pin in pins:
         wheels = (find_wheel(path / "wheels", pin) for path in (folder / parse_package_name(pin), project))
@@ -160,7 +160,7 @@ def main() -> None:
     pins = [pin_by_name.get(package, package) for package in options.packages or pin_by_name]
     os.environ |= {"XDG_CACHE_HOME": str(folder / "cache"), "UV_PYTHON_DOWNLOADS": "never"}
     if options.step == "rebuild":
-        rebuild_and_compare_hashes(folder, pins)
+        rebuild_wheels_and_compare_hashes(folder, pins)
         return
     for pin in pins:
         print(f"| {pin} | {options.step} | {PER_PACKAGE_STEPS[options.step](folder / parse_package_name(pin), pin)} |", flush=True)

@@ -24,7 +24,7 @@ RUNS_PER_BENCHMARK = 3
 
 
 def import_module(name: str) -> Any:
-    """Imports a package under test. An import statement would fail mypy, which runs without these packages."""
+    """Imports a package by name. mypy would reject an import statement, because the tested packages are not installed where mypy runs."""
     return importlib.import_module(name)
 
 

@@ -5,7 +5,7 @@
 FOLDER must contain a checkout of each application, in a directory that has the repository's name in lower case.
 The script saves the result of each step in FOLDER, so an interrupted survey resumes where it stopped. The steps are:
 
-sync    Runs the command that `asaman sync --dry-run` suggests, or else `asaman sync`. After a failure, runs the command that asaman suggests next.
+sync    Runs `asaman sync`, or the command that a dry run suggests. After a failure, retries with the command in asaman's hint.
 start   Checks that the application starts.
 verify  Checks that `asaman verify wheels` passes.
 test    Runs the application's tests with the wheels that asaman built, and then with the published wheels.
@@ -37,34 +37,34 @@ class Application:
     project: Path
     commands: dict[str, str]
 
-    def run_and_log(self, command: list[str]) -> subprocess.CompletedProcess[str]:
+    def run_and_log_command(self, command: list[str]) -> subprocess.CompletedProcess[str]:
         process = subprocess.run(command, cwd=self.project, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         with (self.project / "log").open("a") as log:
             log.write(f"$ {command[-1]}\n{process.stdout}")
         return process
 
-    def run_step_offline(self, step: str) -> subprocess.CompletedProcess[str]:
+    def run_application_command_offline(self, step: str) -> subprocess.CompletedProcess[str]:
         """Runs the application's `start` or `test` command from first-runs.toml, with .venv activated and without network access."""
         script = f". .venv/bin/activate\n{self.commands.get('setup', '')}\n{self.commands[step]}"
-        return self.run_and_log([*NO_NETWORK_COMMAND_PREFIX, "bash", "-ec", script])
+        return self.run_and_log_command([*NO_NETWORK_COMMAND_PREFIX, "bash", "-ec", script])
 
-    def sync_until_success(self) -> str:
+    def run_sync_with_suggested_retries(self) -> str:
         """Runs `asaman sync`, and after a failure retries up to three times with the command that asaman suggests.
 
-        Returns three table cells: the number of packages, the packages that were not built from source, and the number of commands.
+        Returns three table cells: the package count, the packages that were not built from source, and the number of attempts.
         """
-        first_command = run_asaman(self.asaman, self.project, ["sync", "--dry-run"], 10).find_suggested_arguments() or ["sync"]
+        first_command = run_asaman(self.asaman, self.project, ["sync", "--dry-run"], 10).parse_arguments_from_hint() or ["sync"]
         runs = [run_asaman(self.asaman, self.project, first_command, 30)]
-        while runs[-1].exit_code != 0 and runs[-1].find_suggested_arguments() and len(runs) < 4:
-            runs.append(run_asaman(self.asaman, self.project, runs[-1].find_suggested_arguments(), 30))
+        while runs[-1].exit_code != 0 and runs[-1].parse_arguments_from_hint() and len(runs) < 4:
+            runs.append(run_asaman(self.asaman, self.project, runs[-1].parse_arguments_from_hint(), 30))
         package_count = re.search(r"(?m)^(\d+) packages?:", runs[0].output)
         # asaman wraps a long list of packages, so the pattern also matches the indented lines that follow.
         published = re.search(r"(?m)^  not built from source: (.*(?:\n    .*)*)", runs[-1].output)
         command_count = str(len(runs)) if runs[-1].exit_code == 0 else "fails"
         return f"{package_count[1] if package_count else ''} | {' '.join(published[1].split()) if published else ''} | {command_count}"
 
-    def check_startup(self) -> str:
-        return "no" if self.run_step_offline("start").returncode else "yes"
+    def check_application_starts(self) -> str:
+        return "no" if self.run_application_command_offline("start").returncode else "yes"
 
     def verify_wheels(self) -> str:
         return "passes" if run_asaman(self.asaman, self.project, ["verify", "wheels"], 30).exit_code == 0 else "fails"
@@ -72,23 +72,23 @@ class Application:
     def install_published_wheels(self) -> None:
         """Runs uv or Poetry to install the locked packages that are missing from .venv, such as pytest."""
         installer = next(command for lock, command in INSTALL_COMMAND_BY_LOCK_FILE.items() if (self.project / lock).exists())
-        self.run_and_log([*installer, *self.commands.get("install-options", "").split()]).check_returncode()
+        self.run_and_log_command([*installer, *self.commands.get("install-options", "").split()]).check_returncode()
 
     def run_tests(self) -> str:
         """Runs the application's tests, and returns the counts from the test runner's summary, such as "3 failed, 78 passed"."""
-        last_lines = self.run_step_offline("test").stdout.splitlines()[-6:]
+        last_lines = self.run_application_command_offline("test").stdout.splitlines()[-6:]
         return ", ".join(TEST_COUNT_PATTERN.findall("\n".join(last_lines))) or "no result"
 
-    def compare_test_results(self) -> str:
+    def run_tests_on_built_and_published_wheels(self) -> str:
         """Runs the tests with asaman's wheels and then with published wheels, and returns a table cell that compares the results."""
         self.install_published_wheels()
         # Sync again, because uv or Poetry might have replaced one of asaman's wheels with the published wheel.
-        self.run_and_log([str(self.asaman), "sync", "--locked"]).check_returncode()
+        self.run_and_log_command([str(self.asaman), "sync", "--locked"]).check_returncode()
         built_counts = self.run_tests()
         venv = self.project / ".venv"
         saved_venv = venv.rename(self.project.with_name(f"{self.project.name}.venv"))
         try:
-            self.run_and_log([str((saved_venv / "bin/python").resolve()), "-m", "venv", "--without-pip", ".venv"]).check_returncode()
+            self.run_and_log_command([str((saved_venv / "bin/python").resolve()), "-m", "venv", "--without-pip", ".venv"]).check_returncode()
             self.install_published_wheels()
             published_counts = self.run_tests()
         finally:
@@ -98,10 +98,10 @@ class Application:
 
 
 STEPS = {
-    "sync": Application.sync_until_success,
-    "start": Application.check_startup,
+    "sync": Application.run_sync_with_suggested_retries,
+    "start": Application.check_application_starts,
     "verify": Application.verify_wheels,
-    "test": Application.compare_test_results,
+    "test": Application.run_tests_on_built_and_published_wheels,
 }
 
 if __name__ == "__main__":

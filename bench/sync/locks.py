@@ -1,9 +1,9 @@
-"""Measures how asaman reads lock files, and prints a Markdown table.
+"""Checks how fast and how correctly asaman reads lock files, and prints a Markdown table.
 
     python3 -m bench.sync.locks
         Measures the time and memory that asaman needs to read generated lock files of up to 5,000 packages.
     python3 -m bench.sync.locks FOLDER...
-        Compares the packages that asaman selects from each project's lock file with those that uv, Poetry, PDM or Pipenv would install.
+        Checks that asaman selects the same packages from each project's lock file as uv, Poetry, PDM or Pipenv does.
         The comparison does not install the project's packages.
 """
 
@@ -27,8 +27,11 @@ Project = importlib.import_module("harness.project").Project
 Shared = importlib.import_module("harness.shared").Shared
 
 LOCK_SIZES = (1250, 2500, 5000)
-# Each value has four parts: a command that lists the packages to install, the options that select only the main dependencies,
-# the options that select all groups and extras, and a regex that matches a package's name and version in the command's output.
+# Each value is a tuple of:
+# - a command that lists the packages to install
+# - the command's options for selecting only the main dependencies
+# - the command's options for selecting all groups and extras
+# - a regex that matches a package's name and version in the output
 DRY_RUN_BY_LOCK_FILE = {
     "uv.lock": ("uv sync --frozen --offline --dry-run --all-packages --no-install-local", "--no-default-groups", "--all-groups --all-extras",
                 r"^ \+ ([\w.-]+)(?:==(\S+)| @ )"),
@@ -43,14 +46,14 @@ for line in sys.stdin:
 """
 
 
-def print_to_real_stdout(line: str) -> None:
+def print_to_original_stdout(line: str) -> None:
     print(line, file=sys.__stdout__, flush=True)
 
 
-def install_lock_tools(scratch: Path) -> tuple[Any, Any]:
+def install_poetry_pdm_and_pipenv(scratch: Path) -> tuple[Any, Any]:
     """Builds asaman if necessary, and installs Poetry, PDM and Pipenv.
 
-    Returns two objects of the end-to-end test harness: a `Shared` file store, and a `Project` that has these tools and uv on its PATH.
+    Returns two helpers from src/e2e/harness. The `Shared` object caches test files, and the `Project` object runs these tools and uv.
     """
     tools_dir = Project(scratch / "tools", os.environ)
     tools_dir.run([CHECKOUT / "asaman", "--version"])
@@ -59,12 +62,12 @@ def install_lock_tools(scratch: Path) -> tuple[Any, Any]:
     return shared, Project(scratch, locktools.tool_environment(shared, shared.directory))
 
 
-def compare_package_selections(scratch: Path, projects: list[Path]) -> None:
-    """Prints a table that compares the packages that asaman selects from each lock file with the selection of the tool that wrote the file."""
-    shared, tools = install_lock_tools(scratch)
+def compare_lock_parsing_with_other_installers(scratch: Path, projects: list[Path]) -> None:
+    """Prints a table that shows whether asaman selects the same packages from each lock file as uv, Poetry, PDM or Pipenv does."""
+    shared, tools = install_poetry_pdm_and_pipenv(scratch)
 
-    def list_packages_with_tool(lock: Path, all_groups: bool) -> set[str] | str:
-        """Returns the `name==version` pins that the lock file's own tool would install, or the end of the error message if that tool fails."""
+    def list_packages_that_installer_selects(lock: Path, all_groups: bool) -> set[str] | str:
+        """Asks uv, Poetry, PDM or Pipenv which packages it would install from `lock`. Returns their pins, or an error message on failure."""
         folder = shutil.copytree(lock.parent, Path(tempfile.mkdtemp(dir=scratch), lock.parent.name))
         command, main_options, all_options, pattern = DRY_RUN_BY_LOCK_FILE[lock.name]
         try:
@@ -78,9 +81,9 @@ def compare_package_selections(scratch: Path, projects: list[Path]) -> None:
 
     locks = [project / name for project in projects for name in DRY_RUN_BY_LOCK_FILE if (project / name).exists()]
     cases = [(lock, all_groups) for lock in locks for all_groups in (False, True)]
-    print_to_real_stdout("| project | lock | groups and extras | tool | asaman | difference |\n" + "| --- " * 6 + "|")
+    print_to_original_stdout("| project | lock | groups and extras | tool | asaman | difference |\n" + "| --- " * 6 + "|")
     with ThreadPoolExecutor(3) as pool:
-        tool_selections = pool.map(lambda case: list_packages_with_tool(*case), cases)
+        tool_selections = pool.map(lambda case: list_packages_that_installer_selects(*case), cases)
         selections = locktools.select_from_locks(shared, tools, [(lock, "--all" if all_groups else "") for lock, all_groups in cases])
         for (lock, all_groups), tool_pins, selection in zip(cases, tool_selections, selections, strict=True):
             asaman_pins = set(selection["packages"])
@@ -92,7 +95,7 @@ def compare_package_selections(scratch: Path, projects: list[Path]) -> None:
                 count = str(len(tool_pins))
                 difference = " ".join(("+" if pin in asaman_pins else "-") + pin for pin in sorted(asaman_pins ^ tool_pins))
             cells = [lock.parent.name, lock.name, "all" if all_groups else "none", count, str(len(asaman_pins)), difference or "none"]
-            print_to_real_stdout("| " + " | ".join(cells) + " |")
+            print_to_original_stdout("| " + " | ".join(cells) + " |")
 
 
 def generate_lock_files(size: int) -> dict[str, str]:
@@ -102,42 +105,44 @@ def generate_lock_files(size: int) -> dict[str, str]:
     """
     digest = "ab" * 32
 
-    def format_packages(key: str, body: str) -> str:
+    def format_packages_as_toml(key: str, body: str) -> str:
         return "".join(f"[[{key}]]\nname='p{i}'\nversion='1'\n" + body.replace("NEXT", f"p{(i + 1) % size}") + "\n" for i in range(size))
 
     files = f"files=[{{file='p-1.tar.gz', hash='sha256:{digest}'}}]"
     pinned = {f"p{i}": {"version": "==1", "hashes": ["sha256:" + digest]} for i in range(size)}
     return {
         "uv.lock": "version=1\n[[package]]\nname='app'\nsource={virtual='.'}\ndependencies=[{name='p0'}]\n"
-        + format_packages("package", f"source={{registry='x'}}\ndependencies=[{{name='NEXT'}}]\nsdist={{url='p-1.tar.gz', hash='sha256:{digest}'}}"),
-        "pylock.toml": "lock-version='1.0'\n" + format_packages("packages", f"sdist={{name='p-1.tar.gz', hashes={{sha256='{digest}'}}}}"),
-        "poetry.lock": "metadata.lock-version='2.0'\n" + format_packages("package", files + "\ndependencies.NEXT='^1'"),
-        "pdm.lock": "metadata={lock_version='4.5.0', strategy=['inherit_metadata']}\n" + format_packages("package", files + "\ngroups=['default']"),
+        + format_packages_as_toml("package",
+                                  f"source={{registry='x'}}\ndependencies=[{{name='NEXT'}}]\nsdist={{url='p-1.tar.gz', hash='sha256:{digest}'}}"),
+        "pylock.toml": "lock-version='1.0'\n" + format_packages_as_toml("packages", f"sdist={{name='p-1.tar.gz', hashes={{sha256='{digest}'}}}}"),
+        "poetry.lock": "metadata.lock-version='2.0'\n" + format_packages_as_toml("package", files + "\ndependencies.NEXT='^1'"),
+        "pdm.lock": "metadata={lock_version='4.5.0', strategy=['inherit_metadata']}\n"
+        + format_packages_as_toml("package", files + "\ngroups=['default']"),
         "Pipfile.lock": json.dumps({"_meta": {"pipfile-spec": 6}, "default": pinned}, indent=4),
     }
 
 
-def benchmark_large_locks(scratch: Path) -> None:
-    shared, tools = install_lock_tools(scratch)
+def benchmark_reading_large_lock_files(scratch: Path) -> None:
+    shared, tools = install_poetry_pdm_and_pipenv(scratch)
     for size in LOCK_SIZES:
         (scratch / str(size)).mkdir()
         for name, text in {**generate_lock_files(size), "pyproject.toml": "[project]\ndependencies=['p0']"}.items():
             (scratch / str(size) / name).write_text(text)
-    # The smallest lock file of each format is read twice, because the first read only warms up the JVM.
+    # Read the smallest lock file of each format twice. The first read warms up the JVM, and its result is discarded.
     cases = [(name, size) for name in generate_lock_files(1) for size in (LOCK_SIZES[0], *LOCK_SIZES)]
     queries = [(scratch / str(size) / name, "") for name, size in cases]
     selections = dict(zip(cases, locktools.select_from_locks(shared, tools, queries), strict=True))
     assert all(len(selection["packages"]) == size for (_, size), selection in selections.items())
-    print_to_real_stdout("| packages | " + " | ".join(f"{size:,}" for size in LOCK_SIZES) + " |\n" + "| --- " * 4 + "|")
+    print_to_original_stdout("| packages | " + " | ".join(f"{size:,}" for size in LOCK_SIZES) + " |\n" + "| --- " * 4 + "|")
     for name in generate_lock_files(1):
         cells = [f"{selections[name, size]['seconds']:.2f} s, {selections[name, size]['bytes'] / 1e6:.0f} MB" for size in LOCK_SIZES]
-        print_to_real_stdout(f"| `{name}` | " + " | ".join(cells) + " |")
+        print_to_original_stdout(f"| `{name}` | " + " | ".join(cells) + " |")
 
 
 if __name__ == "__main__":
     # The test harness prints every command that it runs. Discard that output, so that only the table appears.
     with contextlib.redirect_stdout(io.StringIO()), tempfile.TemporaryDirectory(prefix="asaman-locks-") as temporary:
         if sys.argv[1:]:
-            compare_package_selections(Path(temporary), [Path(name).resolve() for name in sys.argv[1:]])
+            compare_lock_parsing_with_other_installers(Path(temporary), [Path(name).resolve() for name in sys.argv[1:]])
         else:
-            benchmark_large_locks(Path(temporary))
+            benchmark_reading_large_lock_files(Path(temporary))

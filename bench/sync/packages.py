@@ -29,7 +29,7 @@ class AsamanRun:
     seconds: float
     output: str
 
-    def find_suggested_arguments(self) -> list[str]:
+    def parse_arguments_from_hint(self) -> list[str]:
         """Returns the arguments of the last asaman command that a hint in the output suggests, or an empty list if there is no such hint."""
         commands = SUGGESTED_COMMAND_PATTERN.findall(self.output)
         return shlex.split(commands[-1])[1:] if commands else []
@@ -49,7 +49,7 @@ def run_asaman(asaman: Path, project: Path, arguments: list[str], timeout_minute
     return AsamanRun(exit_code, time.monotonic() - start_time, output)
 
 
-def survey_release(asaman: Path, project: Path, release: str, module: str, minutes: float) -> str:
+def build_and_import_release(asaman: Path, project: Path, release: str, module: str, minutes: float) -> str:
     """Builds one release with `asaman sync`, checks that `module` can be imported, and returns the result as a Markdown table row."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     project.mkdir(parents=True, exist_ok=True)
@@ -57,7 +57,7 @@ def survey_release(asaman: Path, project: Path, release: str, module: str, minut
     subprocess.run(compile_command, cwd=project, input=release, text=True, check=True)
     dependencies = set(re.findall(r"(?m)^([\w-]+)==", (project / "requirements.txt").read_text())) - {release.partition("==")[0]}
     runs = [run_asaman(asaman, project, ["sync", "--python", "3.11", *(f"--only-binary={name}" for name in sorted(dependencies))], minutes)]
-    if retry_arguments := runs[0].find_suggested_arguments():
+    if retry_arguments := runs[0].parse_arguments_from_hint():
         runs.append(run_asaman(asaman, project, retry_arguments, minutes))
     works = runs[-1].exit_code == 0 and not subprocess.run([project / ".venv/bin/python", "-c", f"import {module}"], check=False).returncode
     outcomes = ["unfinished" if run.exit_code is None else "fails" if run.exit_code else "works" if works else "DOES NOT LOAD" for run in runs]
@@ -77,5 +77,5 @@ if __name__ == "__main__":
         row_file = options.folder.resolve() / pin / "row"
         if re.search(options.only, pin):
             if not row_file.exists():
-                row_file.write_text(survey_release(options.asaman.resolve(), row_file.parent, pin, module_name, options.minutes))
+                row_file.write_text(build_and_import_release(options.asaman.resolve(), row_file.parent, pin, module_name, options.minutes))
             print(row_file.read_text(), flush=True)

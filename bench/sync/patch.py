@@ -1,4 +1,4 @@
-"""Times each step of an OpenSSL upgrade in an application, from the SBOM to the deployment, and the application's first sync for comparison.
+"""Times each step of upgrading OpenSSL in an application. For comparison, the script also times the application's first `asaman sync`.
 
     python3 -m bench.sync.patch FOLDER [STEP...]
 
@@ -22,11 +22,11 @@ UPLOAD_COMMAND = f"uv publish --publish-url {INDEX_URL} --check-url {INDEX_URL}/
 COMMIT_COMMAND = "git add -A; git -c user.name=bench -c user.email=bench@example.org commit -qm"
 SYNC_COMMAND = f"asaman sync --no-install --no-hash --python 3.14 --wheels-from {INDEX_URL}/simple/"
 SCRIPT_BY_STEP = {
-    # --exclude-newer selects a date when conda-forge still had the old OpenSSL 3.6.4. Only cryptography is synced with that option,
-    # because on that date the package index lacked some build dependencies of the other packages.
+    # The upgrade needs an old OpenSSL to start from, so --exclude-newer makes asaman lock OpenSSL 3.6.4 while it builds cryptography.
+    # The other packages are synced without that option, because some of their build dependencies were published after that date.
     "first sync": f"""grep ^cryptography= ../all.txt > requirements.txt; {SYNC_COMMAND} --exclude-newer 2026-10-03
         cp ../all.txt requirements.txt; {SYNC_COMMAND}""",
-    # sed removes psycopg-c's own OpenSSL pin from requirements.build.toml, so that psycopg-c uses the old OpenSSL that all builds share.
+    # The first sync locked a separate OpenSSL for psycopg-c. sed deletes that pin, so that psycopg-c uses the same old OpenSSL as cryptography.
     "set-up": f"""sed -i '/^name = "psycopg-c"/,/^$/{{/openssl-/d}}' requirements.build.toml; {SYNC_COMMAND}
         git init -q; echo wheels > .gitignore; {COMMIT_COMMAND} first; {UPLOAD_COMMAND}""",
     "SBOM": "asaman sbom -o ../sbom.json; grep :openssl: ../sbom.json; asaman affected openssl",
@@ -40,7 +40,7 @@ SCRIPT_BY_STEP = {
 }
 
 
-def wait_for_index() -> None:
+def wait_for_package_index_to_start() -> None:
     for _ in range(100):
         with socket.socket() as client:
             if client.connect_ex(("127.0.0.1", INDEX_PORT)) == 0:
@@ -49,19 +49,19 @@ def wait_for_index() -> None:
     raise SystemExit(f"pypi-server does not answer at {INDEX_URL}")
 
 
-def measure_upgrade_steps(folder: Path, steps: list[str]) -> None:
+def measure_openssl_upgrade_steps(folder: Path, steps: list[str]) -> None:
     """Starts a local package index, runs the given steps until one fails, and prints a table of their times."""
     project, wheelhouse = folder / "project", folder / "wheelhouse"
     project.mkdir(parents=True, exist_ok=True)
     wheelhouse.mkdir(exist_ok=True)
     shutil.copy(CHECKOUT / "bench/sync/large-web.txt", folder / "all.txt")
     os.environ |= {"XDG_CACHE_HOME": str(folder / "cache"), "UV_PYTHON_DOWNLOADS": "never", "PATH": f"{CHECKOUT}:{os.environ['PATH']}"}
-    # The server must not be a child of this process, because `Figures` waits for all children. So a shell starts it in the background and exits.
+    # `Figures` waits for all child processes, so it would hang if the server were one. A shell therefore starts the server and exits.
     server_command = f"pypi-server run -i 127.0.0.1 -p {INDEX_PORT} -a . -P . --disable-fallback . >/dev/null 2>&1 & echo $!"
     server_pid = int(subprocess.check_output(server_command, shell=True, cwd=wheelhouse))
     figures = {}
     try:
-        wait_for_index()
+        wait_for_package_index_to_start()
         for step in steps:
             figures[step] = [Figures([(project, ["sh", "-ec", f"exec >>../log 2>&1; echo '## {step}'; {SCRIPT_BY_STEP[step]}"])])]
             if Figures.all_failed:
@@ -76,4 +76,4 @@ if __name__ == "__main__":
     parser.add_argument("folder", type=Path)
     parser.add_argument("steps", nargs="*", choices=[[], *SCRIPT_BY_STEP], help="repeats some steps in the folder of an earlier run")
     options = parser.parse_args()
-    measure_upgrade_steps(options.folder.resolve(), options.steps or list(SCRIPT_BY_STEP))
+    measure_openssl_upgrade_steps(options.folder.resolve(), options.steps or list(SCRIPT_BY_STEP))

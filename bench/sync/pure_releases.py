@@ -34,8 +34,8 @@ class Release:
     requires_python: SpecifierSet
 
 
-def fetch_pure_release(index_url: str, pin: tuple[str, str]) -> Release | None:
-    """Looks up a (name, version) pair on the index. Returns None unless the release has an sdist and wheels, and all the wheels are pure."""
+def fetch_pure_python_release(index_url: str, pin: tuple[str, str]) -> Release | None:
+    """Fetches a release's hashes and `Requires-Python` from the index. Returns None if it has no sdist, no wheel, or a platform-specific wheel."""
     name, version = canonicalize_name(pin[0]), pin[1]
     request = urllib.request.Request(f"{index_url.rstrip('/')}/{name}/", headers={"Accept": "application/vnd.pypi.simple.v1+json"})
     with urllib.request.urlopen(request) as response:
@@ -48,7 +48,7 @@ def fetch_pure_release(index_url: str, pin: tuple[str, str]) -> Release | None:
     return Release(name, version, hashes, SpecifierSet(sdists[0].get("requires-python") or ""))
 
 
-def sync_skipping_failures(asaman: Path, project: Path, releases: set[Release], python: str) -> tuple[set[Release], set[Release]]:
+def sync_and_skip_failing_releases(asaman: Path, project: Path, releases: set[Release], python: str) -> tuple[set[Release], set[Release]]:
     """Runs `asaman sync` on the releases, and retries without the failed ones until the sync succeeds.
 
     Returns two sets: the releases for which asaman had to add a setting to asaman.toml, and the releases that failed.
@@ -69,7 +69,7 @@ def sync_skipping_failures(asaman: Path, project: Path, releases: set[Release], 
     return {release for release in releases - failed if {release.name, f"{release.name}=={release.version}"} & set(package_settings)}, failed
 
 
-def format_releases(releases: set[Release]) -> str:
+def join_release_names(releases: set[Release]) -> str:
     return ", ".join(sorted(f"{release.name} {release.version}" for release in releases))
 
 
@@ -85,12 +85,13 @@ if __name__ == "__main__":
     with ThreadPoolExecutor(8) as pool:
         for file in options.lists:
             pins = re.findall(r"(?m)^([\w.-]+)==([\w.!+]+)", file.read_text())
-            samples[file.stem] = set(filter(None, pool.map(partial(fetch_pure_release, options.index), pins)))
+            samples[file.stem] = set(filter(None, pool.map(partial(fetch_pure_python_release, options.index), pins)))
     print("| Python | releases | built | with a setting that the sync found | failed |\n| --- | ---: | ---: | --- | --- |")
     for version in options.python or ["3.14", "3.15"]:
         tried, fixed, failing = set[Release](), set[Release](), set[Release]()
         for sample, candidates in samples.items():
             supported = {release for release in candidates if f"{version}.0" in release.requires_python}
-            outcome = sync_skipping_failures(options.asaman.resolve(), options.folder.resolve() / version / sample, supported, version)
+            outcome = sync_and_skip_failing_releases(options.asaman.resolve(), options.folder.resolve() / version / sample, supported, version)
             tried, fixed, failing = tried | supported, fixed | outcome[0], failing | outcome[1]
-        print(f"| {version} | {len(tried)} | {len(tried - failing)} | {format_releases(fixed - failing)} | {format_releases(failing)} |", flush=True)
+        print(f"| {version} | {len(tried)} | {len(tried - failing)} | {join_release_names(fixed - failing)} | {join_release_names(failing)} |",
+              flush=True)

@@ -2,11 +2,11 @@
 
     python3 -m bench.sync.security_patches LIST REPOSITORIES FOLDER
 
-LIST is bench/sync/security-patches.txt or bench/sync/security-patches-fresh.txt. Each line has a fix's commit and the last release before the fix.
+LIST is bench/sync/security-patches.txt or bench/sync/security-patches-fresh.txt. Each line has a vulnerable release and the commit that fixes it.
 REPOSITORIES must contain a Git clone of each package, in a directory that has the package's name.
 The script creates a project in FOLDER for each package, and saves the output of `asaman sync` in that project's file `log`.
 
-A fix counts as applied if `git apply --reverse` can undo it in every file of the built wheel that the commit changes.
+The script then checks each file of the built wheel that the commit changes. The fix counts as applied if `git apply --reverse` accepts them all.
 """
 
 import argparse
@@ -36,7 +36,7 @@ def find_file_in_wheel(repository_path: str, wheel_members: list[str]) -> "str |
     return max((member for member in wheel_members if f"/{repository_path}".endswith(f"/{member}")), key=len, default=None)
 
 
-def can_reverse_diff(diff: bytes, path: str, content: bytes) -> bool:
+def is_diff_already_applied(diff: bytes, path: str, content: bytes) -> bool:
     """Returns True if `git apply --reverse` accepts the diff for a file that has this path and content."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, path)
@@ -46,11 +46,14 @@ def can_reverse_diff(diff: bytes, path: str, content: bytes) -> bool:
         return subprocess.run(command, input=diff, cwd=folder, capture_output=True, check=False).returncode == 0
 
 
-def check_fix_in_wheel(repository: Path, commit: str, wheel: Path, log: str) -> str:
+def check_wheel_contains_security_fix(repository: Path, commit: str, wheel: Path, log: str) -> str:
     """Checks that the wheel contains the commit's changes.
 
-    Returns four table cells: the verdict, the number of changed files that are in the wheel, the files that asaman's log reports as skipped,
-    and the other changed files that are not in the wheel.
+    Returns four table cells:
+    - whether the wheel contains all the changes
+    - the number of changed files in the wheel
+    - the changed files that asaman skipped, according to `log`
+    - the other changed files that are missing from the wheel
     """
     skipped, not_in_wheel = [], []
     is_fixed: dict[str, bool] = {}
@@ -58,9 +61,9 @@ def check_fix_in_wheel(repository: Path, commit: str, wheel: Path, log: str) -> 
         for path in run_git(repository, "show", "--format=", "--name-only", commit).decode().splitlines():
             if name := find_file_in_wheel(path, archive.namelist()):
                 # Some repositories have two copies of a module, such as one for Python 2 and one for Python 3.
-                # The wheel contains only one copy, so one reversible diff is enough.
+                # The wheel contains only one of them, so the wheel's file counts as fixed if it contains the changes to either copy.
                 diff = run_git(repository, "show", "--format=", "--binary", commit, "--", path)
-                is_fixed[name] = is_fixed.get(name, False) or can_reverse_diff(diff, path, archive.read(name))
+                is_fixed[name] = is_fixed.get(name, False) or is_diff_already_applied(diff, path, archive.read(name))
             elif f"\n  {path}\n" in log:
                 skipped.append(path)
             else:
@@ -80,7 +83,7 @@ def build_patched_release(name: str, version: str, commit: str, repository: Path
     (project / "log").write_text(process.stdout)
     if process.returncode:
         return "fails | | |"
-    return check_fix_in_wheel(repository, commit, next(project.glob("wheels/*.whl")), process.stdout)
+    return check_wheel_contains_security_fix(repository, commit, next(project.glob("wheels/*.whl")), process.stdout)
 
 
 if __name__ == "__main__":

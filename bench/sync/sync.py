@@ -5,7 +5,8 @@
     python3 -m bench.sync.sync speed PROJECT
         Times `asaman sync`, `asaman --help` and `uv sync` in a uv project whose wheels are already built. This replaces the project's .venv.
     python3 -m bench.sync.sync share PROJECT
-        Times a sync that downloads a uv project's already built wheels from a local server. This replaces the project's .venv and wheels.
+        Times `asaman sync` as it downloads a uv project's wheels from a local server. The wheels must already be built.
+        This replaces the project's .venv and wheels.
     python3 -m bench.sync.sync scale FOLDER
         Times `asaman sync` for 50 and for 500 generated packages.
     python3 -m bench.sync.sync replay CLONE --start CMD
@@ -32,7 +33,7 @@ from bench.measure import PROCESSORS, Figures, in_turn, spread, table
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 RUNS_PER_COMMAND = 5
-# The first-sync benchmark skips these packages, because pixi would install their dependencies, which bench/pure.txt does not list.
+# benchmark_first_sync skips these packages. Their dependencies are not in bench/pure.txt, and only pixi would install them.
 PACKAGES_WITH_DEPENDENCIES = {"fastapi", "flask", "httpx", "jinja2", "requests", "rich", "typer"}
 
 
@@ -59,8 +60,8 @@ def measure_command(project: Path, command: list[str | Path], _run: int) -> Figu
     return Figures([(project, command)])
 
 
-def format_time_without_java(asaman_runs: list[Figures], peer_runs: list[Figures]) -> str:
-    """Returns a line that estimates how long asaman would take if its JVM cost nothing, in seconds and relative to another tool's runs.
+def format_child_process_time(asaman_runs: list[Figures], peer_runs: list[Figures]) -> str:
+    """Estimates how long asaman would take if its own Java process took no time. Returns a line that compares the estimate with another tool.
 
     The estimate is the CPU time of asaman's child processes, divided by the number of processors.
     """
@@ -70,7 +71,7 @@ def format_time_without_java(asaman_runs: list[Figures], peer_runs: list[Figures
 
 
 def benchmark_cold_and_warm_sync(asaman: Path, project: Path) -> None:
-    """Compares a sync with an empty cache to `uv sync`, and a sync that changes nothing to `asaman --help`."""
+    """Times `asaman sync` against `uv sync` with empty caches. Then times an up-to-date `asaman sync` against `asaman --help`."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     cold = {
         "uv sync, empty cache": partial(measure_cold_sync, project, [uv, "sync", "--frozen", "--no-dev"]),
@@ -89,15 +90,15 @@ def benchmark_sync_from_wheel_server(asaman: Path, project: Path) -> None:
     """Serves the project's built wheels on localhost, and compares `asaman sync --wheels-from` to `uv sync`."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
-    def measure_sync_without_wheels(command: list[str | Path], run: int) -> Figures:
+    def delete_wheels_and_time_sync(command: list[str | Path], run: int) -> Figures:
         shutil.rmtree(project / "wheels", ignore_errors=True)
         os.sync()
         return measure_cold_sync(project, [*command, "--no-dev", "--no-install-project"], run)
 
-    def measure_minimum_work(urls: list[str], _run: int) -> Figures:
+    def measure_sync_time_lower_bound(urls: list[str], _run: int) -> Figures:
         """Times three steps: starting asaman, installing the wheels with uv, and hashing the installed files.
 
-        The total is a lower bound for `asaman sync --wheels-from`, provided that the sync also installs all of these wheels.
+        `asaman sync --wheels-from` must do at least this much work to install the same wheels, so it cannot be faster.
         """
         os.sync()
         with tempfile.TemporaryDirectory(dir=project.parent) as folder:
@@ -113,9 +114,9 @@ def benchmark_sync_from_wheel_server(asaman: Path, project: Path) -> None:
             threading.Thread(target=server.serve_forever, daemon=True).start()
             server_url = f"http://127.0.0.1:{server.server_port}"
             sync_arguments = ["sync", "--locked", "--no-build", f"--wheels-from={server_url}"]
-            tools = {"uv sync, empty cache": partial(measure_sync_without_wheels, [uv, "sync", "--frozen"]),
-                     "asaman sync --wheels-from, empty cache": partial(measure_sync_without_wheels, [asaman, *sync_arguments]),
-                     "the bare steps": partial(measure_minimum_work, [f"{server_url}/{name}" for name in os.listdir(served_dir)])}
+            tools = {"uv sync, empty cache": partial(delete_wheels_and_time_sync, [uv, "sync", "--frozen"]),
+                     "asaman sync --wheels-from, empty cache": partial(delete_wheels_and_time_sync, [asaman, *sync_arguments]),
+                     "the bare steps": partial(measure_sync_time_lower_bound, [f"{server_url}/{name}" for name in os.listdir(served_dir)])}
             print(table(in_turn(RUNS_PER_COMMAND, tools), next(iter(tools))))
             server.shutdown()
 
@@ -136,7 +137,7 @@ def benchmark_first_sync(asaman: Path, folder: Path) -> None:
     """Times asaman, uv and pixi as they build the same sdists with empty caches, once for pure Python packages and once for native ones."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
-    def measure_clean_run(project: Path, command: list[str | Path], paths_to_delete: str, _run: int) -> Figures:
+    def clear_cache_and_time_command(project: Path, command: list[str | Path], paths_to_delete: str, _run: int) -> Figures:
         subprocess.run(["rm", "-rf", "cache", *paths_to_delete.split()], cwd=project, check=True)
         os.sync()
         return Figures([(project, command)], env=os.environ | {"XDG_CACHE_HOME": str(project / "cache")})
@@ -154,13 +155,13 @@ def benchmark_first_sync(asaman: Path, folder: Path) -> None:
         uv_args = f"pip install --native-tls --no-deps --no-binary {','.join(pins)} -r requirements.txt --python /usr/bin/python3 --target target"
         sync_outputs = ".venv wheels asaman.toml requirements.build.toml verified-requirements.txt"
         figures = in_turn(3, {
-            f"{sample}: uv": partial(measure_clean_run, project, [uv, *uv_args.split()], "target"),
-            f"{sample}: pixi": partial(measure_clean_run, project / "pixi", ["pixi", "install"], ".pixi pixi.lock"),
-            f"{sample}: asaman sync": partial(measure_clean_run, project, [asaman, "sync", "--python", "3.11", "--no-hash"], sync_outputs),
-            f"{sample}: asaman verify wheels": partial(measure_clean_run, project, [asaman, "verify", "wheels"], ""),
+            f"{sample}: uv": partial(clear_cache_and_time_command, project, [uv, *uv_args.split()], "target"),
+            f"{sample}: pixi": partial(clear_cache_and_time_command, project / "pixi", ["pixi", "install"], ".pixi pixi.lock"),
+            f"{sample}: asaman sync": partial(clear_cache_and_time_command, project, [asaman, "sync", "--python", "3.11", "--no-hash"], sync_outputs),
+            f"{sample}: asaman verify wheels": partial(clear_cache_and_time_command, project, [asaman, "verify", "wheels"], ""),
         })
         for row in (f"{sample}: uv", f"{sample}: pixi"):
-            print(table(figures, row), format_time_without_java(figures[f"{sample}: asaman sync"], figures[row]), "", sep="\n")
+            print(table(figures, row), format_child_process_time(figures[f"{sample}: asaman sync"], figures[row]), "", sep="\n")
 
 
 def generate_sdist(folder: Path, name: str) -> str:
@@ -177,7 +178,7 @@ def generate_sdist(folder: Path, name: str) -> str:
     return f"{name}==1 --hash=sha256:{hashlib.sha256(sdist.read_bytes()).hexdigest()}\n"
 
 
-def benchmark_many_packages(asaman: Path, folder: Path) -> None:
+def benchmark_sync_of_many_packages(asaman: Path, folder: Path) -> None:
     figures = {}
     for count in (50, 500):
         project = folder / str(count)
@@ -192,19 +193,19 @@ def benchmark_many_packages(asaman: Path, folder: Path) -> None:
     print(table(figures))
 
 
-def replay_lock_history(asaman: Path, clone: Path, start_command: str) -> None:
-    """Runs `asaman sync` and `start_command` at each of the last 11 commits that changed the lock file. The oldest commit is the baseline."""
-    def run_in_clone(*command: str | Path) -> subprocess.CompletedProcess[str]:
+def sync_each_lock_file_commit(asaman: Path, clone: Path, start_command: str) -> None:
+    """Runs `asaman sync` and `start_command` at each of the last 11 commits that changed the lock file: one initial sync, and then ten updates."""
+    def run_in_git_clone(*command: str | Path) -> subprocess.CompletedProcess[str]:
         return subprocess.run(command, cwd=clone, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
 
     lock = next(name for name in ("uv.lock", "poetry.lock", "pdm.lock", "Pipfile.lock", "requirements.txt") if (clone / name).exists())
     rows = ["| commit | new releases | built | seconds | exit code | starts |", "| --- | --- | --- | --- | --- | --- |"]
-    for commit in run_in_clone("git", "log", "--first-parent", "--format=%h", "-11", "--", lock).stdout.split()[::-1]:
-        run_in_clone("git", "checkout", "--force", commit).check_returncode()
+    for commit in run_in_git_clone("git", "log", "--first-parent", "--format=%h", "-11", "--", lock).stdout.split()[::-1]:
+        run_in_git_clone("git", "checkout", "--force", commit).check_returncode()
         start_time = time.monotonic()
-        sync_result = run_in_clone(asaman, "sync")
+        sync_result = run_in_git_clone(asaman, "sync")
         seconds = time.monotonic() - start_time
-        start_result = run_in_clone("sh", "-c", f". .venv/bin/activate; {start_command}")
+        start_result = run_in_git_clone("sh", "-c", f". .venv/bin/activate; {start_command}")
         print(f"## {commit}\n{sync_result.stdout}{start_result.stdout[-500:]}", flush=True)
         new_releases = re.findall(r"(?m)^ \+ \S+==", sync_result.stdout.partition("updated .venv")[0])
         # Search only the final summary, because the sync's opening line also has a count of cached wheels.
@@ -226,11 +227,11 @@ if __name__ == "__main__":
     os.environ["UV_PYTHON_DOWNLOADS"] = "never"
     paths = options.asaman.resolve(), options.folder.resolve()
     if options.part == "replay":
-        replay_lock_history(*paths, options.start)
+        sync_each_lock_file_commit(*paths, options.start)
     else:
         {
             "first": benchmark_first_sync,
             "speed": benchmark_cold_and_warm_sync,
             "share": benchmark_sync_from_wheel_server,
-            "scale": benchmark_many_packages,
+            "scale": benchmark_sync_of_many_packages,
         }[options.part](*paths)

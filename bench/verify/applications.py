@@ -1,6 +1,6 @@
 """Runs `asaman verify --quick` on the requirements files or lock files of applications, and counts the releases that fail.
 
-With --runs, the script instead times that command on the first input file, and compares it with `uv pip install` with an empty cache.
+With --runs, the script instead times that command on the first input file, and compares the time with an uncached `uv pip install`.
 That file must pin the package `requests`, because the script changes this pin to simulate an update.
 """
 
@@ -20,7 +20,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 Release = tuple[str, str]
 
 
-def survey_applications(verify_command: list[str | Path], inputs: list[Path], work: Path) -> None:
+def verify_applications_and_print_failures(verify_command: list[str | Path], inputs: list[Path], work: Path) -> None:
     """Verifies each requirements file or lock file in `inputs`, and prints a table of failure counts and the reason for each failure."""
     print("| application | releases | fail | with notes | lines of the report | memory, MB |\n| --- | --- | --- | --- | --- | --- |")
     all_releases: set[Release] = set()
@@ -43,32 +43,32 @@ def survey_applications(verify_command: list[str | Path], inputs: list[Path], wo
         print(f"{name}=={version}: {summary}")
 
 
-def compare_speed_with_uv(asaman: Path, python: str, pins: Path, runs: int, work: Path) -> None:
-    """Prints a table that compares the time of `asaman verify --quick` with that of `uv pip install` with an empty cache."""
+def compare_verify_time_with_uv_install(asaman: Path, python: str, pins: Path, runs: int, work: Path) -> None:
+    """Times `asaman verify --quick` and an uncached `uv pip install`, and prints a table that compares them."""
     cache, hashed_pins = work / "cache", work / "hashed.txt"
     subprocess.run(["uv", "pip", "compile", "-q", "--no-deps", "--generate-hashes", "--no-cache", "--python", python, pins, "-o", hashed_pins],
                    check=True)
 
-    def measure_quick_check(*arguments: str | Path) -> Figures:
+    def measure_quick_verify(*arguments: str | Path) -> Figures:
         return Figures([[asaman, "verify", "--quick", *arguments, "--python", python, "--cache-dir", cache]],
                        fine=lambda code: code in (0, 1))
 
-    def measure_one_changed_pin(requirements: Path) -> Figures:
+    def measure_verify_after_version_change(requirements: Path) -> Figures:
         shutil.rmtree(cache)
         (work / "before.txt").write_text(re.sub(r"(?m)^requests==.*\n( .*\n)*", "requests==2.31.0\n", requirements.read_text()))
-        return measure_quick_check(requirements, "--since", work / "before.txt")
+        return measure_quick_verify(requirements, "--since", work / "before.txt")
 
     uv_install = ["uv", "pip", "install", "--no-deps", "-r", pins, "--python", python, "--target", cache / "target", "--cache-dir", cache / "uv"]
     rows: dict[str, list[Figures]] = defaultdict(list)
     for _ in range(runs):
         rows["uv's first install"].append(Figures([uv_install]))
         shutil.rmtree(cache)
-        rows["empty cache"].append(measure_quick_check(pins))
-        rows["again"].append(measure_quick_check(pins))
-        measure_quick_check(hashed_pins)
-        rows["again, with hashes"].append(measure_quick_check(hashed_pins))
-        rows["`--since` with one changed pin, empty cache"].append(measure_one_changed_pin(pins))
-        rows["the same with hashes"].append(measure_one_changed_pin(hashed_pins))
+        rows["empty cache"].append(measure_quick_verify(pins))
+        rows["again"].append(measure_quick_verify(pins))
+        measure_quick_verify(hashed_pins)
+        rows["again, with hashes"].append(measure_quick_verify(hashed_pins))
+        rows["`--since` with one changed pin, empty cache"].append(measure_verify_after_version_change(pins))
+        rows["the same with hashes"].append(measure_verify_after_version_change(hashed_pins))
         shutil.rmtree(cache)
     print(table(rows, floor="uv's first install"))
 
@@ -86,10 +86,11 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
         if options.runs:
-            compare_speed_with_uv(options.asaman, options.python, options.inputs[0], options.runs, work)
+            compare_verify_time_with_uv_install(options.asaman, options.python, options.inputs[0], options.runs, work)
         else:
             cache = options.cache_dir or work / "cache"
-            survey_applications([options.asaman, "verify", "--quick", "--python", options.python, "--cache-dir", cache], options.inputs, work)
+            verify_command = [options.asaman, "verify", "--quick", "--python", options.python, "--cache-dir", cache]
+            verify_applications_and_print_failures(verify_command, options.inputs, work)
 
 
 if __name__ == "__main__":

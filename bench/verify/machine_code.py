@@ -1,10 +1,10 @@
-"""Measures the CPU time and memory that asaman needs to prove two shared libraries equivalent, and compares that time with the build time.
+"""Measures the CPU time and memory that asaman needs to prove that two shared libraries are equivalent. Compares that time with their build time.
 
 Usage: python3 -m bench.verify.machine_code
 Run `mvn -Dquick package && mvn test-compile` first, or set CLASSPATH. JAVA_HOME must point to a JDK 25.
 
 Both libraries are linked from the same generated C files, and contain 10 MB of code and data.
-gcc compiles the files without optimisation, because the fastest build is the strictest baseline for the proof's time.
+gcc compiles the files without optimisation, because a slower build would make the proof look cheaper in comparison.
 """
 
 import os

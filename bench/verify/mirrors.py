@@ -4,8 +4,8 @@ First create a baseline report without a mirror: `asaman verify FILE --cache-dir
 This script copies that run's wheels, sdists and build tools from CACHE into both mirrors, so the mirrors lack wheels for other platforms.
 The static file server provides neither hashes nor upload times.
 
-The script fails if a wheel differs from its rebuild through a mirror, but did not differ in the baseline.
-Run it with a Python that has devpi-server and requests installed.
+The script then runs `asaman verify` through each mirror. It fails if a wheel has the result `differs` there, but not in the baseline report.
+Run the script with a Python that has devpi-server and requests installed.
 """
 
 import argparse
@@ -25,9 +25,9 @@ import requests
 
 
 def populate_static_mirror(folder: Path, baseline: Path, cache: Path) -> dict[Path, str]:
-    """Copies the wheels, sdists and build tools that the report `baseline` lists from asaman's cache into one directory per project.
+    """Copies wheels, sdists and build tools from asaman's cache into `folder`, with one subdirectory per project.
 
-    Returns a dictionary that maps each copied file to its package's version.
+    `baseline` is the JSON report that lists the files to copy. Returns a dictionary that maps each copied file to its package's version.
     """
     cached_files_by_hash = {path.name[:64]: path for path in (cache / "cas").rglob("*") if path.is_file()}
     versions = {}
@@ -87,8 +87,8 @@ def run_devpi_mirror(work: Path, versions: dict[Path, str]) -> Iterator[str]:
         yield index_url + "/+simple/"
 
 
-def report_differing_wheels(report: Path) -> set[str]:
-    """Prints how many wheels in a JSON report have each result, and returns the names of the wheels that differ from their rebuilds."""
+def print_counts_and_list_differing_wheels(report: Path) -> set[str]:
+    """Prints the count of each result in a JSON report of `asaman verify`, and returns the names of the wheels whose result is `differs`."""
     wheels = json.loads(report.read_text())["wheels"]
     print(report.stem, dict(Counter(wheel["result"] for wheel in wheels)), flush=True)
     return {wheel["filename"] or wheel["name"] for wheel in wheels if wheel["result"] == "differs"}
@@ -109,14 +109,15 @@ def main() -> None:
         "folder": run_server(http_server_command, args.work / "folder.log"),
         "devpi": run_devpi_mirror(args.work, versions),
     }
-    differing_in_baseline = report_differing_wheels(args.baseline)
+    differing_in_baseline = print_counts_and_list_differing_wheels(args.baseline)
     new_differences = []
     for name in [args.only] if args.only else mirrors:
         report = args.work / f"{name}.json"
         with mirrors[name] as index_url:
             options = ["-i", index_url, "--cache-dir", args.cache, "--json", report]
             subprocess.run([args.asaman, "verify", args.requirements, *options], check=False)
-        new_differences += [f"{file} differs through {name}" for file in sorted(report_differing_wheels(report) - differing_in_baseline)]
+        differing_in_mirror = print_counts_and_list_differing_wheels(report)
+        new_differences += [f"{file} differs through {name}" for file in sorted(differing_in_mirror - differing_in_baseline)]
     sys.exit("\n".join(new_differences) or 0)
 
 

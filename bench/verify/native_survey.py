@@ -14,10 +14,10 @@ from pathlib import Path
 CHECKOUT = Path(__file__).resolve().parents[2]
 
 
-def read_result_cells(report: Path) -> list[str]:
+def format_report_as_table_cells(report: Path) -> list[str]:
     """Returns the Markdown table cells "result | cause" for each wheel in a JSON report.
 
-    Returns an empty list if the report is missing or an index or tool did not respond, so that the caller verifies the release again.
+    Returns an empty list if the report is missing, or if it says that an index or a tool did not respond. The caller then retries the release.
     """
     wheels = json.loads(report.read_text())["wheels"] if report.exists() else []
     if any("no-answer" in wheel["causes"] for wheel in wheels):
@@ -47,11 +47,11 @@ def main() -> None:
         if not release or release.startswith("#"):
             continue
         report = options.results / f"{release}.json"
-        if not read_result_cells(report) and time.monotonic() < deadline:
+        if not format_report_as_table_cells(report) and time.monotonic() < deadline:
             command = [options.asaman, "verify", release, "--machine-code", "--wheels", "native", "--json", str(report)]
             subprocess.run([*command, *asaman_options], stdout=sys.stderr, check=False)
         name = release.replace("==", " ")
-        cells = read_result_cells(report)
+        cells = format_report_as_table_cells(report)
         for cell in cells:
             print(f"| {name} | {cell} |", flush=True)
         if not cells:

@@ -1,7 +1,8 @@
-"""Checks that `asaman verify --quick`, which builds nothing, agrees with an earlier report in which asaman rebuilt the same wheels.
+"""Compares the results of `asaman verify --quick` with an earlier report of a full `asaman verify`, which rebuilt the same wheels.
 
-The script needs access to the package index. It exits with 1 if more than 5 wheels pass the rebuild but are not traced to their sdists
-by `--quick`, or if `--quick` misses a file that the rebuild reported as added or changed.
+The script needs access to the package index. It exits with 1 in two cases:
+- More than 5 wheels passed the full check, but `--quick` cannot trace their files to their sdists.
+- The full check reported a file as added or changed, but `--quick` does not report that file.
 """
 
 import argparse
@@ -28,7 +29,7 @@ def read_wheels_by_hash(report: Path) -> WheelsByHash:
     return {wheel.get("sha256", ""): wheel for wheel in json.loads(text)["wheels"]}
 
 
-def run_quick_check(asaman: str, wheels: WheelsByHash, options: list[str]) -> WheelsByHash:
+def run_quick_verify(asaman: str, wheels: WheelsByHash, options: list[str]) -> WheelsByHash:
     """Runs `asaman verify --quick` on `wheels`, pinned by hash, and returns the wheels in the new report."""
     pins: dict[str, str] = {}
     for digest, wheel in wheels.items():
@@ -50,7 +51,7 @@ def main() -> int:
     parser.add_argument("--report", type=Path, default=CHECKOUT / "docs/reports/survey.json")
     args, options = parser.parse_known_args()
     rebuild_results = read_wheels_by_hash(args.report)
-    quick_results = run_quick_check(args.asaman, rebuild_results, options)
+    quick_results = run_quick_verify(args.asaman, rebuild_results, options)
     accepted = untraced = changed = missed = 0
     for digest, wheel in rebuild_results.items():
         contents = quick_results.get(digest, {}).get("contents") or {"result": "unknown"}

@@ -33,10 +33,10 @@ WARM_CACHE_ROW = "`--quick`, nothing changed"
 ONE_UPDATE_ROW = "`--quick`, one package updated"
 
 
-def publish_release(index: Path, name: str, sources: dict[str, bytes], unexplained_file_chunks: Iterable[bytes] = ()) -> str:
+def write_release_to_local_index(index: Path, name: str, sources: dict[str, bytes], unexplained_file_chunks: Iterable[bytes] = ()) -> str:
     """Writes an sdist and a wheel into the package index in the directory `index`, and returns a requirements line with their hashes.
 
-    If `unexplained_file_chunks` is given, the wheel also contains a file with those bytes, which the sdist lacks.
+    If `unexplained_file_chunks` is given, the wheel contains one extra file with those bytes. That file is not in the sdist.
     """
     folder = index / name
     folder.mkdir(parents=True)
@@ -70,7 +70,7 @@ def publish_release(index: Path, name: str, sources: dict[str, bytes], unexplain
     return f"{name}==1.0" + "".join(f" --hash=sha256:{digest}" for digest in hashes.values()) + "\n"
 
 
-def run_and_list_compared_wheels(command: list[str | Path]) -> list[dict[str, Any]]:
+def run_verify_and_list_wheels(command: list[str | Path]) -> list[dict[str, Any]]:
     """Runs an `asaman verify --quick` command, and returns the wheels in its JSON report.
 
     Exits if asaman did not compare every wheel with its sdist, because the timing of an incomplete run would be misleading.
@@ -94,7 +94,7 @@ def find_download_urls(index_url: str, wheels: list[dict[str, Any]], requirement
 
 
 def measure_curl_download(urls: set[str]) -> float:
-    """Downloads `urls` with curl, and returns the elapsed seconds. curl is a fair baseline, because it reuses connections as asaman does."""
+    """Downloads `urls` with curl, and returns the elapsed seconds. Like asaman, curl reuses connections, so their times are comparable."""
     with tempfile.TemporaryDirectory() as folder:
         start = time.monotonic()
         subprocess.run(["curl", "--parallel", "--parallel-max", "16", "--no-progress-meter", "--fail", "--location", "--remote-name-all", *urls],
@@ -102,7 +102,7 @@ def measure_curl_download(urls: set[str]) -> float:
         return time.monotonic() - start
 
 
-def measure_web_app(options: argparse.Namespace, work: Path, rows: dict[str, list[Figures]]) -> list[float]:
+def measure_verify_on_web_app(options: argparse.Namespace, work: Path, rows: dict[str, list[Figures]]) -> list[float]:
     """Times `asaman verify --quick` on web-app.txt, and appends the measurements to `rows`.
 
     Returns the seconds that curl needs in each run to download the same files, or an empty list if --index-url is not set.
@@ -117,29 +117,31 @@ def measure_web_app(options: argparse.Namespace, work: Path, rows: dict[str, lis
         # Exit code 1 is expected, because two wheels in web-app.txt contain files that are not in their sdists.
         rows[COLD_CACHE_ROW].append(Figures([[*quick_command, cache, requirements]], fine=1))
         rows[WARM_CACHE_ROW].append(Figures([[*quick_command, cache, requirements]], fine=1))
-        run_and_list_compared_wheels([*quick_command, cache_before_update, requirements_before_update])
+        run_verify_and_list_wheels([*quick_command, cache_before_update, requirements_before_update])
         rows[ONE_UPDATE_ROW].append(Figures([[*quick_command, cache_before_update, requirements]], fine=1))
-        wheels = run_and_list_compared_wheels([*quick_command, cache, requirements])
+        wheels = run_verify_and_list_wheels([*quick_command, cache, requirements])
         if options.index_url:
             download_seconds.append(measure_curl_download(find_download_urls(options.index_url, wheels, WEB_APP_REQUIREMENTS.read_text())))
     return download_seconds
 
 
-def measure_large_inputs(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> None:
+def measure_verify_on_large_inputs(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> None:
     """Times `asaman verify --quick` on 500 generated packages and on a wheel of 1 GB, and appends the measurements to `rows`."""
     index, many_packages, huge_package = work / "index", work / "many.txt", work / "huge.txt"
     modules = {"__init__.py": b""} | {f"module_{number}.py": b"value = %d\n" % number * 100 for number in range(199)}
-    many_packages.write_text("".join(publish_release(index, f"p{n}", {f"p{n}/{path}": code for path, code in modules.items()}) for n in range(500)))
-    huge_package.write_text(publish_release(index, "huge", {"huge/__init__.py": b""}, [random.Random(1).randbytes(MEGABYTE)] * 1000))
+    many_packages.write_text("".join(
+        write_release_to_local_index(index, f"p{n}", {f"p{n}/{path}": code for path, code in modules.items()}) for n in range(500)
+    ))
+    huge_package.write_text(write_release_to_local_index(index, "huge", {"huge/__init__.py": b""}, [random.Random(1).randbytes(MEGABYTE)] * 1000))
     quick_command: list[str | Path] = [asaman, "verify", "--quick", "--index-url", index.as_uri(), "--cache-dir", work / "large"]
     rows["500 generated packages of 200 files, empty cache"].append(Figures([[*quick_command, many_packages]]))
     rows["the same, nothing changed"].append(Figures([[*quick_command, many_packages]]))
     rows["the same, as JSON"].append(Figures([[*quick_command, many_packages, "--format", "json"]]))
     rows["a generated wheel with an unexplained file of 1 GB"].append(Figures([[*quick_command, huge_package]], fine=1))
-    run_and_list_compared_wheels([*quick_command, huge_package])
+    run_verify_and_list_wheels([*quick_command, huge_package])
 
 
-def format_results_section(rows: dict[str, list[Figures]], download_seconds: list[float]) -> str:
+def format_results_as_markdown(rows: dict[str, list[Figures]], download_seconds: list[float]) -> str:
     lines = [
         "## Verification without a build\n",
         f"Written by `bench/verify/quick.py` on {PROCESSORS} processors, for the 48 packages of `web-app.txt`. Times are medians, with their range.",
@@ -163,9 +165,9 @@ def main() -> None:
     subprocess.run([options.asaman, "--version"], check=True)
     rows: dict[str, list[Figures]] = defaultdict(list)
     with tempfile.TemporaryDirectory() as work:
-        download_seconds = measure_web_app(options, Path(work), rows)
-        measure_large_inputs(options.asaman, Path(work), rows)
-    text = format_results_section(rows, download_seconds)
+        download_seconds = measure_verify_on_web_app(options, Path(work), rows)
+        measure_verify_on_large_inputs(options.asaman, Path(work), rows)
+    text = format_results_as_markdown(rows, download_seconds)
     print(text)
     if failed := [name for name, runs in rows.items() if any(run.failed for run in runs)]:
         sys.exit(f"unexpected exit code: {failed}")

@@ -18,10 +18,10 @@ def run_git(folder: Path, *arguments: str) -> str:
     return subprocess.run(command, capture_output=True, text=True, check=True).stdout
 
 
-def replay_lock_history(repository: Path, commit_count: int, verify_command: list[str], work: Path) -> list[int]:
+def verify_each_lock_file_commit(repository: Path, commit_count: int, verify_command: list[str], work: Path) -> list[int]:
     """Verifies the last `commit_count` changes to the repository's lock file, and returns asaman's exit code for each change.
 
-    The version of the lock file before those changes is the starting point, so its findings are accepted and not counted.
+    The function first runs `asaman verify --accept` on the oldest version of the lock file, so that only new findings can fail a change.
     """
     lock = next(name for name in LOCK_FILE_NAMES if run_git(repository, "ls-tree", "HEAD", name))
     commits = run_git(repository, "log", "--first-parent", "--diff-filter=AM", "--format=%h", f"-{commit_count + 1}", "--", lock).split()[::-1]
@@ -60,7 +60,7 @@ def main() -> None:
     results = {}
     for repository in options.repositories:
         with tempfile.TemporaryDirectory() as work:
-            results[repository] = replay_lock_history(repository, options.commits, verify_command, Path(work))
+            results[repository] = verify_each_lock_file_commit(repository, options.commits, verify_command, Path(work))
     for repository, exit_codes in results.items():
         unchecked = len(exit_codes) - exit_codes.count(0) - exit_codes.count(1)
         print(f"{repository}: {len(exit_codes)} commits, {exit_codes.count(1)} fail, {unchecked} could not be checked")

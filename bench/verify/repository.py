@@ -8,7 +8,7 @@ import tempfile
 from pathlib import Path
 
 from bench.measure import EPOCH, PROCESSORS, RESULTS, Figures, write_section
-from bench.verify.quick import CHECKOUT, publish_release
+from bench.verify.quick import CHECKOUT, write_release_to_local_index
 
 REPOSITORY_FILE_COUNTS = (1_000, 10_000, 100_000)
 
@@ -16,11 +16,11 @@ REPOSITORY_FILE_COUNTS = (1_000, 10_000, 100_000)
 def create_monorepo(folder: Path, file_count: int) -> None:
     """Creates a git repository with `file_count` files, and publishes 200 of them as the package `demo` in a local index.
 
-    Also writes a pyproject.toml that sets this repository as the source of `demo`.
+    Also writes a pyproject.toml that tells asaman to compare `demo` with this repository.
     """
     sources = {f"demo/module_{number}.py": b"value = %d\n" % number for number in range(199)}
     folder.mkdir()
-    (folder / "requirements.txt").write_text(publish_release(folder / "index", "demo", sources))
+    (folder / "requirements.txt").write_text(write_release_to_local_index(folder / "index", "demo", sources))
     (folder / "pyproject.toml").write_text(f'[tool.asaman.verify.repositories]\ndemo = "{folder / "repository"}"\n')
     files = {f"libs/demo/{path}": code for path, code in sources.items()}
     files["libs/demo/setup.py"] = b"import setuptools\nsetuptools.setup()\n"
@@ -32,7 +32,7 @@ def create_monorepo(folder: Path, file_count: int) -> None:
     subprocess.run(["git", "-C", folder / "repository", "fast-import", "--quiet"], input=fast_import_script, check=True)
 
 
-def measure_large_repositories(asaman: Path, work: Path) -> list[str]:
+def measure_verify_on_large_repositories(asaman: Path, work: Path) -> list[str]:
     """Measures the time and memory of `--repository` on git repositories of increasing size, and returns the lines of a Markdown table."""
     lines = ["The test release has 200 files, in a subfolder that asaman has to find. Memory is that of the largest process.\n",
              "| files in the repository | empty cache, s | MB | cached, s | MB |\n| --- | --- | --- | --- | --- |"]
@@ -48,7 +48,7 @@ def measure_large_repositories(asaman: Path, work: Path) -> list[str]:
     return lines
 
 
-def measure_repository_overhead(asaman: Path, work: Path, releases: list[str]) -> list[str]:
+def measure_overhead_of_repository_option(asaman: Path, work: Path, releases: list[str]) -> list[str]:
     """Measures how much time `--repository` adds to `asaman verify --quick`, and returns the lines of a Markdown table.
 
     The table compares one run for all releases with a separate run for each release.
@@ -56,15 +56,15 @@ def measure_repository_overhead(asaman: Path, work: Path, releases: list[str]) -
     quick_command: list[str | Path] = [asaman, "verify", "--quick", "-q", "--cache-dir", work / "cache"]
     subprocess.run([*quick_command, "--repository", *releases], check=True)
 
-    def measure_added_seconds(pins: list[str]) -> tuple[float, float]:
+    def measure_seconds_added_by_repository_option(pins: list[str]) -> tuple[float, float]:
         """Returns the wall-clock seconds and the CPU seconds that `--repository` adds per release."""
         baseline, with_repository = Figures([[*quick_command, *pins]]), Figures([[*quick_command, "--repository", *pins]])
         if baseline.failed or with_repository.failed:
             sys.exit(f"not verified: {pins}")
         return (with_repository.wall - baseline.wall) / len(pins), (with_repository.cpu - baseline.cpu) / len(pins)
 
-    rows = {"all in one run, mean": [measure_added_seconds(releases) for _ in range(3)],
-            "a run for each, median": [measure_added_seconds([release]) for release in releases]}
+    rows = {"all in one run, mean": [measure_seconds_added_by_repository_option(releases) for _ in range(3)],
+            "a run for each, median": [measure_seconds_added_by_repository_option([release]) for release in releases]}
     return [f"\nThe next table shows the time that `--repository` adds with a warm cache, for {', '.join(releases)}.",
             "The published figures use local copies of the repositories, so they include no network time.\n",
             "| added per release | wall, s | CPU, s |\n| --- | --- | --- |",
@@ -82,9 +82,9 @@ def main() -> None:
     subprocess.run([options.asaman, "--version"], check=True)
     lines = ["## Comparison with the repository\n", f"Written by `bench/verify/repository.py` on {PROCESSORS} processors.\n"]
     with tempfile.TemporaryDirectory() as work:
-        lines += measure_large_repositories(options.asaman, Path(work))
+        lines += measure_verify_on_large_repositories(options.asaman, Path(work))
         if options.releases:
-            lines += measure_repository_overhead(options.asaman, Path(work), options.releases)
+            lines += measure_overhead_of_repository_option(options.asaman, Path(work), options.releases)
     text = "\n".join(lines) + "\n"
     print(text)
     write_section(options.output, text)
