@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs a requirements file with hashes into a directory, for the python3 on PATH. It also works if that Python has no pip.
+# Installs the packages from a hash-pinned requirements file into a directory. The script uses the python3 on PATH, even if it has no pip.
 # Usage: install-pinned.sh REQUIREMENTS DIRECTORY
 # The script prefers pip, which reads the user's pip configuration. It falls back to uv if Python has neither pip nor venv.
 set -eu

@@ -22,7 +22,7 @@ from asaman.launcher import CannotStart
 from asaman.messages import Hint
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-# This Java program lists the classes for the class data sharing (CDS) archive, which speeds up the start of the JVM.
+# This Java program lists the classes that belong in the class data sharing (CDS) archive. That archive makes the JVM start faster.
 CLASS_LIST = "org.asaman.apps.cli.ClassDataSharingListGenerator"
 QUIET_MAVEN_OPTIONS = ["-q", "-B", "-Dstyle.color=never", "-Dquick"]
 SERVER_LIBRARY_PREFIXES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "sqlite")
@@ -42,8 +42,8 @@ def copy_maven_project(checkout: Path, destination: Path) -> None:
     shutil.copy(checkout / "pom.xml", destination)
 
 
-def verify_library_hashes(checkout: Path, directory: Path) -> None:
-    """Raises an error unless the directory contains exactly the jars and hashes that tools/pins/libraries.sha256 lists."""
+def verify_java_library_hashes(checkout: Path, directory: Path) -> None:
+    """Checks the jars in the directory against tools/pins/libraries.sha256. Raises an error if a jar is missing, unexpected or modified."""
     expected = {tuple(line.split()) for line in (checkout / "tools/pins/libraries.sha256").read_text().splitlines()}
     actual = {(hashlib.sha256(path.read_bytes()).hexdigest(), path.name) for path in directory.iterdir()}
     if actual != expected:
@@ -55,7 +55,7 @@ def verify_library_hashes(checkout: Path, directory: Path) -> None:
         )
 
 
-def create_app_directory(jar: Path, libraries: Path, app_directory: Path) -> None:
+def copy_asaman_jar_and_libraries(jar: Path, libraries: Path, app_directory: Path) -> None:
     """Copies asaman's jar and its libraries into the layout that the launcher expects: asaman.jar, lib/ and server/."""
     for name in ("lib", "server"):
         (app_directory / name).mkdir(parents=True)
@@ -73,7 +73,7 @@ def install_pinned_requirements(requirements_name: str, directory: Path) -> subp
     return subprocess.run(command, cwd=directory.parent, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
 
-def load_zstd_opener(work_directory: Path) -> Callable[[IO[bytes]], IO[bytes]]:
+def import_or_install_zstd_decompressor(work_directory: Path) -> Callable[[IO[bytes]], IO[bytes]]:
     """Returns a function that opens a zstd-compressed stream.
 
     Python includes zstd since 3.14. Older Pythons need the zstandard package, which this function installs into `work_directory` if it is missing.
@@ -90,8 +90,8 @@ def load_zstd_opener(work_directory: Path) -> Callable[[IO[bytes]], IO[bytes]]:
     return cast("Callable[[IO[bytes]], IO[bytes]]", importlib.import_module("zstandard").open)
 
 
-def select_download_directory() -> Path:
-    for directory in java.list_download_directories():
+def select_jdk_and_maven_cache_dir() -> Path:
+    for directory in java.list_jdk_and_maven_cache_dirs():
         return Path(directory)
     raise CannotStart(
         "cannot safely download the tools that build asaman",
@@ -101,12 +101,13 @@ def select_download_directory() -> Path:
 
 
 @contextlib.contextmanager
-def stage_cache_entry(name: str) -> Iterator[Path]:
-    """Yields a temporary directory, and afterwards moves its subdirectory `name` into the download cache atomically.
+def add_directory_to_cache_atomically(name: str) -> Iterator[Path]:
+    """Adds the directory `name` to the download cache atomically.
 
-    If a concurrent process has already created that cache entry, the existing entry stays.
+    This context manager yields a temporary directory, and the caller creates `name` inside it. On exit, `name` moves into the cache.
+    If a concurrent process has already added `name`, the existing directory stays.
     """
-    cache = select_download_directory()
+    cache = select_jdk_and_maven_cache_dir()
     try:
         cache.mkdir(mode=0o755, parents=True, exist_ok=True)
         staging = tempfile.TemporaryDirectory(prefix=".new-", dir=cache)
@@ -147,16 +148,16 @@ class JavaBuildTools:
             )
         is_zip = pins[0].source == downloads.AZUL_CDN
         name = ("openjdk-" if is_zip else "") + Path(pins[0].path).stem
-        self.report_progress(f"found no JDK {java.OLDEST} or later, downloading one into {select_download_directory()} (over 100 MB)")
-        with stage_cache_entry(name) as staging:
+        self.report_progress(f"found no JDK {java.OLDEST} or later, downloading one into {select_jdk_and_maven_cache_dir()} (over 100 MB)")
+        with add_directory_to_cache_atomically(name) as staging:
             for file in [downloads.download_pinned_file(pin, staging, self.report_progress) for pin in pins]:
                 if is_zip:
                     downloads.unpack_zipped_jdk(file, staging / name / "lib/jvm")
                 else:
-                    downloads.unpack_conda_package(file, staging / name, load_zstd_opener(staging))
+                    downloads.unpack_conda_package(file, staging / name, import_or_install_zstd_decompressor(staging))
         java_home = java.find_java_home("javac")
         if not java_home:
-            raise CannotStart(f"the JDK in {Path(select_download_directory(), name)} is damaged", Hint("remove that directory and try again"))
+            raise CannotStart(f"the JDK in {Path(select_jdk_and_maven_cache_dir(), name)} is damaged", Hint("remove that directory and try again"))
         return java_home
 
     def find_or_download_maven(self) -> str:
@@ -165,10 +166,10 @@ class JavaBuildTools:
         if installed_mvn and os.path.isabs(installed_mvn):
             return installed_mvn
         name = Path(downloads.MAVEN_ARCHIVE.path).name.partition("-bin")[0]
-        scripts = [Path(directory, name, "bin", "mvn.cmd" if os.name == "nt" else "mvn") for directory in java.list_download_directories()]
+        scripts = [Path(directory, name, "bin", "mvn.cmd" if os.name == "nt" else "mvn") for directory in java.list_jdk_and_maven_cache_dirs()]
         if not any(map(os.path.isfile, scripts)):
-            self.report_progress(f"found no Maven, downloading it into {select_download_directory()} (9 MB)")
-            with stage_cache_entry(name) as staging:
+            self.report_progress(f"found no Maven, downloading it into {select_jdk_and_maven_cache_dir()} (9 MB)")
+            with add_directory_to_cache_atomically(name) as staging:
                 with downloads.download_pinned_file(downloads.MAVEN_ARCHIVE, staging, self.report_progress).open("rb") as archive:
                     downloads.unpack_tar(archive, staging)
         return str(next(filter(os.path.isfile, scripts), scripts[0]))
@@ -176,8 +177,8 @@ class JavaBuildTools:
     def run_maven(self, java_home: str, directory: Path, arguments: list[str], output: IO[bytes] | int | None = None) -> int:
         command = [self.find_or_download_maven()]
         with tempfile.TemporaryDirectory(prefix="asaman-maven-") as config_directory:
-            # An installed JDK uses its own CA certificates, unless the user configured others. A downloaded JDK always gets the system's.
-            is_downloaded_jdk = java_home.startswith(tuple(java.list_download_directories()))
+            # Pass the system's and the user's CA certificates to Maven if asaman downloaded the JDK, or if the user configured a CA bundle.
+            is_downloaded_jdk = java_home.startswith(tuple(java.list_jdk_and_maven_cache_dirs()))
             if (is_downloaded_jdk or downloads.list_user_ca_bundles()) and "trustStore" not in os.environ.get("MAVEN_OPTS", ""):
                 store = Path(config_directory, "trust.jks")
                 store.write_bytes(downloads.create_java_trust_store())

@@ -39,7 +39,7 @@ MAVEN_CENTRAL = DownloadSource("Maven Central", "https://repo.maven.apache.org/m
 AZUL_CDN = DownloadSource("Azul", "https://cdn.azul.com/zulu/bin", "ASAMAN_AZUL_MIRROR")
 ZULU_JDK = "zulu25.32.21-ca-jdk25.0.2"
 
-# Maps each platform name from detect_platform() to the archives of the JDK and of the shared libraries that a headless JDK needs.
+# This table lists the downloads for each platform: a JDK and any shared libraries that it needs. The keys come from detect_platform().
 JDK_ARCHIVES_BY_PLATFORM = {
     "linux-x86_64": [
         PinnedFile(CONDA_FORGE, "linux-64/openjdk-25.0.2-h1602c4f_26.conda", "703aa71462f1b7b8804e1ba6f2663073c47808c693e8a912eb0ce3191ebe90fb"),
@@ -71,7 +71,7 @@ TRUST_STORE_PASSWORD = "changeit"  # This is Java's default password. The trust 
 def detect_platform() -> str:
     """Returns a platform name such as linux-x86_64, linux-x86_64-musl or macosx-arm64.
 
-    On macOS, sysconfig's platform name includes the OS version and can say universal2, so this uses the actual CPU type instead.
+    On macOS, this function asks for the actual CPU type, because sysconfig can return a name such as macosx-11.0-universal2.
     """
     name = sysconfig.get_platform()
     if name.startswith("macosx"):
@@ -84,7 +84,7 @@ def list_user_ca_bundles() -> list[str]:
 
 
 def create_ssl_context() -> ssl.SSLContext:
-    """Creates an SSL context that trusts the system's CA certificates and those in environment variables such as SSL_CERT_FILE."""
+    """Creates an SSL context that trusts the system's CA certificates. It also trusts CA bundles from variables such as SSL_CERT_FILE."""
     context = ssl.create_default_context()
     # Turn off strict X.509 checks, as pip does, because the CA certificates of common proxies fail them.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
@@ -187,9 +187,10 @@ def unpack_conda_package(file: Path, directory: Path, open_zstd: Callable[[IO[by
 
 
 def unpack_zipped_jdk(file: Path, java_home: Path) -> None:
-    """Extracts the archive's directory that contains bin/javac into `java_home`. In macOS archives, that directory is nested deeper.
+    """Extracts a JDK from a zip file into `java_home`.
 
-    This function creates each file itself, because zipfile's extract() loses permissions and symlinks.
+    The JDK's location in the zip file varies by platform, so this function searches for bin/javac.
+    It creates each file itself, because zipfile's extract() loses permissions and symlinks.
     """
     with zipfile.ZipFile(file) as archive:
         home_prefix = next(name for name in archive.namelist() if name.endswith(("/bin/javac", "/bin/javac.exe"))).rpartition("bin/")[0]

@@ -1,7 +1,8 @@
 """Builds asaman and installs uv into a checkout's .tools directory. This happens on the first run of ./asaman, and after its sources change.
 
-The setup creates each result in .tools/new, then renames it, and replaces .tools/current last. So asaman never uses an interrupted setup.
-Each directory name contains a hash of its inputs, so a rebuild does not overwrite the jars of a running asaman.
+The jars and uv are prepared in .tools/new and then moved into .tools. The launcher reads their locations from the file .tools/current.
+That file is updated last, so the launcher never uses a half-finished build.
+The name of the jar directory contains a hash of the sources, so a rebuild does not overwrite the jars of a running asaman.
 """
 
 from __future__ import annotations
@@ -22,21 +23,21 @@ from asaman.launcher import CannotStart
 from asaman.messages import Hint
 
 
-def hash_matching_files(directory: Path, pattern: str) -> str:
+def hash_files_matching_glob(directory: Path, pattern: str) -> str:
     digest = hashlib.sha256()
     for path in sorted(filter(Path.is_file, directory.glob(pattern))):
         digest.update(os.fsencode(path.relative_to(directory)) + b"\0" + hashlib.sha256(path.read_bytes()).digest())
     return digest.hexdigest()[:16]
 
 
-def create_error_from_log(log: Path, summary: str, hint: Hint) -> CannotStart:
-    """Returns an error that quotes the last lines of the log, without colours and Maven's general advice."""
+def create_error_with_log_excerpt(log: Path, summary: str, hint: Hint) -> CannotStart:
+    """Returns an error that quotes the last lines of the log. The quote omits colour codes and the generic help text that Maven appends."""
     text = re.sub(r"\x1b\[[0-9;]*m", "", log.read_text(errors="replace")).partition("[ERROR] -> ")[0]
     return CannotStart(summary, hint, output="\n".join(text.splitlines()[-20:]), detail=f"log: {log}")
 
 
 class CheckoutSetup:
-    """Creates or updates asaman's jars, uv and the JVM's class data sharing (CDS) archive in .tools."""
+    """Prepares a checkout's .tools directory: builds asaman's jars, installs uv, and creates the JVM's class data sharing (CDS) archive."""
 
     def __init__(self, checkout: Path, program: str) -> None:
         self.checkout, self.program = checkout, program
@@ -47,22 +48,22 @@ class CheckoutSetup:
     def report_progress(self, message: str) -> None:
         print(f"{self.program}: {message}", file=sys.stderr, flush=True)
 
-    def read_previous_setup(self) -> tuple[str, str]:
-        """Returns the name of the directory with asaman's jars, and the Java home, from .tools/current. Both are empty before the first setup."""
+    def read_previous_jar_dir_and_java_home(self) -> tuple[str, str]:
+        """Reads .tools/current and returns the name of asaman's jar directory and the Java home. Returns empty strings before the first build."""
         try:
             app, _, java_home = os.fsdecode((self.tools_directory / "current").read_bytes()).splitlines()
         except (OSError, ValueError):
             return "", ""
         return app, java_home
 
-    def update_tools_directory(self) -> None:
-        previous_app, previous_java_home = self.read_previous_setup()
+    def build_asaman_and_install_uv_if_outdated(self) -> None:
+        previous_app, previous_java_home = self.read_previous_jar_dir_and_java_home()
         java_home = previous_java_home
         (self.staging / "current").touch()
         start_time_ns = (self.staging / "current").stat().st_mtime_ns
         build_tools.copy_maven_project(self.checkout, self.staging / "source")
-        app = self.tools_directory / ("app-" + hash_matching_files(self.staging / "source", "**/*"))
-        uv = self.tools_directory / ("uv-" + hash_matching_files(self.checkout / "tools/pins", "uv.txt"))
+        app = self.tools_directory / ("app-" + hash_files_matching_glob(self.staging / "source", "**/*"))
+        uv = self.tools_directory / ("uv-" + hash_files_matching_glob(self.checkout / "tools/pins", "uv.txt"))
         if not app.is_dir():
             java_home = java_home if java.is_supported_java(java_home, "javac") else self.build_tools.jdk()
             self.build_asaman_with_maven(java_home, app)
@@ -70,9 +71,9 @@ class CheckoutSetup:
             self.install_pinned_uv(uv)
         if not java.is_supported_java(java_home):
             java_home = java.find_java_home() or self.build_tools.jdk()
-        archive = Path(launcher.get_cds_archive_path(str(app)))
+        archive = Path(launcher.get_class_data_sharing_archive_path(str(app)))
         if java_home != previous_java_home or not archive.exists() or Path(java_home, "release").stat().st_mtime > archive.stat().st_mtime:
-            self.create_cds_archive(java_home, app, uv / "uv")
+            self.create_class_data_sharing_archive(java_home, app, uv / "uv")
 
         (self.staging / "current").write_bytes(os.fsencode(f"{app.name}\n{uv.name}\n{java_home}\n"))
         os.utime(self.staging / "current", ns=(start_time_ns, start_time_ns))
@@ -87,9 +88,9 @@ class CheckoutSetup:
         self.report_progress("building the program for its first run (about a minute)")
         with log.open("wb") as output:
             if self.build_tools.run_maven(java_home, source, [*build_tools.QUIET_MAVEN_OPTIONS, "package"], output) != 0:
-                raise create_error_from_log(log, "failed to build asaman from source", build_tools.MAVEN_FAILURE_HINT)
-        build_tools.verify_library_hashes(self.checkout, source / "target/lib")
-        build_tools.create_app_directory(source / "target/asaman.jar", source / "target/lib", self.staging / "app")
+                raise create_error_with_log_excerpt(log, "failed to build asaman from source", build_tools.MAVEN_FAILURE_HINT)
+        build_tools.verify_java_library_hashes(self.checkout, source / "target/lib")
+        build_tools.copy_asaman_jar_and_libraries(source / "target/asaman.jar", source / "target/lib", self.staging / "app")
         (self.staging / "app").rename(app)
 
     def install_pinned_uv(self, uv: Path) -> None:
@@ -98,10 +99,10 @@ class CheckoutSetup:
         result = build_tools.install_pinned_requirements("uv.txt", self.staging / "uv")
         log.write_bytes(result.stdout)
         if result.returncode != 0:
-            raise create_error_from_log(log, "failed to download uv, which asaman needs", build_tools.PIP_FAILURE_HINT)
+            raise create_error_with_log_excerpt(log, "failed to download uv, which asaman needs", build_tools.PIP_FAILURE_HINT)
         (self.staging / "uv/bin").rename(uv)
 
-    def create_cds_archive(self, java_home: str, app: Path, uv: Path) -> None:
+    def create_class_data_sharing_archive(self, java_home: str, app: Path, uv: Path) -> None:
         """Creates a class data sharing (CDS) archive, which makes the JVM start faster. Ignores failures, because asaman also runs without one."""
         staging = self.staging
         for old_archive in app.glob("*.jsa"):
@@ -121,13 +122,13 @@ class CheckoutSetup:
             lines = [line.partition(" id: ")[0] for class_list in sorted(staging.glob("*.list")) for line in class_list.read_text().splitlines()]
             (staging / "archived").write_text("\n".join(dict.fromkeys(lines)) + "\n")
             if run_java(["-Xshare:dump", "-XX:SharedClassListFile=archived", "-XX:SharedArchiveFile=classes.jsa"]) == 0:
-                (staging / "classes.jsa").rename(launcher.get_cds_archive_path(str(app)))
+                (staging / "classes.jsa").rename(launcher.get_class_data_sharing_archive_path(str(app)))
 
 
-def set_up_checkout(checkout: str, program: str) -> None:
+def build_asaman_in_checkout(checkout: str, program: str) -> None:
     setup = CheckoutSetup(Path(checkout), program)
     if not os.access(checkout, os.W_OK) or (setup.tools_directory.is_dir() and not os.access(setup.tools_directory, os.W_OK)):
-        if not os.access(setup.tools_directory / setup.read_previous_setup()[0] / "asaman.jar", os.R_OK):
+        if not os.access(setup.tools_directory / setup.read_previous_jar_dir_and_java_home()[0] / "asaman.jar", os.R_OK):
             raise CannotStart(
                 "cannot build asaman for its first run",
                 Hint(f"run `{program}` once as a user who can write to that directory"),
@@ -150,7 +151,7 @@ def set_up_checkout(checkout: str, program: str) -> None:
         shutil.rmtree(setup.staging, ignore_errors=True)
         setup.staging.mkdir()
         try:
-            setup.update_tools_directory()
+            setup.build_asaman_and_install_uv_if_outdated()
         finally:
             shutil.rmtree(setup.staging, ignore_errors=True)
     for signal_number in termination_signals:

@@ -41,12 +41,12 @@ TOOLS = build_tools.JavaBuildTools(report_progress)
 
 
 def collect(checkout: Path, directory: Path) -> None:
-    """Runs Maven to create `directory/java`, which contains the library jars, their CycloneDX SBOM and the generated Java sources."""
+    """Runs Maven to download the library jars and to generate Java sources and a CycloneDX SBOM. Puts the results into `directory/java`."""
     maven_target, java_inputs = directory / "source/target", directory / "java"
     build_tools.copy_maven_project(checkout, maven_target.parent)
     if TOOLS.run_maven(TOOLS.jdk(), maven_target.parent, build_tools.QUIET_MAVEN_OPTIONS + MAVEN_GOALS_AND_OPTIONS, sys.stderr.fileno()) != 0:
         raise CannotStart("failed to build asaman from source", build_tools.MAVEN_FAILURE_HINT, cause="Maven failed (see its output above)")
-    build_tools.verify_library_hashes(checkout, maven_target / "lib")
+    build_tools.verify_java_library_hashes(checkout, maven_target / "lib")
     picocli_sources = sorted((maven_target / "picocli/picocli").rglob("*.java"), key=Path.as_posix)
     actual_hash = hashlib.sha256(b"".join(path.name.encode() + path.read_bytes() for path in picocli_sources)).hexdigest()
     if actual_hash != PICOCLI_SOURCES_SHA256:
@@ -115,5 +115,5 @@ def portable_program(java_home: str, checkout: Path, java_inputs: Path, work_dir
     with zipfile.ZipFile(work_directory / "asaman.jar", "w") as jar:
         for path in sorted(filter(Path.is_file, classes.rglob("*"))):
             jar.writestr(zipfile.ZipInfo(path.relative_to(classes).as_posix()), path.read_bytes())
-    build_tools.create_app_directory(work_directory / "asaman.jar", java_inputs / "lib", work_directory / "app")
+    build_tools.copy_asaman_jar_and_libraries(work_directory / "asaman.jar", java_inputs / "lib", work_directory / "app")
     return work_directory / "app"

@@ -17,13 +17,13 @@ run_venv_python() {
   PIP_DISABLE_PIP_VERSION_CHECK=1 "$install_directory/bin/python" -I "$@"
 }
 
-# Downloads an asaman wheel that matches the version specifier $1 from pip's find-links locations, such as PIP_FIND_LINKS.
+# Downloads an asaman wheel from pip's find-links locations, such as PIP_FIND_LINKS. $1 is a version specifier.
 download_wheel_from_find_links() {
   run_venv_python -m pip download --quiet --no-index --no-deps --only-binary :all: -d "$download_directory" "asaman$1" 2> /dev/null
 }
 
 # Succeeds if the asaman version in this checkout's pom.xml matches the version specifier $1.
-checkout_version_matches() {
+checkout_version_matches_specifier() {
   run_venv_python - "$1" "$checkout/pom.xml" << 'PYTHON'
 import sys
 from xml.etree import ElementTree
@@ -35,9 +35,9 @@ except InvalidSpecifier:
 PYTHON
 }
 
-# Succeeds if this job should use the GitHub Actions cache for the compiled asaman. Other jobs can write to that cache.
-# So by default, jobs that might publish wheels skip it. Pull requests from forks skip it too,
-# because their author could poison the cache with one commit and then remove that commit.
+# Succeeds if this job should cache the compiled asaman in the GitHub Actions cache.
+# By default, a job that might publish wheels does not use the cache, because another job could have tampered with it.
+# A pull request from a fork does not use it either. Its author could push a commit that poisons the cache, and then remove that commit.
 should_use_actions_cache() {
   case ${CACHE:-auto} in
     true) ;;
@@ -53,7 +53,7 @@ has_maven_and_jdk() {
 }
 
 # Installs asaman as symlinks to this checkout's launcher scripts, which compile asaman on their first run.
-# If asaman is not compiled yet and caching is on, it also writes the cache key and path to the step's outputs.
+# If asaman is not compiled yet and caching is on, this function also writes a cache key and a cache path to $GITHUB_OUTPUT.
 install_symlinks_to_checkout() {
   rm -rf "$install_directory"
   mkdir -p "$install_directory/bin"
@@ -83,7 +83,7 @@ if [ -n "${WHEEL-}" ]; then
 elif { [ -n "$VERSION" ] || { [ "$MODE" != verify ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! has_maven_and_jdk; }; }; } \
   && download_wheel_from_find_links "${VERSION:->=1}"; then
   run_venv_python -m pip install --quiet "$download_directory"/*.whl
-elif [ -z "$VERSION" ] || checkout_version_matches "$VERSION"; then
+elif [ -z "$VERSION" ] || checkout_version_matches_specifier "$VERSION"; then
   install_symlinks_to_checkout
 else
   exit_with_error 'neither PIP_FIND_LINKS nor this action has the asaman that the input "version" asks for; it is never taken from an index'

@@ -52,7 +52,7 @@ class StyledSpan:
     bold: bool
 
 
-def run_in_terminal(command: str, project: Path, environment: dict[str, str]) -> bytes:
+def run_command_in_pseudo_terminal(command: str, project: Path, environment: dict[str, str]) -> bytes:
     """Runs a command in a pseudo-terminal, and returns a prompt line followed by the command's raw output. Exits if the command fails."""
     reader, terminal = pty.openpty()
     subprocess.run(["stty", "cols", str(COLUMNS), "rows", str(ROWS)], stdin=terminal, check=True)
@@ -72,7 +72,7 @@ def run_in_terminal(command: str, project: Path, environment: dict[str, str]) ->
     return output
 
 
-def record_demo_session(program: Path) -> bytes:
+def record_demo_terminal_output(program: Path) -> bytes:
     """Runs the demo commands in a new project, and returns their terminal output, separated by empty lines."""
     with tempfile.TemporaryDirectory() as temporary:
         project, bin_directory = Path(temporary, "demo"), Path(temporary, "bin")
@@ -87,11 +87,11 @@ def record_demo_session(program: Path) -> bytes:
             "XDG_CACHE_HOME": f"{temporary}/cache",
         }
         for command in SETUP_COMMANDS:
-            run_in_terminal(command, project, environment)
-        return b"\r\n".join(run_in_terminal(command, project, environment) for command in DEMO_COMMANDS)
+            run_command_in_pseudo_terminal(command, project, environment)
+        return b"\r\n".join(run_command_in_pseudo_terminal(command, project, environment) for command in DEMO_COMMANDS)
 
 
-def render_final_screen(output: bytes) -> list[list[StyledSpan]]:
+def parse_terminal_output_into_styled_lines(output: bytes) -> list[list[StyledSpan]]:
     """Returns the lines that stay on the screen, after progress lines have been overwritten."""
     screen = pyte.Screen(COLUMNS, ROWS)
     pyte.ByteStream(screen).feed(output)
@@ -107,7 +107,7 @@ def render_final_screen(output: bytes) -> list[list[StyledSpan]]:
     return lines
 
 
-def draw_svg(lines: list[list[StyledSpan]]) -> str:
+def render_terminal_lines_as_svg(lines: list[list[StyledSpan]]) -> str:
     """Returns an SVG image of the terminal lines. Each text span has a fixed position and width, so the columns align in any font."""
     width, height = COLUMNS * CELL_WIDTH + 2 * MARGIN, len(lines) * LINE_HEIGHT + 2 * MARGIN
     elements = [
@@ -130,12 +130,12 @@ def main() -> None:
     parser.add_argument("program", metavar="PROGRAM", nargs="?", default=str(CHECKOUT / "asaman"))
     name = parser.parse_args().program
     program = Path(shutil.which(name) or sys.exit(f"terminal_picture: cannot run {name}")).absolute()
-    lines = render_final_screen(record_demo_session(program))
+    lines = parse_terminal_output_into_styled_lines(record_demo_terminal_output(program))
     text = "\n".join("".join(span.text for span in spans) for spans in lines)
     for directory in (Path(tempfile.gettempdir()), Path.home(), program.parent):
         if f"{directory}/" in text:
             sys.exit(f"{text}\nterminal_picture: the screen shows a path in {directory}")
-    OUTPUT_SVG.write_text(draw_svg(lines), encoding="utf-8")
+    OUTPUT_SVG.write_text(render_terminal_lines_as_svg(lines), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -41,19 +41,19 @@ def is_supported_java(java_home: str, tool_name: str = "java") -> bool:
     return os.path.isabs(java_home) and version[:2].isdigit() and int(version[:2]) >= OLDEST and os.access(tool(java_home, tool_name), os.X_OK)
 
 
-def list_download_directories() -> list[str]:
-    """Returns the trusted cache directories for a downloaded JDK or Maven. New downloads go into the first directory."""
+def list_jdk_and_maven_cache_dirs() -> list[str]:
+    """Returns the directories where asaman caches JDK and Maven downloads, except unsafe ones. New downloads go into the first directory."""
     if sys.platform == "win32":
         default_cache = os.environ.get("LOCALAPPDATA") or os.path.expanduser("~/AppData/Local")
     else:
         default_cache = os.path.expanduser("~/Library/Caches" if sys.platform == "darwin" else "~/.cache")
     xdg_cache = os.environ.get("XDG_CACHE_HOME", "")
     directories = [os.path.join(cache, "asaman-tools") for cache in ([xdg_cache, default_cache] if os.path.isabs(xdg_cache) else [default_cache])]
-    return list(filter(is_trusted_directory, directories))
+    return list(filter(is_directory_safe_from_other_users, directories))
 
 
-def is_trusted_directory(directory: str) -> bool:
-    """Returns false if another user could have planted an executable in the directory, because they own it or it is world-writable."""
+def is_directory_safe_from_other_users(directory: str) -> bool:
+    """Returns false if the directory is world-writable or belongs to another non-root user. Such a directory might contain malicious executables."""
     if sys.platform == "win32" or not os.path.exists(directory):
         return True
     status = os.stat(directory)
@@ -77,5 +77,5 @@ def find_java_home(tool_name: str = "java") -> str | None:
     import glob
 
     patterns = [os.path.expanduser(os.path.expandvars(pattern)) for pattern in (WINDOWS_JAVA_HOME_GLOBS if os.name == "nt" else UNIX_JAVA_HOME_GLOBS)]
-    patterns += [os.path.join(glob.escape(directory), "openjdk-*", "lib", "jvm") for directory in list_download_directories()]
+    patterns += [os.path.join(glob.escape(directory), "openjdk-*", "lib", "jvm") for directory in list_jdk_and_maven_cache_dirs()]
     return next((java_home for pattern in patterns for java_home in sorted(glob.glob(pattern)) if is_supported_java(java_home, tool_name)), None)

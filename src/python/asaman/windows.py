@@ -14,12 +14,14 @@ ENABLE_VIRTUAL_TERMINAL_PROCESSING = 4
 JOB_OBJECT_EXTENDED_LIMIT_INFORMATION, JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE = 9, 0x2000
 STDOUT_AND_STDERR_HANDLE_IDS = (-11, -12)
 
-# The first option makes asaman decode its percent-encoded arguments. The second makes it write Unix line endings, as on other systems.
-# The third stops the JVM from querying its Windows job object for the processor count, because that query prints warnings under Wine.
-JVM_OPTIONS = ["-Dasaman.escaped=true", "-Dline.separator=\n", f"-XX:ActiveProcessorCount={os.cpu_count() or 1}"]
+JVM_OPTIONS = [
+    "-Dasaman.escaped=true",  # This option tells asaman's Java code that the command-line arguments are percent-encoded.
+    "-Dline.separator=\n",
+    f"-XX:ActiveProcessorCount={os.cpu_count() or 1}",  # Under Wine, the JVM prints warnings if it has to detect the processor count itself.
+]
 
 
-def expand_and_encode_arguments(arguments: list[str]) -> list[str]:
+def expand_wildcards_and_percent_encode(arguments: list[str]) -> list[str]:
     """Expands wildcards as a Unix shell would, and then percent-encodes each argument as ASCII.
 
     Without the encoding, Java would lose every character that is missing from the Windows code page.
@@ -40,9 +42,9 @@ def run_jvm(command_line: list[str], environment: dict[str, str]) -> int:
         if kernel32.GetConsoleMode(handle, ctypes.byref(mode)):
             if not kernel32.SetConsoleMode(handle, mode.value | ENABLE_VIRTUAL_TERMINAL_PROCESSING):
                 environment["TERM"] = "dumb"
-    # Stop Windows from searching the current directory for executables, because it might contain an untrusted project.
+    # Stop Windows from searching the current directory for executables, because that directory might contain an untrusted project.
     environment["NoDefaultCurrentDirectoryInExePath"] = "1"
-    # Put this process into a job object, which the JVM inherits. Windows then kills the JVM if this process is killed.
+    # Make Windows kill the JVM if this process is killed. For that, both processes must belong to one Windows job object.
     kernel32.CreateJobObjectW.restype = ctypes.c_void_p
     job = ctypes.c_void_p(kernel32.CreateJobObjectW(None, None))
     limits = (ctypes.c_uint32 * 36)(0, 0, 0, 0, JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE)
