@@ -1,6 +1,6 @@
 """Runs a build command in the Landlock sandbox, and supervises the build from outside. No process of the build outlives this script.
 
-`SandboxLauncher` passes the seccomp filter that all sandboxes share as file descriptor 9.
+All of asaman's sandboxes share one seccomp filter. The Java class `SandboxLauncher` passes that filter on file descriptor 9.
 This script starts once for each build, so it imports only modules that load quickly.
 """
 
@@ -29,7 +29,7 @@ DISK_CHECK_INTERVAL_SECONDS = 0.1
 
 
 class SandboxRequest:
-    """The command to run, with its permissions and limits. The Java class `LandlockSandbox` writes them to a file as `key=value` entries."""
+    """A build command with its permissions and limits. The Java class `LandlockSandbox` writes this request to a file as `key=value` entries."""
 
     def __init__(self, path: str) -> None:
         with open(path, "rb") as file:
@@ -43,28 +43,28 @@ class SandboxRequest:
         self.build_dir, self.host_name, self.has_network = settings["folder"], settings["host_name"], settings["network"] == "true"
         self.cpu_count, self.max_processes, self.max_bytes = int(settings["processors"]), int(settings["processes"]), int(settings["most_bytes"])
         self.build_uid, self.max_landlock_version = int(settings["user"]), int(settings["newest"])
-        # Only a hermetic build has its own root file system (rootfs). These settings are its working directory and user ID in that rootfs.
+        # A hermetic build runs in its own root file system (rootfs), with this working directory and user ID. Other builds lack these settings.
         self.cwd_in_rootfs, self.uid_in_rootfs = settings.get("start_in_root", ""), int(settings.get("user_in_root", 0))
         self.rootfs = self.build_dir + "/root" if self.cwd_in_rootfs else ""
 
 
-def is_reachable_by_all_users(path: str) -> bool:
+def can_all_users_reach_path(path: str) -> bool:
     parent = os.path.dirname(path)
-    return parent == path or (os.stat(parent).st_mode & 1 != 0 and is_reachable_by_all_users(parent))
+    return parent == path or (os.stat(parent).st_mode & 1 != 0 and can_all_users_reach_path(parent))
 
 
 def drop_privileges(build_uid: int, build_dir: str, readable_paths: list[str]) -> None:
     """Drops this process's capabilities. If the process runs as root, it also switches to `build_uid`, an otherwise unused user ID.
 
-    That user might be unable to reach a readable path, such as a Python in root's home directory. In that case the process
-    keeps CAP_DAC_OVERRIDE, which bypasses file permissions. Landlock still restricts which files the build can open.
+    File permissions might block the new user from one of `readable_paths`, such as a Python in root's home directory. In that case,
+    the process keeps the capability CAP_DAC_OVERRIDE, which bypasses file permissions. Landlock still restricts which files the build can open.
     """
     capabilities = 0
     if os.geteuid() == 0 and build_uid:
         try:
             os.setgroups([])
             os.chown(build_dir, build_uid, build_uid)
-            if not all(is_reachable_by_all_users(resolve(path))
+            if not all(can_all_users_reach_path(resolve(path))
                        for path in readable_paths if os.path.exists(path) for resolve in (os.path.abspath, os.path.realpath)):
                 kernel.prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP)
                 capabilities = 1 << CAP_DAC_OVERRIDE
@@ -112,8 +112,8 @@ def exec_sandboxed_build(request: SandboxRequest, landlock_version: int, socket_
         os.close(listener_fd)
         socket_to_supervisor.close()
         emulated_root.enter_emulated_rootfs(request.build_dir, request.uid_in_rootfs)
-        # A second Landlock ruleset stops the build from tampering with the process that traces it to emulate the root file system.
-        # The emulation is already active, so these paths refer to the emulated file system.
+        # A tracer process now emulates the root file system, so the paths below refer to the emulated file system.
+        # Apply Landlock a second time, so that the build cannot tamper with the tracer.
         restrictions.restrict_file_access(
             landlock_version, "/tmp", ["/", "/usr", "/../programs", *(path for path in request.readable_paths if path.startswith("/proc/"))]
         )
@@ -173,14 +173,14 @@ def supervise_build(build_pid: int, keeper_pidfd: int, supervisor: Supervisor, m
     next_disk_check = 0.0
     while keeper_pidfd not in (events_by_fd := dict(poller.poll(DISK_CHECK_INTERVAL_SECONDS * 1000))):
         if events_by_fd.get(supervisor.listener_fd) == select.POLLIN:
-            supervisor.answer_next_syscall()
+            supervisor.answer_next_intercepted_syscall()
         exited_pid = -1
         while exited_pid:
             exited_pid, status = os.waitpid(-1, os.WNOHANG)
             if exited_pid == build_pid:
                 return keeper.wait_status_to_exit_code(status)
         if time.monotonic() > next_disk_check:
-            # Measuring the build's files is slow, so skip it until the usage of the whole disk has grown by more than the quota.
+            # `exceeds_disk_quota` is slow. Call it only if the used space on the whole disk has grown by more than the build's quota.
             if measure_used_disk_space(supervisor.build_dir) - initial_disk_usage > max_bytes and exceeds_disk_quota(supervisor.build_dir, max_bytes):
                 sys.exit(f"asaman: the build's files take more than {max_bytes >> 20} MiB")
             # Abort on a full disk, because the build might ignore a failed write and continue without that file.
@@ -195,7 +195,7 @@ def run_build_in_sandbox(request: SandboxRequest) -> int:
     landlock_version = min(restrictions.detect_landlock_version(), request.max_landlock_version)
     if landlock_version < restrictions.MIN_LANDLOCK_VERSION:
         sys.exit("landlock: " + ("version 1 cannot rename files; it takes Linux 5.19" if landlock_version else "this kernel or container has none"))
-    keeper_pidfd, build_dir = keeper.fork_supervisor(request.build_uid), request.build_dir
+    keeper_pidfd, build_dir = keeper.fork_supervisor_process(request.build_uid), request.build_dir
     drop_privileges(request.build_uid, build_dir, request.readable_paths)
     initial_disk_usage = measure_used_disk_space(build_dir)
     socket_to_build, socket_to_supervisor = _socket.socketpair()

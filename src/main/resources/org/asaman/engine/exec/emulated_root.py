@@ -1,8 +1,8 @@
 """Makes a directory appear to a build as its root file system (rootfs), without mounting anything. Works only on x86-64.
 
 A separate "tracer" process intercepts the build's system calls with ptrace, and prepends the directory to each absolute path.
-This emulation is not a security measure: it is Landlock that denies access to outside files. So a build cannot open a relative path
-that escapes the directory, but it can still `stat` that path.
+This emulation is not a security measure, because a relative path can escape the directory. Landlock stops the build from opening
+such a path, but the build can still call `stat` on it.
 """
 
 from __future__ import annotations
@@ -19,8 +19,10 @@ import kernel
 import restrictions
 
 PTRACE_POKEDATA, PTRACE_CONT, PTRACE_GETREGS, PTRACE_SETREGS, PTRACE_SYSCALL, PTRACE_SEIZE = 5, 7, 12, 13, 24, 0x4206
-# In order, these ptrace options mark the stops at system calls (0x1), follow fork, vfork, clone and exec (0x2 to 0x10),
-# stop at the system calls that the seccomp filter selects (0x80), and kill the build if the tracing process exits (0x100000).
+# 0x1 lets the tracer process tell whether a system call or a signal has paused the build.
+# 0x2, 0x4, 0x8 and 0x10 make ptrace follow fork, vfork, clone and exec.
+# 0x80 lets the seccomp filter choose which system calls pause the build.
+# 0x100000 kills the build if the tracer process exits.
 PTRACE_OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000
 PTRACE_EVENT_SECCOMP, SYSCALL_STOP_SIGNAL, SECCOMP_RET_TRACE, WAIT_FOR_ALL_CHILD_TYPES = 7, 0x85, 0x7FF00000, 0x40000000
 PR_SET_DUMPABLE, PR_SET_PTRACER, AT_FDCWD = 4, 0x59616D61, -100
@@ -37,14 +39,14 @@ PATH_ARGUMENT_INDEXES = {
     **dict.fromkeys((21, 80, 83, 84, 85, 87, 133, 137), (0,)),
     # The numbers 82 and 86 are the system calls rename and link.
     **dict.fromkeys((82, 86, SYS_SYMLINK), (0, 1)),
-    # The unnamed numbers are the system calls mkdirat, mknodat, unlinkat, faccessat and faccessat2.
+    # The numbers 258, 259, 263, 269 and 439 are the system calls mkdirat, mknodat, unlinkat, faccessat and faccessat2.
     **dict.fromkeys((SYS_OPENAT, 258, 259, SYS_NEWFSTATAT, 263, SYS_READLINKAT, 269, SYS_STATX, 439), (1,)),
     # These numbers are the system calls renameat, linkat and renameat2.
     **dict.fromkeys((264, 265, 316), (1, 3)),
     SYS_SYMLINKAT: (0, 2),
 }
-# For each `stat` system call, this table has the index of the argument that receives the result, and the byte offset of the file's
-# user and group IDs within that result.
+# Each `stat` system call writes the file's owner into a struct. The first number is the index of the argument that points to the struct.
+# The second number is the byte offset of the owner's user and group IDs in the struct.
 STAT_OWNER_LOCATIONS = {SYS_STAT: (1, 28), SYS_FSTAT: (1, 28), SYS_LSTAT: (1, 28), SYS_NEWFSTATAT: (2, 28), SYS_STATX: (4, 20)}
 GET_UID_OR_GID_SYSCALLS = (102, 104, 107, 108)  # These numbers are the system calls getuid, getgid, geteuid and getegid.
 ELF_PT_INTERP, MAX_SHEBANG_DEPTH = 3, 4
@@ -62,46 +64,48 @@ class TracedThreadMemory:
         self.buffer = ctypes.create_string_buffer(1 << 20)
         self.local_iovec, self.remote_iovec = (ctypes.c_long * 2)(ctypes.addressof(self.buffer), 0), (ctypes.c_long * 2)()
 
-    def transfer_bytes(self, copy_function: Callable[..., int], thread_id: int, address: int, size: int) -> None:
+    def copy_between_buffer_and_thread(self, copy_function: Callable[..., int], thread_id: int, address: int, size: int) -> None:
         """Copies bytes between `self.buffer` and the thread's memory. `copy_function` is process_vm_readv or process_vm_writev."""
         self.remote_iovec[0] = address
         self.local_iovec[1] = self.remote_iovec[1] = size
         if size > len(self.buffer) or copy_function(thread_id, self.local_iovec, 1, self.remote_iovec, 1, 0) != size:
             raise OSError(errno.EFAULT, "no such memory")
 
-    def read_bytes(self, thread_id: int, address: int, size: int) -> bytes:
-        self.transfer_bytes(kernel.libc.process_vm_readv, thread_id, address, size)
+    def read_thread_memory(self, thread_id: int, address: int, size: int) -> bytes:
+        self.copy_between_buffer_and_thread(kernel.libc.process_vm_readv, thread_id, address, size)
         return ctypes.string_at(self.buffer, size)
 
-    def write_bytes(self, thread_id: int, address: int, content: bytes) -> None:
+    def write_thread_memory(self, thread_id: int, address: int, content: bytes) -> None:
         ctypes.memmove(self.buffer, content, min(len(content), len(self.buffer)))
-        self.transfer_bytes(kernel.libc.process_vm_writev, thread_id, address, len(content))
+        self.copy_between_buffer_and_thread(kernel.libc.process_vm_writev, thread_id, address, len(content))
 
-    def read_c_string(self, thread_id: int, address: int) -> bytes:
+    def read_string_from_thread(self, thread_id: int, address: int) -> bytes:
         """Reads a NUL-terminated string one memory page at a time, because the page after the string might not be mapped."""
         string = b""
         while address and len(string) <= MAX_PATH_LENGTH:
-            self.transfer_bytes(kernel.libc.process_vm_readv, thread_id, address, size := PAGE_SIZE - address % PAGE_SIZE)
+            self.copy_between_buffer_and_thread(kernel.libc.process_vm_readv, thread_id, address, size := PAGE_SIZE - address % PAGE_SIZE)
             self.buffer[size] = b"\0"
             string += (chunk := self.buffer.value)
             address = address + size if len(chunk) == size else 0
         return string
 
-    def push_onto_stack(self, thread_id: int, stack_top: int, content: bytes) -> int:
+    def push_onto_thread_stack(self, thread_id: int, stack_top: int, content: bytes) -> int:
         """Writes `content` to the thread's stack just below the address `stack_top`, and returns the address of the content."""
         address = (stack_top - len(content)) & ~15
         try:
-            self.write_bytes(thread_id, address, content)
+            self.write_thread_memory(thread_id, address, content)
         except OSError:
-            ptrace(PTRACE_POKEDATA, thread_id, address, 0)  # A ptrace write makes the kernel grow the stack, but process_vm_writev does not.
-            self.write_bytes(thread_id, address, content)
+            # The stack might be too small. Write one word with ptrace, which makes the kernel grow the stack, and then retry.
+            ptrace(PTRACE_POKEDATA, thread_id, address, 0)
+            self.write_thread_memory(thread_id, address, content)
         return address
 
 
 class RootfsPathTranslator:
     """Translates between the paths that the build sees and the real paths on the host.
 
-    The build sees `build_dir/root` as `/`. In that directory, `usr` is a symlink. `build_dir/programs` stores patched copies of executables.
+    The build sees `build_dir/root` as `/`. The path `build_dir/root/usr` is a symlink to the directory that the build sees as `/usr`.
+    This class also patches executables to use the emulated root's dynamic loader, and stores the copies in `build_dir/programs`.
     """
 
     def __init__(self, build_dir: bytes) -> None:
@@ -110,16 +114,17 @@ class RootfsPathTranslator:
         self.patched_copies: dict[tuple[bytes, int, int, int], bytes] = {}
         self.original_by_copy: dict[bytes, bytes] = {}
 
-    def to_host_path(self, path: bytes) -> bytes:
+    def sandbox_path_to_host_path(self, path: bytes) -> bytes:
         if path == b"/proc/self/maps":
-            return b"/dev/null"  # Each process has its own maps file, and Landlock can grant access only to that of the build's first process.
+            # Substitute an empty file. Landlock lets only the build's first process read its own /proc/self/maps.
+            return b"/dev/null"
         if path.startswith((b"/proc/", b"/dev/")):
             path = PROC_ROOT_LINK_PATTERN.sub(b"/", os.path.normpath(path) if b"/.." in path else path)
         if not path.startswith(b"/") or path.startswith((b"/proc/", b"/dev/")):
             return path
         return (self.usr_parent_dir if path == b"/usr" else self.rootfs) + path
 
-    def to_sandbox_path(self, path: bytes) -> bytes:
+    def host_path_to_sandbox_path(self, path: bytes) -> bytes:
         path = self.original_by_copy.get(path, path)
         for prefix in (self.rootfs, self.usr_parent_dir):
             if (path + b"/").startswith(prefix + b"/"):
@@ -135,21 +140,22 @@ class RootfsPathTranslator:
         for _ in range(MAX_SHEBANG_DEPTH):
             if path.startswith(b"/proc/self/"):
                 path = b"/proc/%d/%s" % (thread_id, path[len(b"/proc/self/"):])
-            executable = os.path.realpath(os.path.join(b"/proc/%d/cwd" % thread_id, self.to_host_path(path)))
+            executable = os.path.realpath(os.path.join(b"/proc/%d/cwd" % thread_id, self.sandbox_path_to_host_path(path)))
             if not os.path.isfile(executable) or not os.access(executable, os.X_OK):
-                return self.to_host_path(path), argv_prefix  # Let the kernel try to execute the path, so that it reports the usual error.
+                # Let the kernel try to execute the path, so that it reports the usual error.
+                return self.sandbox_path_to_host_path(path), argv_prefix
             with open(executable, "rb") as file:
                 first_page = file.read(PAGE_SIZE)
             shebang = first_page[2:256].partition(b"\n")[0].strip().split(None, 1)
             if not first_page.startswith(b"#!") or not shebang:
-                return self.redirect_dynamic_loader(executable, first_page), argv_prefix
+                return self.get_executable_with_patched_loader(executable, first_page), argv_prefix
             argv_prefix, path = [*shebang, path, *argv_prefix[1:]], shebang[0]
         raise OSError(errno.ELOOP, "too many scripts")
 
-    def redirect_dynamic_loader(self, executable: bytes, first_page: bytes) -> bytes:
-        """Returns a cached copy of `executable` that uses the emulated root's dynamic loader, or `executable` itself if it needs no loader.
+    def get_executable_with_patched_loader(self, executable: bytes, first_page: bytes) -> bytes:
+        """Returns a cached copy of `executable` that uses the emulated root's dynamic loader (ld.so). Returns a static executable unchanged.
 
-        The kernel opens the loader (ld.so) without a system call that ptrace could intercept, so the executable must contain its host path.
+        The kernel opens the loader itself, so ptrace cannot translate the loader's path. The copy therefore contains the translated path.
         """
         if not first_page.startswith(b"\x7fELF\2") or len(first_page) < 64 or executable in self.original_by_copy:
             return executable
@@ -168,7 +174,7 @@ class RootfsPathTranslator:
         for header_offset in range(header_table_offset, min(header_table_offset + 56 * header_count, len(content) - 55), 56):
             segment_type, offset, size = struct.unpack_from("I4xQ16xQ", content, header_offset)
             if segment_type == ELF_PT_INTERP:
-                loader_path = self.to_host_path(bytes(content[offset:offset + size]))
+                loader_path = self.sandbox_path_to_host_path(bytes(content[offset:offset + size]))
                 struct.pack_into("Q", content, header_offset + 8, len(content))
                 struct.pack_into("Q", content, header_offset + 32, len(loader_path))
                 os.mkdir(copy_dir := b"%s/%d" % (self.patched_copies_dir, len(self.patched_copies)))
@@ -186,10 +192,10 @@ class SyscallTracer:
     def __init__(self, translator: RootfsPathTranslator, emulated_uid: int) -> None:
         self.translator, self.emulated_uid, self.memory, self.registers = translator, emulated_uid, TracedThreadMemory(), RegisterArray()
         self.packed_real_uid = struct.pack("I", os.getuid())
-        # This dictionary maps a thread ID to the number and the original arguments of the thread's unfinished system call.
+        # This dictionary stores each thread's unfinished system call by thread ID. A value is the call's number and its original arguments.
         self.pending_syscalls: dict[int, tuple[int, list[int]]] = {}
 
-    def trace_until_build_exits(self) -> None:
+    def trace_syscalls_until_build_exits(self) -> None:
         registers_address = ctypes.addressof(self.registers)
         while True:
             thread_id, status = os.waitpid(-1, WAIT_FOR_ALL_CHILD_TYPES)
@@ -215,7 +221,7 @@ class SyscallTracer:
         self.registers[SYSCALL_NUMBER_REGISTER], self.registers[RESULT_REGISTER] = -1, result
 
     def rewrite_syscall_arguments(self, thread_id: int) -> bool:
-        """Translates the path arguments of a system call that is about to run. Returns True if the call also needs handling when it returns."""
+        """Translates the path arguments of a system call that is about to run. Returns True if the tracer must also intercept the result."""
         registers, memory = self.registers, self.memory
         number, arguments = registers[SYSCALL_NUMBER_REGISTER], [registers[index] for index in ARGUMENT_REGISTERS]
         if number in GET_UID_OR_GID_SYSCALLS:
@@ -223,9 +229,9 @@ class SyscallTracer:
             return False
         stack_top, new_arguments = registers[STACK_POINTER_REGISTER] - STACK_RED_ZONE_SIZE, {}
         for index in PATH_ARGUMENT_INDEXES.get(number, ()):
-            path = memory.read_c_string(thread_id, arguments[index])
-            if (host_path := self.translator.to_host_path(path)) != path:
-                stack_top = new_arguments[index] = memory.push_onto_stack(thread_id, stack_top, host_path + b"\0")
+            path = memory.read_string_from_thread(thread_id, arguments[index])
+            if (host_path := self.translator.sandbox_path_to_host_path(path)) != path:
+                stack_top = new_arguments[index] = memory.push_onto_thread_stack(thread_id, stack_top, host_path + b"\0")
         if number == SYS_EXECVE:
             new_arguments = self.translate_execve_arguments(thread_id, stack_top, *arguments[:2])
         for index, value in new_arguments.items():
@@ -237,14 +243,14 @@ class SyscallTracer:
 
     def translate_execve_arguments(self, thread_id: int, stack_top: int, path_address: int, argv_address: int) -> dict[int, int]:
         """Writes the translated path and argv of an `execve` call to the thread's stack. Returns their addresses, keyed by argument index."""
-        executable, argv_prefix = self.translator.resolve_executable(thread_id, self.memory.read_c_string(thread_id, path_address))
-        new_arguments = {0: (stack_top := self.memory.push_onto_stack(thread_id, stack_top, executable + b"\0"))}
+        executable, argv_prefix = self.translator.resolve_executable(thread_id, self.memory.read_string_from_thread(thread_id, path_address))
+        new_arguments = {0: (stack_top := self.memory.push_onto_thread_stack(thread_id, stack_top, executable + b"\0"))}
         if argv_prefix:
-            pointers = [stack_top := self.memory.push_onto_stack(thread_id, stack_top, argument + b"\0") for argument in argv_prefix]
+            pointers = [stack_top := self.memory.push_onto_thread_stack(thread_id, stack_top, argument + b"\0") for argument in argv_prefix]
             while pointers[-1]:
                 argv_address += 8
-                pointers += struct.unpack("q", self.memory.read_bytes(thread_id, argv_address, 8))
-            new_arguments[1] = self.memory.push_onto_stack(thread_id, stack_top, struct.pack(f"{len(pointers)}q", *pointers))
+                pointers += struct.unpack("q", self.memory.read_thread_memory(thread_id, argv_address, 8))
+            new_arguments[1] = self.memory.push_onto_thread_stack(thread_id, stack_top, struct.pack(f"{len(pointers)}q", *pointers))
         return new_arguments
 
     def rewrite_syscall_result(self, thread_id: int, number: int, arguments: list[int]) -> None:
@@ -257,29 +263,36 @@ class SyscallTracer:
             return
         if number in STAT_OWNER_LOCATIONS:
             index, offset = STAT_OWNER_LOCATIONS[number]
-            if self.memory.read_bytes(thread_id, arguments[index] + offset, 4) == self.packed_real_uid:
-                self.memory.write_bytes(thread_id, arguments[index] + offset, struct.pack("II", self.emulated_uid, self.emulated_uid))
+            if self.memory.read_thread_memory(thread_id, arguments[index] + offset, 4) == self.packed_real_uid:
+                self.memory.write_thread_memory(thread_id, arguments[index] + offset, struct.pack("II", self.emulated_uid, self.emulated_uid))
         elif number == SYS_GETDENTS64:
-            self.memory.write_bytes(thread_id, arguments[1], sort_directory_entries(self.memory.read_bytes(thread_id, arguments[1], result)))
+            self.memory.write_thread_memory(
+                thread_id, arguments[1], sort_directory_entries(self.memory.read_thread_memory(thread_id, arguments[1], result))
+            )
         elif number in (SYS_GETCWD, SYS_READLINK, SYS_READLINKAT):
             buffer_index = (SYS_GETCWD, SYS_READLINK, SYS_READLINKAT).index(number)
-            path = self.memory.read_bytes(thread_id, arguments[buffer_index], result).rstrip(b"\0")
+            path = self.memory.read_thread_memory(thread_id, arguments[buffer_index], result).rstrip(b"\0")
             if number != SYS_GETCWD and result == arguments[buffer_index + 1]:
                 path = self.read_full_symlink_target(thread_id, arguments[0] if number == SYS_READLINKAT else AT_FDCWD, arguments[buffer_index - 1])
-            path = (self.translator.to_sandbox_path(path) + b"\0" * (number == SYS_GETCWD))[:arguments[buffer_index + 1]]
-            self.memory.write_bytes(thread_id, arguments[buffer_index], path.ljust(result, b"\0"))
+            path = (self.translator.host_path_to_sandbox_path(path) + b"\0" * (number == SYS_GETCWD))[:arguments[buffer_index + 1]]
+            self.memory.write_thread_memory(thread_id, arguments[buffer_index], path.ljust(result, b"\0"))
             self.registers[RESULT_REGISTER] = len(path)
 
     def read_full_symlink_target(self, thread_id: int, dir_fd: int, path_address: int) -> bytes:
-        """Rereads a symlink whose target was truncated. A host path is longer than the build expects, so it might not fit the build's buffer."""
+        """Reads a symlink's target again, because the build's own `readlink` call might have truncated it.
+
+        The real target can start with the host path of the emulated root, which might make it too long for the build's buffer.
+        """
         dir_fd = ctypes.c_int32(dir_fd).value
         base_dir = b"/proc/%d/%s" % (thread_id, b"cwd" if dir_fd == AT_FDCWD else b"fd/%d" % dir_fd)
-        path = self.translator.to_host_path(self.memory.read_c_string(thread_id, path_address)).replace(b"/proc/self/", b"/proc/%d/" % thread_id)
+        path = self.translator.sandbox_path_to_host_path(self.memory.read_string_from_thread(thread_id, path_address)).replace(
+            b"/proc/self/", b"/proc/%d/" % thread_id
+        )
         return os.readlink(os.path.join(base_dir, path))
 
 
 def sort_directory_entries(listing: bytes) -> bytes:
-    """Sorts the result of a `getdents64` call by name, in descending order. The other sandboxes' tmpfs lists source files in that order."""
+    """Sorts a directory listing from `getdents64` by name, in descending order. A build sees source files in that order in the other sandboxes."""
     entries, offset = [], 0
     while offset < len(listing):
         size = max(24, *struct.unpack_from("H", listing, offset + 16))
@@ -302,7 +315,7 @@ def enter_emulated_rootfs(build_dir: str, emulated_uid: int) -> None:
                 os.read(from_build, 1)
                 if ptrace(PTRACE_SEIZE, build_pid, 0, PTRACE_OPTIONS) == 0:
                     os.write(to_build, b".")
-                    tracer.trace_until_build_exits()
+                    tracer.trace_syscalls_until_build_exits()
         except ChildProcessError:
             pass  # The build has exited.
         except Exception:
@@ -315,14 +328,14 @@ def enter_emulated_rootfs(build_dir: str, emulated_uid: int) -> None:
     try:
         kernel.prctl(PR_SET_PTRACER, *struct.unpack("i", os.read(from_tracer, 4)))
     except OSError:
-        pass  # This kernel does not require a process to authorize its tracer.
+        pass  # This kernel lacks PR_SET_PTRACER, so the tracer process can attach without this permission.
     os.write(to_tracer, b".")
     if not os.read(from_tracer, 1):
         raise OSError("hermetic builds need ptrace, which this machine forbids")
     traced_syscalls = (*PATH_ARGUMENT_INDEXES, *GET_UID_OR_GID_SYSCALLS, SYS_FSTAT, SYS_EXECVE, SYS_GETCWD, SYS_GETDENTS64)
     blocked_syscalls = (SYS_EXECVEAT, kernel.SYSCALL_NUMBERS["ptrace"])
-    rules = [restrictions.encode_return_if(number, SECCOMP_RET_TRACE) for number in traced_syscalls]
-    rules += [restrictions.encode_return_if(number, restrictions.RETURN_ERRNO | errno.ENOSYS) for number in blocked_syscalls]
+    rules = [restrictions.encode_bpf_return_if_match(number, SECCOMP_RET_TRACE) for number in traced_syscalls]
+    rules += [restrictions.encode_bpf_return_if_match(number, restrictions.RETURN_ERRNO | errno.ENOSYS) for number in blocked_syscalls]
     restrictions.install_seccomp_filter(
         restrictions.encode_bpf_instruction(restrictions.BPF_LOAD, 0)
         + b"".join(rules)

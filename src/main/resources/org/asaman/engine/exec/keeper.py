@@ -32,7 +32,7 @@ def list_child_pids() -> list[int]:
 
 
 def kill_all_descendants() -> None:
-    """Kills this process's children until none are left. This process adopts orphans, so the loop reaches every descendant."""
+    """Kills this process's children until none are left. When a child dies, its own children become children of this process."""
     while True:
         child_pids = list_child_pids()
         for child_pid in child_pids:
@@ -56,13 +56,13 @@ def wait_for_supervisor_and_clean_up(supervisor_pid: int, asaman_pidfd: int, bui
         kill_all_descendants()
         os.seteuid(0)
     if ASAMAN_DEATH_SIGNAL in (signal_number, *signal.sigpending()):
-        # Wait for asaman to exit completely. It holds the locks on its build directories until its last thread has ended.
+        # Wait for asaman's last thread to exit. Until then, asaman's build directories stay locked, and the cleanup below would skip them.
         select.select([asaman_pidfd], [], [], 2)
     leftovers.remove_stale_build_dirs()
     return wait_status_to_exit_code(status) if exited_pid else 128 + int(signal_number)
 
 
-def fork_supervisor(build_uid: int) -> int:
+def fork_supervisor_process(build_uid: int) -> int:
     """Forks this process. The child becomes the build's supervisor. The parent becomes the "keeper", which cleans up and never returns.
 
     In the child, returns a file descriptor that becomes readable when the keeper exits.

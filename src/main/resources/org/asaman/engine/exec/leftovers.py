@@ -1,6 +1,6 @@
 """Removes this user's stale build directories from /tmp. asaman leaves such directories behind when it is killed.
 
-The Java class `HostBuildDirectory` chooses the directory names. While it uses a directory NAME, it holds a lock on the file NAME.lock.
+The Java class `HostBuildDirectory` chooses the directory names. That class locks the file NAME.lock while a build uses the directory NAME.
 """
 
 import os

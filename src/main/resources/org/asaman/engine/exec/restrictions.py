@@ -28,8 +28,8 @@ OPEN_WITHOUT_READ_OR_WRITE, SIGCHLD = 3, 17
 AF_INET, AF_NETLINK, AF_INET6, SOCK_STREAM, SOCK_SEQPACKET = 2, 16, 10, 1, 5
 F_SETOWN, F_SETOWN_EX, F_SETLEASE, TIOCSTI, TIOCLINUX = 8, 15, 1024, 0x5412, 0x541C
 
-# This sandbox has no namespaces, so these system calls could reach other processes or the user's files, or open files in ways
-# that a seccomp filter cannot inspect. They fail with ENOSYS, as if the kernel lacked them.
+# These system calls fail with ENOSYS, as if the kernel lacked them. This sandbox has no namespaces, so most of them could reach
+# other processes or the user's files. Others, such as `openat2`, open files in ways that a seccomp filter cannot inspect.
 BLOCKED_SYSCALLS = """shmget shmat shmctl semget semop semctl semtimedop msgget msgsnd msgrcv msgctl mq_open mq_unlink
     inotify_add_watch fanotify_init openat2 quotactl quotactl_fd setns ptrace
     pidfd_send_signal process_madvise process_mrelease migrate_pages move_pages ioprio_set""".split()
@@ -39,7 +39,8 @@ UNSUPPORTED_SYSCALLS = ["fallocate", *(name for name in SYSCALL_NUMBERS if name.
 IGNORED_SYSCALLS = ["chown", "fchown", "lchown", "fchownat"]
 # The supervisor process (supervisor.py) checks these system calls, and performs them on the build's behalf.
 EMULATED_SYSCALLS = ["chmod", "fchmod", "fchmodat", "utime", "utimes", "futimesat", "utimensat", "truncate", "uname"]
-# The first argument of these system calls is a process ID, where 0 means the caller. supervisor.py rejects processes outside the build.
+# The first argument of these system calls is a process ID, or 0 for the caller. supervisor.py rejects a call that targets a process
+# outside the build.
 PROCESS_TARGETING_SYSCALLS = """kill tkill tgkill rt_sigqueueinfo rt_tgsigqueueinfo prlimit64
     sched_setparam sched_setscheduler sched_setaffinity sched_setattr""".split()
 
@@ -55,8 +56,8 @@ def detect_landlock_version() -> int:
 def list_world_readable_files(path: str) -> list[str]:
     """Returns the files below `path` that every user is allowed to read.
 
-    /etc stores private keys next to certificates. File permissions alone do not protect the keys, because a build that root
-    starts might be able to bypass permissions.
+    The sandbox uses this list to let a build read the certificates in /etc, but not the private keys next to them.
+    File permissions alone would not protect the keys: if asaman runs as root, the build might be able to bypass permissions.
     """
     mode = os.lstat(path).st_mode
     if not mode & stat.S_IROTH or stat.S_ISLNK(mode):
@@ -70,7 +71,7 @@ def restrict_file_access(landlock_version: int, writable_dir: str, readable_path
     scopes = 3 if landlock_version >= 6 else 0  # Since version 6, Landlock can also confine signals and abstract Unix sockets to the sandbox.
     ruleset_fd = syscall("landlock_create_ruleset", struct.pack("QQQ", handled_rights, 0, scopes), 24, 0)
 
-    def allow_path(path: str, rights: int) -> None:
+    def grant_access_to_path(path: str, rights: int) -> None:
         if os.path.exists(path):
             fd = os.open(path, os.O_PATH)
             syscall("landlock_add_rule", ruleset_fd, 1,
@@ -79,14 +80,14 @@ def restrict_file_access(landlock_version: int, writable_dir: str, readable_path
 
     for path in readable_paths:
         if path.startswith("/etc/") and os.path.isdir(path):
-            allow_path(path, FS_READ_DIR)
+            grant_access_to_path(path, FS_READ_DIR)
             for file in list_world_readable_files(path + "/"):
-                allow_path(file, FS_READ_FILE)
+                grant_access_to_path(file, FS_READ_FILE)
         else:
-            allow_path(path, FS_READ_FILE | FS_READ_DIR | FS_EXECUTE)
+            grant_access_to_path(path, FS_READ_FILE | FS_READ_DIR | FS_EXECUTE)
     for path in ALLOWED_DEVICES:
-        allow_path(path, FS_READ_FILE | FS_WRITE_FILE | FS_TRUNCATE)
-    allow_path(writable_dir, ~(FS_MAKE_CHAR | FS_MAKE_BLOCK))
+        grant_access_to_path(path, FS_READ_FILE | FS_WRITE_FILE | FS_TRUNCATE)
+    grant_access_to_path(writable_dir, ~(FS_MAKE_CHAR | FS_MAKE_BLOCK))
     syscall("landlock_restrict_self", ruleset_fd, 0)
 
 
@@ -94,12 +95,12 @@ def encode_bpf_instruction(opcode: int, operand: int, skip_if_true: int = 0, ski
     return struct.pack("HBBI", opcode, skip_if_true, skip_if_false, operand)
 
 
-def encode_return_if(value: int, action: int, comparison: int = BPF_IF_EQUAL) -> bytes:
+def encode_bpf_return_if_match(value: int, action: int, comparison: int = BPF_IF_EQUAL) -> bytes:
     """Returns seccomp filter code that compares the last loaded number with `value`. On a match, the filter returns `action`."""
     return encode_bpf_instruction(comparison, value, 0, 1) + encode_bpf_instruction(BPF_RETURN, action)
 
 
-def encode_load_argument(index: int, mask: int = 0xFFFFFFFF) -> bytes:
+def encode_bpf_argument_load(index: int, mask: int = 0xFFFFFFFF) -> bytes:
     """Returns seccomp filter code that loads the low 32 bits of a system call's argument, and applies `mask` to them."""
     return encode_bpf_instruction(BPF_LOAD, 16 + 8 * index) + encode_bpf_instruction(BPF_AND, mask)
 
@@ -116,48 +117,53 @@ def encode_syscall_rule(name: str, *checks: bytes, default: int) -> bytes:
 def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_traced: bool) -> bytes:
     """Returns the Landlock sandbox's own seccomp filter.
 
-    This filter does not check the CPU architecture. It relies on the filter that all sandboxes share, which rejects the system calls
-    of other architectures.
+    This filter does not check which CPU architecture a system call is for. All sandboxes share a second filter that makes that check.
     """
     deny = RETURN_ERRNO | errno.EPERM
     # Deny the `open` modes that bypass Landlock. Landlock does not check a file that is opened for neither reading nor writing.
     # Before version 3, Landlock also lets O_TRUNC empty a file that is opened only for reading.
-    open_mode_checks = [encode_return_if(mode, deny)
+    open_mode_checks = [encode_bpf_return_if_match(mode, deny)
                         for mode in (OPEN_WITHOUT_READ_OR_WRITE, OPEN_WITHOUT_READ_OR_WRITE | os.O_TRUNC, os.O_RDONLY | os.O_TRUNC)]
     open_mode_mask = OPEN_WITHOUT_READ_OR_WRITE | os.O_TRUNC
-    # A traced build sees its own root file system (emulated_root.py), so the supervisor does not need to hide the host's paths from it.
+    # The supervisor process normally checks each path lookup, in order to hide the host's files.
+    # A build that emulated_root.py traces needs no such check, because it sees its own root file system.
     lookup_action = ALLOW_SYSCALL if is_traced else ASK_SUPERVISOR
     rules = [
         # Block fchmodat2 and all newer system calls, because nobody has reviewed whether they are safe in this sandbox.
-        encode_return_if(SYSCALL_NUMBERS["fchmodat2"], RETURN_ERRNO | errno.ENOSYS, BPF_IF_AT_LEAST),
-        encode_syscall_rule("openat", encode_load_argument(2, open_mode_mask), *open_mode_checks, default=lookup_action),
-        encode_syscall_rule("open", encode_load_argument(1, open_mode_mask), *open_mode_checks, default=lookup_action),
-        # glibc implements `fstat` as newfstatat with AT_EMPTY_PATH. Such a call has no path to check.
-        encode_syscall_rule("newfstatat", encode_load_argument(3), encode_return_if(AT_EMPTY_PATH, ALLOW_SYSCALL), default=lookup_action),
+        encode_bpf_return_if_match(SYSCALL_NUMBERS["fchmodat2"], RETURN_ERRNO | errno.ENOSYS, BPF_IF_AT_LEAST),
+        encode_syscall_rule("openat", encode_bpf_argument_load(2, open_mode_mask), *open_mode_checks, default=lookup_action),
+        encode_syscall_rule("open", encode_bpf_argument_load(1, open_mode_mask), *open_mode_checks, default=lookup_action),
+        # Allow `newfstatat` with the flag AT_EMPTY_PATH, because glibc uses that call to implement `fstat`, which has no path to check.
+        encode_syscall_rule("newfstatat", encode_bpf_argument_load(3), encode_bpf_return_if_match(AT_EMPTY_PATH, ALLOW_SYSCALL),
+                            default=lookup_action),
         *(encode_syscall_rule(name, default=lookup_action) for name in PATH_LOOKUP_SYSCALLS),
-        encode_syscall_rule("rt_sigaction", encode_load_argument(0), encode_return_if(SIGCHLD, ASK_SUPERVISOR), default=ALLOW_SYSCALL),
+        encode_syscall_rule("rt_sigaction", encode_bpf_argument_load(0), encode_bpf_return_if_match(SIGCHLD, ASK_SUPERVISOR), default=ALLOW_SYSCALL),
         *(encode_syscall_rule(name, default=RETURN_ERRNO | errno.ENOSYS) for name in BLOCKED_SYSCALLS if not (is_traced and name == "ptrace")),
         *(encode_syscall_rule(name, default=RETURN_ERRNO | errno.EOPNOTSUPP) for name in UNSUPPORTED_SYSCALLS),
         *(encode_syscall_rule(name, default=RETURN_ERRNO) for name in IGNORED_SYSCALLS),
         *(encode_syscall_rule(name, default=ASK_SUPERVISOR) for name in emulated_syscalls),
-        *(encode_syscall_rule(name, encode_load_argument(0), encode_return_if(0, ALLOW_SYSCALL), default=ASK_SUPERVISOR)
+        *(encode_syscall_rule(name, encode_bpf_argument_load(0), encode_bpf_return_if_match(0, ALLOW_SYSCALL), default=ASK_SUPERVISOR)
           for name in PROCESS_TARGETING_SYSCALLS),
-        encode_syscall_rule("setpriority", encode_load_argument(0), encode_return_if(0xFFFFFFFF, deny, BPF_IF_ANY_BIT),
-                            encode_load_argument(1), encode_return_if(0, ALLOW_SYSCALL), default=deny),
-        encode_syscall_rule("socket", encode_load_argument(0),
-                            *(encode_return_if(family, ALLOW_SYSCALL) for family in (AF_INET, AF_INET6, AF_NETLINK) if has_network), default=deny),
+        encode_syscall_rule("setpriority", encode_bpf_argument_load(0), encode_bpf_return_if_match(0xFFFFFFFF, deny, BPF_IF_ANY_BIT),
+                            encode_bpf_argument_load(1), encode_bpf_return_if_match(0, ALLOW_SYSCALL), default=deny),
+        encode_syscall_rule("socket", encode_bpf_argument_load(0),
+                            *(encode_bpf_return_if_match(family, ALLOW_SYSCALL) for family in (AF_INET, AF_INET6, AF_NETLINK) if has_network),
+                            default=deny),
         encode_syscall_rule("bind", default=ALLOW_SYSCALL if has_network else deny),
         # Deny datagram socket pairs, because a datagram socket can send to any named Unix socket on the host.
-        encode_syscall_rule("socketpair", encode_load_argument(1, 15),
-                            encode_return_if(SOCK_STREAM, ALLOW_SYSCALL), encode_return_if(SOCK_SEQPACKET, ALLOW_SYSCALL), default=deny),
-        encode_syscall_rule("fcntl", encode_load_argument(1),
-                            *(encode_return_if(command, deny) for command in (F_SETOWN, F_SETOWN_EX, F_SETLEASE)), default=ALLOW_SYSCALL),
+        encode_syscall_rule("socketpair", encode_bpf_argument_load(1, 15),
+                            encode_bpf_return_if_match(SOCK_STREAM, ALLOW_SYSCALL), encode_bpf_return_if_match(SOCK_SEQPACKET, ALLOW_SYSCALL),
+                            default=deny),
+        encode_syscall_rule("fcntl", encode_bpf_argument_load(1),
+                            *(encode_bpf_return_if_match(command, deny) for command in (F_SETOWN, F_SETOWN_EX, F_SETLEASE)), default=ALLOW_SYSCALL),
         # Allow only the ioctl requests for terminals and pipes. Other requests can change a file's flags even if the file is open read-only.
-        encode_syscall_rule("ioctl", encode_load_argument(1), encode_return_if(TIOCSTI, deny), encode_return_if(TIOCLINUX, deny),
-                            encode_load_argument(1, 0xFF00), encode_return_if(0x5400, ALLOW_SYSCALL), default=RETURN_ERRNO | errno.ENOTTY),
-        # Deny new seccomp listeners. With its own listener, a build could approve its own system calls.
-        encode_syscall_rule("seccomp", encode_load_argument(1),
-                            encode_return_if(SECCOMP_FILTER_FLAG_NEW_LISTENER, deny, BPF_IF_ANY_BIT), default=ALLOW_SYSCALL),
+        encode_syscall_rule("ioctl", encode_bpf_argument_load(1),
+                            encode_bpf_return_if_match(TIOCSTI, deny), encode_bpf_return_if_match(TIOCLINUX, deny),
+                            encode_bpf_argument_load(1, 0xFF00), encode_bpf_return_if_match(0x5400, ALLOW_SYSCALL),
+                            default=RETURN_ERRNO | errno.ENOTTY),
+        # Stop the build from creating a seccomp listener. A listener answers intercepted system calls, so the build could approve its own calls.
+        encode_syscall_rule("seccomp", encode_bpf_argument_load(1),
+                            encode_bpf_return_if_match(SECCOMP_FILTER_FLAG_NEW_LISTENER, deny, BPF_IF_ANY_BIT), default=ALLOW_SYSCALL),
     ]
     return encode_bpf_instruction(BPF_LOAD, 0) + b"".join(rules) + encode_bpf_instruction(BPF_RETURN, ALLOW_SYSCALL)
 

@@ -21,7 +21,7 @@ SA_RESTART = 0x10000000
 SYSCALL_NAMES = {number: name for name, number in SYSCALL_NUMBERS.items()}
 
 
-def read_mount_id(fd: int) -> bytes:
+def read_mount_id_of_file(fd: int) -> bytes:
     with open(f"/proc/self/fdinfo/{fd}", "rb", buffering=0) as fdinfo:
         return fdinfo.read(4096).partition(b"mnt_id")[2].split()[0]
 
@@ -37,10 +37,10 @@ class CallingThread:
             # Check that the thread is still waiting. If it has exited, the kernel might have given its ID to an unrelated process.
             syscall("ioctl", listener_fd, SECCOMP_IOCTL_NOTIF_ID_VALID, struct.pack("Q", request_id))
         except OSError:
-            self.close_files()
+            self.close_file_descriptors()
             raise
 
-    def close_files(self) -> None:
+    def close_file_descriptors(self) -> None:
         for fd in self.open_fds:
             os.close(fd)
 
@@ -56,7 +56,7 @@ class CallingThread:
         self.open_fds.append(os.open(os.path.join(base, path) if path else base, os.O_PATH | (0 if follow_symlinks or not path else os.O_NOFOLLOW)))
         fd = self.open_fds[-1]
         # Compare the mount ID as well as the path, because another mount namespace can have a different file at the same path.
-        if not os.readlink(f"/proc/self/fd/{fd}").startswith(self.build_dir + "/") or read_mount_id(fd) != self.mount_id:
+        if not os.readlink(f"/proc/self/fd/{fd}").startswith(self.build_dir + "/") or read_mount_id_of_file(fd) != self.mount_id:
             raise OSError(errno.EPERM, "not the build's file")
         return fd
 
@@ -71,14 +71,14 @@ class Supervisor:
     def __init__(self, listener_fd: int, build_dir: str, rootfs: str, host_name: str, cpu_count: int, view: FileSystemView) -> None:
         self.view = view
         self.listener_fd, self.build_dir, self.rootfs, self.host_name, self.cpu_count = listener_fd, build_dir, rootfs, host_name, cpu_count
-        self.mount_id = read_mount_id(os.open(build_dir, os.O_PATH))
+        self.mount_id = read_mount_id_of_file(os.open(build_dir, os.O_PATH))
         try:
             # Ask the kernel to run the supervisor on the calling thread's CPU. That CPU is idle while the thread waits for the answer.
             syscall("ioctl", listener_fd, SECCOMP_IOCTL_NOTIF_SET_FLAGS, SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP)
         except OSError:
             pass  # Kernels before Linux 6.6 do not support this flag.
 
-    def answer_next_syscall(self) -> None:
+    def answer_next_intercepted_syscall(self) -> None:
         notification = bytearray(80)
         try:
             fcntl.ioctl(self.listener_fd, SECCOMP_IOCTL_NOTIF_RECV, notification)
@@ -92,9 +92,10 @@ class Supervisor:
             pass  # The calling thread has exited, or it was interrupted and will repeat the system call.
 
     def handle_syscall(self, request_id: int, thread_id: int, name: str, arguments: list[int]) -> tuple[int, int, int]:
-        """Rejects, allows or emulates a system call. Returns the seccomp response: a return value, a negative errno or 0, and flags."""
+        """Rejects, allows or emulates a system call. Returns the seccomp response as (return value, negated errno, flags)."""
         if name in PATH_LOOKUP_SYSCALLS:
-            return (0, -errno.ENOENT, 0) if self.view.should_hide_path(thread_id, name, arguments) else (0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE)
+            return ((0, -errno.ENOENT, 0) if self.view.should_hide_path_from_build(thread_id, name, arguments)
+                    else (0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE))
         if name == "rt_sigaction":
             self.add_restart_flag_to_signal_handler(request_id, thread_id, arguments[1])
             return 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE
@@ -105,12 +106,12 @@ class Supervisor:
         try:
             return getattr(self, name)(caller, *arguments) or 0, 0, 0
         finally:
-            caller.close_files()
+            caller.close_file_descriptors()
 
     def add_restart_flag_to_signal_handler(self, request_id: int, thread_id: int, sigaction_address: int) -> None:
-        """Adds SA_RESTART to a SIGCHLD handler that the build is installing, so that the kernel retries interrupted system calls.
+        """Adds the flag SA_RESTART to the build's new SIGCHLD handler, so that the kernel retries interrupted system calls.
 
-        A signal can interrupt any system call that is waiting for the supervisor. Shells do not expect `stat` to fail with EINTR.
+        In this sandbox, even `stat` waits for the supervisor, so a signal can interrupt it. Shells do not expect that failure (EINTR).
         """
         try:
             caller = CallingThread(self.listener_fd, request_id, thread_id, self.build_dir, self.rootfs, self.mount_id)
@@ -118,7 +119,7 @@ class Supervisor:
                 handler, flags = struct.unpack("QQ", os.pread(caller.memory_fd, 16, sigaction_address))
                 os.pwrite(caller.memory_fd, struct.pack("QQ", handler, flags | SA_RESTART), sigaction_address)
             finally:
-                caller.close_files()
+                caller.close_file_descriptors()
         except (OSError, struct.error):
             pass  # This `rt_sigaction` call does not install a handler.
 
@@ -169,7 +170,7 @@ class Supervisor:
 def reject_process_outside_build(target_pid: int) -> None:
     """Raises OSError unless `target_pid` belongs to the build. As in `kill`, a negative ID means a process group.
 
-    The build runs in its own session, so if one member of a group belongs to the build, then all members do.
+    It is enough to find one build process in a group. The build runs in its own session, so outside processes cannot join its groups.
     """
     member_pids = [target_pid] if target_pid > 0 else [pid for pid in list_pids() if target_pid < -1 and get_process_group(pid) == -target_pid]
     if not any(map(is_descendant_process, member_pids)):

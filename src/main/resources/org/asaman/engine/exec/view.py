@@ -1,4 +1,4 @@
-"""Makes a host path appear missing to a build in the Landlock sandbox, if asaman's other sandboxes would not mount that path.
+"""Hides host files from a build in the Landlock sandbox, so that the build sees only the files that asaman's other sandboxes mount.
 
 As a result, a well-behaved build produces the same wheel in every sandbox. Hiding is not a security measure, because a malicious build
 can change a path after this module has checked it. Landlock still denies access to the file.
@@ -15,8 +15,8 @@ from kernel import AT_FDCWD, AT_SYMLINK_NOFOLLOW, to_signed_int32
 NEW_PATH_ARGUMENT_INDEX = {
     "mkdir": 0, "mkdirat": 1, "rename": 1, "link": 1, "symlink": 1, "symlinkat": 2, "linkat": 3, "renameat": 3, "renameat2": 3,
 }
-# This table maps a system call to the indexes of its path argument and its flags argument, if it has one.
-# In most calls, the argument before the path is the descriptor of the directory where a relative path starts.
+# Each value is (index of the path argument, index of the flags argument). The second index is None if the flags are absent or irrelevant.
+# Calls such as `openat` resolve a relative path against a directory descriptor, which is the argument just before the path.
 PATH_LOOKUP_SYSCALLS: dict[str, tuple[int, int | None]] = {
     **dict.fromkeys(("stat", "lstat", "access", "readlink", "chdir", "statfs", "execve", "creat"), (0, None)),
     **dict.fromkeys(("faccessat", "readlinkat"), (1, None)),
@@ -35,8 +35,8 @@ MAX_SYMLINKS_PER_PATH, MAX_PATH_LENGTH, MAX_CACHED_SYMLINKS = 40, 4096, 20_000
 class FileSystemView:
     """Decides which host paths a build can see.
 
-    The build directory and the readable paths are visible with all their contents. The traversable paths are visible without
-    their contents. So are the parent directories and symlinks that lead to any visible path.
+    The build sees everything inside `build_dir` and `readable_paths`. It sees that `traversable_paths` exist, but not what they contain.
+    It also sees the parent directories and symlinks that lead to all these paths.
     """
 
     def __init__(self, build_dir: str, readable_paths: list[str], traversable_paths: list[str]) -> None:
@@ -44,10 +44,13 @@ class FileSystemView:
         self.symlink_cache: dict[bytes, bytes] = {}
         self.visible_prefixes = tuple(os.fsencode(os.path.realpath(path)) + b"/" for path in (build_dir, *readable_paths))
         destinations = [*KERNEL_PROVIDED_DIRS, *map(os.fsencode, (build_dir, "/tmp", *readable_paths, *traversable_paths))]
-        self.visible_paths = {visited_path for path in destinations for visited_path, _ in self.trace_path_resolution(path, True)}
+        self.visible_paths = {visited_path for path in destinations for visited_path, _ in self.list_paths_visited_by_lookup(path, True)}
 
     def read_symlink_target(self, path: bytes) -> bytes:
-        """Returns the symlink's target, or b"" if `path` is not a symlink. Caches results outside the build directory, which cannot change."""
+        """Returns the symlink's target, or b"" if `path` is not a symlink.
+
+        The result is cached only if `path` is outside the build directory, because the build cannot modify such a path.
+        """
         target = self.symlink_cache.get(path)
         if target is None:
             try:
@@ -58,8 +61,8 @@ class FileSystemView:
                 self.symlink_cache[path] = target
         return target
 
-    def trace_path_resolution(self, path: bytes, follow_last_symlink: bool) -> list[tuple[bytes, bool]]:
-        """Returns each path that the kernel visits while it resolves the absolute `path`, with a flag that is True for a final component."""
+    def list_paths_visited_by_lookup(self, path: bytes, follow_last_symlink: bool) -> list[tuple[bytes, bool]]:
+        """Lists the paths that the kernel visits to resolve the absolute `path`. Each item is (visited path, whether it is the last component)."""
         pending_names, directory, symlink_count = path.rstrip(b"/").split(b"/")[::-1], b"", 0
         visited_paths = []
         while pending_names and symlink_count <= MAX_SYMLINKS_PER_PATH and len(directory) < MAX_PATH_LENGTH and directory not in KERNEL_PROVIDED_DIRS:
@@ -76,17 +79,17 @@ class FileSystemView:
                     directory = current_path
         return visited_paths
 
-    def should_hide_path(self, thread_id: int, syscall_name: str, arguments: list[int]) -> bool:
+    def should_hide_path_from_build(self, thread_id: int, syscall_name: str, arguments: list[int]) -> bool:
         """Returns True if the path in a system call's arguments should appear missing to the build.
 
-        Aborts the build if it tries to create a hidden path in /tmp. The other sandboxes allow that write. Here it would fail,
-        and the build might continue without the file.
+        Aborts the build if it tries to create a file in /tmp at a path that it cannot see. Only the other sandboxes can allow that write.
+        If the write merely failed, the build might continue without the file.
         """
         path_index, flags_index = PATH_LOOKUP_SYSCALLS[syscall_name]
         flags, is_open_call = arguments[flags_index] if flags_index else 0, syscall_name.startswith("open")
         follow_symlink = syscall_name not in SYSCALLS_NOT_FOLLOWING_SYMLINKS and not flags & (os.O_NOFOLLOW if is_open_call else AT_SYMLINK_NOFOLLOW)
         dir_fd = to_signed_int32(arguments[path_index - 1]) if path_index and syscall_name not in ("rename", "link", "symlink") else AT_FDCWD
-        for path, is_last in self.trace_path_resolution(read_absolute_path_argument(thread_id, dir_fd, arguments[path_index]), follow_symlink):
+        for path, is_last in self.list_paths_visited_by_lookup(read_absolute_path_argument(thread_id, dir_fd, arguments[path_index]), follow_symlink):
             if path not in self.visible_paths and not path.startswith(self.visible_prefixes):
                 creates_file = is_last and (syscall_name in FILE_CREATING_SYSCALLS or (is_open_call and flags & os.O_CREAT))
                 if creates_file and path.startswith(b"/tmp/") and not path.startswith(JVM_STATISTICS_DIR_PREFIX):

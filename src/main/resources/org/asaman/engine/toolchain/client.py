@@ -1,7 +1,7 @@
 """Resolves and unpacks conda packages with the library py-rattler. Never runs code from a package.
 
 The Java class `RattlerCondaClient` starts this script, and writes one JSON request per line to its stdin. The script prints one line of JSON
-for each request. The environment variable CHANNEL contains the URL of asaman's local proxy for the conda channel's index.
+for each request. The script downloads the conda package index through a local proxy. The environment variable CHANNEL contains the proxy's URL.
 """
 
 import asyncio
@@ -23,7 +23,7 @@ CHANNEL_URL = os.environ.get("CHANNEL", "")
 DEFAULT_VIRTUAL_PACKAGES = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
 # These conda packages are never bundled into a wheel, so asaman does not report them as outdated libraries.
 UNBUNDLED_PACKAGE_PATTERN = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|swig|tk")
-# Upgrading a library never changes these packages, which are the build's Python and compilers.
+# This pattern matches the build's Python and compilers. These packages keep their versions when asaman upgrades a library.
 PYTHON_OR_COMPILER_PATTERN = re.compile(r"python|python_abi|rust|rust-std-.*|clang.*|.*_linux-.*")
 MAX_FILE_BYTES = 1 << 30
 
@@ -35,7 +35,7 @@ dependency_cache_by_platform: dict[str, dict[str, set[str]]] = {}
 
 
 class PackageWithdrawnError(Exception):
-    """The conda channel no longer lists a locked package that all builds share, such as Python or a compiler."""
+    """Raised if a pinned Python, compiler or other shared build package has been removed from the conda channel."""
 
 
 @dataclass
@@ -46,13 +46,13 @@ class ChannelView:
     cutoff: datetime | None
     pinned_records: list[Any]
 
-    def is_within_cutoff(self, record: Any) -> bool:
+    def is_published_by_cutoff_date(self, record: Any) -> bool:
         publish_time = self.cutoff and (record.indexed_timestamp or record.timestamp)
         return not publish_time or bool(publish_time <= self.cutoff)
 
 
 @functools.cache
-def get_repodata_gateway() -> Any:
+def get_conda_index_client() -> Any:
     """Returns py-rattler's client for downloading and caching a conda channel's index."""
     return rattler.Gateway(cache_dir=os.getcwd())
 
@@ -71,14 +71,14 @@ def depends_on_python(record: Any) -> bool:
     return any(parse_package_name(dependency) == "python" for dependency in record.depends)
 
 
-def format_package_record(record: Any) -> str:
+def format_package_path_size_and_hash(record: Any) -> str:
     return f"{record.subdir}/{record.file_name} {record.size} sha256:{(record.sha256 or b'').hex()}"
 
 
 async def fetch_package_records(channel: ChannelView, *specs: str) -> list[Any]:
     """Returns the channel's index record for each package build that matches one of the requirements in `specs`."""
-    record_lists = await get_repodata_gateway().query([CHANNEL_URL], [channel.platform, "noarch"], list(specs), recursive=False) if specs else []
-    return [record for records in record_lists for record in records if channel.is_within_cutoff(record)]
+    record_lists = await get_conda_index_client().query([CHANNEL_URL], [channel.platform, "noarch"], list(specs), recursive=False) if specs else []
+    return [record for records in record_lists for record in records if channel.is_published_by_cutoff_date(record)]
 
 
 async def list_package_versions(channel: ChannelView, names: list[str]) -> set[str]:
@@ -124,7 +124,7 @@ async def run_conda_solver(channel: ChannelView, specs: list[str], constraints: 
     A spec that starts with two underscores, such as `__glibc 2.28`, is not a requirement. It declares what the target system provides.
     """
     declared_virtual_packages = dict(spec.split() for spec in specs if spec.startswith("__"))
-    # Skip libstdcxx if the channel lacks it. Only the check that a built wheel imports needs it, so pure Python packages still build.
+    # Skip libstdcxx if the channel lacks it. asaman uses libstdcxx only to test compiled wheels, so pure Python packages can build without it.
     if not await fetch_package_records(channel, "libstdcxx"):
         specs = [spec for spec in specs if spec != "libstdcxx"]
     # Parse leniently, because the channel's own packages have requirements such as `cmdstan 2.37.0`, which the strict parser rejects.
@@ -134,7 +134,7 @@ async def run_conda_solver(channel: ChannelView, specs: list[str], constraints: 
         for name, version in (DEFAULT_VIRTUAL_PACKAGES | declared_virtual_packages).items()
     ]
     records = await rattler.solve(
-        [CHANNEL_URL], specs, gateway=get_repodata_gateway(), platforms=[channel.platform, "noarch"], virtual_packages=virtual_packages,
+        [CHANNEL_URL], specs, gateway=get_conda_index_client(), platforms=[channel.platform, "noarch"], virtual_packages=virtual_packages,
         exclude_newer=channel.cutoff, timestamp_policy="allow-missing", locked_packages=channel.pinned_records,
         constraints=[rattler.MatchSpec(spec, strict=False) for spec in constraints],
     )
@@ -142,7 +142,7 @@ async def run_conda_solver(channel: ChannelView, specs: list[str], constraints: 
 
 
 async def resolve_requirements(channel: ChannelView, specs: list[str]) -> set[str]:
-    return set(map(format_package_record, (await run_conda_solver(channel, specs)).values()))
+    return set(map(format_package_path_size_and_hash, (await run_conda_solver(channel, specs)).values()))
 
 
 async def select_packages_for_build(channel: ChannelView, arguments: list[str]) -> set[str]:
@@ -188,12 +188,12 @@ async def select_packages_for_build(channel: ChannelView, arguments: list[str]) 
         if await fetch_package_records(channel, f"{name}-devel") and not await try_add_requirements(f"{name}-devel =={solution[name].version}"):
             await try_add_requirements(f"{name}-devel {solution[name].version.segments()[0][0]}.*")
     for name, newest_version, _, constraint in await find_outdated_libraries(channel, libraries, specs, solution):
-        if not constraint:  # No requirement excludes the newest version. The solver might merely have preferred an older one.
+        if not constraint:  # The solver chose an old version, although no requirement excludes the newest one. Try the newest one.
             await try_add_requirements(f"{name} =={newest_version}")
     output_lines |= {"behind " + ";".join(fields) for fields in await find_outdated_libraries(channel, libraries, specs, solution)}
     if "avoid icu" in arguments and "icu" not in map(parse_package_name, configured_specs):
         solution = {name: await prefer_build_without_icu(channel, record) for name, record in solution.items()}
-    return output_lines | {f"package {format_package_record(record)}" for record in solution.values()}
+    return output_lines | {f"package {format_package_path_size_and_hash(record)}" for record in solution.values()}
 
 
 async def prefer_build_without_icu(channel: ChannelView, record: Any) -> Any:
@@ -246,11 +246,11 @@ def find_conflicting_requirement(record: Any, specs: list[str], solution: dict[s
     return next((requirement for requirement in requirements if requirement_excludes_package(requirement[1], record)), ("", ""))
 
 
-def format_exact_requirement(record: Any) -> str:
+def format_as_pinned_requirement(record: Any) -> str:
     """Returns a requirement that pins the record's version and build string.
 
-    If the record is a library's variant without the Unicode library ICU, the requirement pins only the version, because other pinned
-    packages might require the variant with ICU.
+    Some libraries have two builds, one with the Unicode library ICU and one without. For the build without ICU, the requirement pins
+    only the version, because another package might need the build with ICU.
     """
     return f"{record.name.normalized} =={record.version}" + ("" if is_build_without_icu(record) else f" {record.build}")
 
@@ -266,8 +266,8 @@ async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[
     newer_records = [record for record in await fetch_package_records(channel, name) if (record.version, record.build_number) > current_build]
     newer_records = [record for record in newer_records if not any(find_conflicting_requirement(record, specs, toolchain_records))]
     locked_channel = ChannelView(channel.platform, channel.cutoff, [record for other_name, record in solution.items() if other_name != name])
-    # Do not require platform-independent (noarch) packages. A cross-build installs packages for two platforms,
-    # and only the other platform might need a noarch package.
+    # Leave out platform-independent (noarch) packages. A cross-compilation pins packages for two platforms,
+    # so a pinned noarch package might belong to the other platform.
     required_names = [other_name for other_name, record in solution.items() if record.subdir != "noarch"]
     for version in dict.fromkeys(str(record.version) for record in sorted(newer_records, key=lambda record: record.version, reverse=True)):
         is_same_version = version == str(current_build[0])
@@ -275,12 +275,12 @@ async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[
         for unchanged_records in [locked_records] if is_same_version else [locked_records, toolchain_records]:
             with contextlib.suppress(rattler_exceptions.SolverError):
                 return solution | await run_conda_solver(
-                    locked_channel, [*specs, *required_names, upgrade_spec], list(map(format_exact_requirement, unchanged_records.values()))
+                    locked_channel, [*specs, *required_names, upgrade_spec], list(map(format_as_pinned_requirement, unchanged_records.values()))
                 )
     return solution
 
 
-def create_record_for_withdrawn_pin(channel: ChannelView, pin: str) -> Any:
+def create_placeholder_for_removed_package(channel: ChannelView, pin: str) -> Any:
     """Creates a placeholder record for a pinned package that the channel no longer lists.
 
     The record has no dependencies, because they are unknown. Its build number comes from the end of the pin's build string.
@@ -303,9 +303,9 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
     if withdrawn_toolchain_pins := [pin for name, pin in withdrawn_pins.items()
                                     if PYTHON_OR_COMPILER_PATTERN.fullmatch(name) and name not in names_to_upgrade + names_to_check]:
         raise PackageWithdrawnError(", ".join(withdrawn_toolchain_pins))
-    old_solution |= {name: create_record_for_withdrawn_pin(channel, pin)
+    old_solution |= {name: create_placeholder_for_removed_package(channel, pin)
                      for name, pin in withdrawn_pins.items() if name in names_to_upgrade + names_to_check}
-    # The original resolution might have dropped some constraints or dependencies. Ignore those, so that the upgrade does not bring them back.
+    # The current pins might violate some constraints, or omit some dependencies. The upgrade ignores those constraints and dependencies too.
     specs = [spec for spec in constraints if spec.startswith("__")
              or (parse_package_name(spec) in old_solution and not requirement_excludes_package(spec, old_solution[parse_package_name(spec)]))]
     omitted_names = {parse_package_name(spec) for record in old_solution.values() for spec in record.depends} - set(map(parse_package_name, pins))
@@ -317,18 +317,19 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
             is_compatible = not any(requirement_excludes_package(spec, other) for spec in old_solution[name].depends for other in solution.values())
             keep_old_build = is_compatible and record.version == old_solution[name].version and name not in names_to_upgrade
             solution[name] = old_solution[name] if keep_old_build else await prefer_build_without_icu(channel, record)
-    changed_packages = ({format_package_record(record) for name, record in solution.items() if name not in omitted_names}
-                        - set(map(format_package_record, old_solution.values())))
+    changed_packages = ({format_package_path_size_and_hash(record) for name, record in solution.items() if name not in omitted_names}
+                        - set(map(format_package_path_size_and_hash, old_solution.values())))
     output_lines = {f"package {package}" for package in changed_packages}
     output_lines |= {f"withdrawn {name}" for name in names_to_upgrade
-                     if name in withdrawn_pins and format_package_record(solution[name]) not in changed_packages}
+                     if name in withdrawn_pins and format_package_path_size_and_hash(solution[name]) not in changed_packages}
     toolchain_records = {name: record for name, record in solution.items() if PYTHON_OR_COMPILER_PATTERN.fullmatch(name)}
     for name in names_to_upgrade + names_to_check:
         newer_records = [record for record in await fetch_package_records(ChannelView(channel.platform, None, []), name)
                          if record.version > solution[name].version]
-        # Prefer to report a version that only the cutoff date excludes. Such a fix matters more to the user than a later, incompatible version.
-        records_after_cutoff = [record for record in newer_records
-                                if not channel.is_within_cutoff(record) and not any(find_conflicting_requirement(record, specs, toolchain_records))]
+        # Find the compatible versions that were published after the cutoff date. Report one of these in preference to an incompatible version,
+        # because the user can get it by changing the date.
+        records_after_cutoff = [record for record in newer_records if not channel.is_published_by_cutoff_date(record)
+                                and not any(find_conflicting_requirement(record, specs, toolchain_records))]
         if newer_records:
             newest_record = max(records_after_cutoff or newer_records, key=lambda record: record.version)
             output_lines.add("behind " + ";".join((
@@ -366,7 +367,7 @@ async def handle_request(task: str, items: list[str]) -> set[str]:
     cutoffs, pins, platforms = group_arguments_by_prefix(items, "@before ", "@pinned ", "@platform ")
     channel = ChannelView(platforms[0] if platforms else sys.argv[2], datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, [])
     for record in await fetch_package_records(ChannelView(channel.platform, None, []), *pins):
-        if not channel.is_within_cutoff(record):
+        if not channel.is_published_by_cutoff_date(record):
             # Clear the timestamps, because the solver would otherwise apply the cutoff date to this pinned package too.
             record.timestamp = record.indexed_timestamp = None
             channel.pinned_records.append(record)

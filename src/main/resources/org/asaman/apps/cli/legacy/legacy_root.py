@@ -1,6 +1,6 @@
 """Implements the command `asaman root`, which creates a Debian root file system with mmdebstrap.
 
-Next to the archive NAME.tar, the script saves the downloaded packages in the directory NAME.debs, and lists them in NAME.packages.json.
+The script writes the file system to NAME.tar. It also saves the downloaded packages in the directory NAME.debs, and lists them in NAME.packages.json.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ def read_command_output(*command: str | Path) -> str:
     return subprocess.check_output(command, text=True).strip()
 
 
-def compute_hash_and_size(file: Path) -> dict[str, Any]:
+def compute_file_hash_and_size(file: Path) -> dict[str, Any]:
     sha256 = hashlib.sha256()
     with file.open("rb") as stream:
         while block := stream.read(1 << 20):
@@ -35,7 +35,7 @@ def compute_hash_and_size(file: Path) -> dict[str, Any]:
 
 def read_deb_metadata(deb: Path) -> dict[str, Any]:
     name, version, architecture = read_command_output("dpkg-deb", "-W", "--showformat=${Package} ${Version} ${Architecture}", deb).split()
-    return {"name": name, "version": version, "architecture": architecture, "filename": deb.name, **compute_hash_and_size(deb)}
+    return {"name": name, "version": version, "architecture": architecture, "filename": deb.name, **compute_file_hash_and_size(deb)}
 
 
 def replace_or_append_suffix(path: Path, old_suffix: str, new_suffix: str) -> Path:
@@ -54,12 +54,12 @@ def create_local_apt_repository(suite: str, debs_dir: Path, packages: list[dict[
     with (repository_dir / "Packages").open("w") as index:
         for package in packages:
             name = Path(package["filename"]).name
-            actual_digest = compute_hash_and_size(shutil.copyfile(debs_dir / name, repository_dir / name))
+            actual_digest = compute_file_hash_and_size(shutil.copyfile(debs_dir / name, repository_dir / name))
             if actual_digest["sha256"] != package["sha256"]:
                 sys.exit(f"error: {debs_dir / name} does not match its recorded hash, so restore the original file")
             print(read_command_output("dpkg-deb", "-f", repository_dir / name), file=index)
             print(f"Filename: ./{name}\nSize: {actual_digest['size']}\nSHA256: {actual_digest['sha256']}\n", file=index)
-    checksums = "SHA256:\n {sha256} {size} Packages\n".format(**compute_hash_and_size(repository_dir / "Packages"))
+    checksums = "SHA256:\n {sha256} {size} Packages\n".format(**compute_file_hash_and_size(repository_dir / "Packages"))
     # The Release file must state the suite, because mmdebstrap uses that name to find Debian's essential packages.
     (repository_dir / "Release").write_text(f"Suite: {suite}\nDate: Sat, 01 Jan 2000 00:00:00 UTC\n{checksums}")
     return f"deb [trusted=yes] copy://{repository_dir} ./\n"
@@ -101,7 +101,7 @@ def main(suite: str, output: str, extra_packages: str, minimal: str, debs_dir: s
     with tempfile.TemporaryDirectory(dir=tar_path.parent, prefix=".root-") as temp_dir, tempfile.TemporaryDirectory() as repository_dir:
         work_dir = Path(temp_dir)
         if debs_dir:
-            os.chmod(repository_dir, 0o755)  # apt reads the repository as another user.
+            os.chmod(repository_dir, 0o755)  # Make the directory readable by all users, because apt reads it as an unprivileged user.
             package_names = [package["name"] for package in saved_manifest["packages"]]
             run_mmdebstrap(suite, package_names, create_local_apt_repository(suite, Path(debs_dir), saved_manifest["packages"], Path(repository_dir)),
                            source_date_epoch, work_dir)
@@ -115,7 +115,7 @@ def main(suite: str, output: str, extra_packages: str, minimal: str, debs_dir: s
             "suite": suite,
             "architecture": read_command_output("dpkg", "--print-architecture"),
             "source-date-epoch": source_date_epoch,
-            **compute_hash_and_size(work_dir / "root.tar"),
+            **compute_file_hash_and_size(work_dir / "root.tar"),
             "packages": [read_deb_metadata(deb) for deb in sorted((work_dir / "debs").iterdir())],
         }
         (work_dir / "root.tar").replace(tar_path)
