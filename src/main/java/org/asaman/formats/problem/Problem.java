@@ -104,11 +104,7 @@ public sealed interface Problem {
   }
 
   /// A remote execution server that is unreachable, rejects a request or sends an invalid response.
-  record RemoteFailed(String server, Message message) implements Problem {
-    public RemoteFailed(String server, String summary, Hint... hints) {
-      this(server, Message.of(summary, hints));
-    }
-  }
+  record RemoteFailed(String server, Message message) implements Problem {}
 
   /// No index has a project, version or file that matches the request.
   ///
