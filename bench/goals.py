@@ -63,11 +63,11 @@ def count_files(folder: Path) -> int:
     return sum(len(files) for _, _, files in os.walk(folder))
 
 
-def read_verify_results(report: Path) -> dict[str, str]:
+def read_verification_results(report: Path) -> dict[str, str]:
     return {wheel["name"]: wheel["result"] for wheel in json.loads(report.read_text())["wheels"]} if report.exists() else {}
 
 
-def list_worsened_verify_results(before: dict[str, str], now: dict[str, str]) -> list[str]:
+def list_verification_regressions(before: dict[str, str], now: dict[str, str]) -> list[str]:
     """Returns a message for each package whose `asaman verify` result got worse, or changed from one kind of failure to another."""
     changes = []
     for name, old in before.items():
@@ -78,7 +78,7 @@ def list_worsened_verify_results(before: dict[str, str], now: dict[str, str]) ->
     return changes
 
 
-def format_verify_result_counts(results: dict[str, str]) -> str:
+def format_verification_result_counts(results: dict[str, str]) -> str:
     return ", ".join(f"{count} `{result}`" for result, count in Counter(results.values()).most_common()) or "no results"
 
 
@@ -109,9 +109,9 @@ class Goals:
     def pages(self, released: Path | None, to_verify: Path, package_count: int) -> Iterator[str]:
         """Measures the speed goals one by one. After each goal, yields a Markdown report of all results so far."""
         rows = []
-        verify_goal: list[Callable[[], GoalResult]] = [partial(self.measure_verify_speedup, released, to_verify)] if released else []
+        verify_goal: list[Callable[[], GoalResult]] = [partial(self.measure_verification_speedup, released, to_verify)] if released else []
         measures: list[Callable[[], GoalResult]] = [
-            self.measure_cold_build, self.measure_warm_build, self.measure_no_op_build, *verify_goal,
+            self.measure_cold_cache_build, self.measure_warm_cache_build, self.measure_up_to_date_build, *verify_goal,
             partial(self.measure_build_time_by_package_count, package_count),
         ]
         for measure in measures:
@@ -125,7 +125,7 @@ class Goals:
         command = [self.uv, "build", "--wheel", "-q", "--no-config", "--python", sys.executable, "--cache-dir", f"uv-{run}", "-o", f"uv-wheels-{run}"]
         return Figures([(self.work, [*command, sdist]) for sdist in self.builds.sdists], PROCESSORS)
 
-    def measure_cold_build(self) -> GoalResult:
+    def measure_cold_cache_build(self) -> GoalResult:
         """Compares asaman's build time with that of `uv build`, when both start with an empty cache."""
         runs = in_turn(self.runs, {
             "empty cache: asaman": lambda run: self.measure_asaman_build("-d", self.sdists, "-o", f"wheels-{run}", cache=run),
@@ -138,10 +138,10 @@ class Goals:
         description = f"empty cache, speed against `uv build`, {PROCESSORS} at a time"
         return GoalResult(description, "at least 1.3 x", f"{speedup:.2f} x", speedup >= 1.3, runs, note)
 
-    def measure_warm_build(self) -> GoalResult:
-        """Times asaman with cached build environments, and compares that time with direct calls to the build backends."""
+    def measure_warm_cache_build(self) -> GoalResult:
+        """Measures how long asaman takes to build with cached build environments, compared with calling the build backends directly."""
         self.builds.prepare(compiled=False)
-        # An untimed first build compiles the modules that the build backends import. Compiling every installed module would take longer.
+        # Build once before measuring, so that Python writes .pyc files for the build backends. That is faster than precompiling every module.
         self.builds.floor(0, env=dict(os.environ, PYTHONDONTWRITEBYTECODE=""))
         runs = in_turn(self.runs, {
             "environments at hand: asaman": lambda run: self.measure_asaman_build("-d", self.sdists, "--sde", EPOCH + 1 + run),
@@ -153,7 +153,7 @@ class Goals:
                 "Their sources keep bytecode and `.egg-info` between runs. asaman starts each build from the sdist.")
         return GoalResult("environments at hand, time against the bare backends", "at most 1.4 x", f"{ratio:.2f} x", ratio <= 1.4, runs, note)
 
-    def measure_no_op_build(self) -> GoalResult:
+    def measure_up_to_date_build(self) -> GoalResult:
         """Compares the time of a build whose wheels are all up to date with the time of `asaman --help`."""
         commands: dict[str, Callable[[int], Figures]] = {
             "nothing changed: `asaman -d`": lambda _: self.measure_asaman_build("-d", self.sdists, "-o", "of-folder"),
@@ -169,8 +169,8 @@ class Goals:
         met = max(directory_seconds, requirements_seconds) <= 2 * help_seconds
         return GoalResult("nothing changed, time against `asaman --help`", "at most 2 x", measured, met, runs)
 
-    def measure_verify_speedup(self, released: Path, requirements: Path) -> GoalResult:
-        """Runs `asaman verify` with the current asaman and with the older version `released`, and compares their times and results."""
+    def measure_verification_speedup(self, released: Path, requirements: Path) -> GoalResult:
+        """Runs `asaman verify` with the current asaman and with the older version `released`, and compares their speed and results."""
         file = copy_pure_python_requirements(requirements, self.work / "verify.txt")
         pure_count = len(file.read_text().splitlines())
         description = f"`verify` of the {pure_count} pure packages of `{requirements.name}`, empty cache, speed against the release"
@@ -178,20 +178,20 @@ class Goals:
         # If `released` is a checkout's ./asaman script, it builds its jar on the first run, so run it once before measuring.
         subprocess.run([released, "--version"], check=True)
 
-        def measure_asaman_verify(program: Path, name: str) -> Figures:
+        def measure_verify_command(program: Path, name: str) -> Figures:
             command = [program, "verify", "-q", file, "--cache-dir", name, "--json", f"{name}.json"]
-            # Exit code 1 with a report means that a wheel failed verification. Such a run is complete, so its time is valid.
+            # Exit code 1 with a report means that a wheel failed verification. asaman still did all its work, so the measurement is valid.
             return Figures([(self.work, command)], fine=lambda code: code in (0, 1) and (self.work / f"{name}.json").exists())
 
         runs = in_turn(1, {
-            "`verify`: the released asaman": lambda _: measure_asaman_verify(released, "before"),
-            "`verify`: asaman": lambda _: measure_asaman_verify(self.asaman, "now"),
+            "`verify`: the released asaman": lambda _: measure_verify_command(released, "before"),
+            "`verify`: asaman": lambda _: measure_verify_command(self.asaman, "now"),
         })
         released_seconds, current_seconds = get_median_wall_times(runs)
-        before, now = read_verify_results(self.work / "before.json"), read_verify_results(self.work / "now.json")
-        regressions = list_worsened_verify_results(before, now)
+        before, now = read_verification_results(self.work / "before.json"), read_verification_results(self.work / "now.json")
+        regressions = list_verification_regressions(before, now)
         measured = f"{released_seconds / current_seconds:.2f} x, {', '.join(regressions) or 'no worse result'}"
-        note = f"`verify` gives {format_verify_result_counts(now)}. The release gives {format_verify_result_counts(before)}."
+        note = f"`verify` gives {format_verification_result_counts(now)}. The release gives {format_verification_result_counts(before)}."
         return GoalResult(description, goal, measured, released_seconds / current_seconds >= 2 and not regressions, runs, note)
 
     def measure_build_time_by_package_count(self, package_count: int) -> GoalResult:
@@ -199,15 +199,15 @@ class Goals:
         lines = projects.write_index(self.work / "index", 10 * package_count)
         with projects.served(self.work / "index") as url:
 
-            def time_package_builds(count: int) -> Figures:
+            def measure_build_of_generated_packages(count: int) -> Figures:
                 folder = self.work / f"many-{count}"
                 folder.mkdir()
                 (folder / "r.txt").write_text("".join(lines[:count]))
                 return Figures([(folder, [self.asaman, "-q", "-i", url, "--exclude-newer", "2025-01-01", "--cache-dir", "cache", "-r", "r.txt"])])
 
             runs = in_turn(1, {
-                f"{package_count:,} packages: asaman": lambda _: time_package_builds(package_count),
-                f"{10 * package_count:,} packages: asaman": lambda _: time_package_builds(10 * package_count),
+                f"{package_count:,} packages: asaman": lambda _: measure_build_of_generated_packages(package_count),
+                f"{10 * package_count:,} packages: asaman": lambda _: measure_build_of_generated_packages(10 * package_count),
             })
         small_seconds, large_seconds = get_median_wall_times(runs)
         memory = max(command_runs[0].memory for command_runs in runs.values())

@@ -32,7 +32,7 @@ def list_wheel_and_sdist_files(dist: Path) -> set[str]:
         return names | {f"{sdist.name}:{entry.name}" for entry in sdist_archive if not entry.isdir()}
 
 
-def compare_with_uv_build(repository: str, work: Path, asaman: str, uv: str) -> list[str]:
+def compare_asaman_and_uv_builds(repository: str, work: Path, asaman: str, uv: str) -> list[str]:
     """Builds `repository` with asaman and with uv, and returns the cells of a table row that compares the two builds' file lists."""
     asaman_clone, uv_clone = work / "asaman", work / "uv"
     python_option = ["--python", sys.executable]
@@ -61,7 +61,7 @@ def main() -> None:
     print("| wheel | backend | files in sdist and wheel | beside uv build |\n" + "| --- " * 4 + "|")
     results = set()
     for number, repository in enumerate(args.repositories, 1):
-        row = compare_with_uv_build(repository, args.work / str(number), args.asaman, args.uv)
+        row = compare_asaman_and_uv_builds(repository, args.work / str(number), args.asaman, args.uv)
         print("|", " | ".join(row), "|", flush=True)
         results.add(row[-1])
     sys.exit(results != {"same"})

@@ -4,7 +4,7 @@ Usage: python3 -m bench.building.options RUNS WORKLOAD OPTION...
 
 The script adds each OPTION to the JVM options of asaman's launcher. If the launcher already passes OPTION, the script removes it instead.
 WORKLOAD is `start` (asaman --help), `quick` (asaman verify --quick bench/web-app.txt), or a directory of sdists to build.
-Except with `start`, each run begins with an empty cache.
+RUNS is the number of measurements for each variant. Every measurement of `quick` or of a directory begins with an empty cache.
 """
 
 import statistics
@@ -22,23 +22,23 @@ sys.path.insert(0, str(CHECKOUT / "src/python"))
 from asaman import launcher  # noqa: E402
 
 
-def get_asaman_arguments(workload: str) -> list[str]:
+def get_asaman_arguments_for_workload(workload: str) -> list[str]:
     named_workloads = {"start": ["--help"], "quick": ["verify", "--quick", str(CHECKOUT / "bench/web-app.txt")]}
     return named_workloads.get(workload, ["build", "-d", str(Path(workload).resolve())])
 
 
-def measure_asaman_run(java_command: list[str], workload: str, _run: int) -> Figures:
+def measure_asaman_workload(java_command: list[str], workload: str, _run: int) -> Figures:
     with tempfile.TemporaryDirectory(prefix="asaman-bench-") as folder:
         extra_options = [] if workload == "start" else ["--cache-dir", "cache", "--python", sys.executable]
-        return Figures([(folder, java_command + get_asaman_arguments(workload) + extra_options)],
-                       fine=1 if workload == "quick" else 0, env=launcher.environment())
+        return Figures([(folder, java_command + get_asaman_arguments_for_workload(workload) + extra_options)],
+                       fine=1 if workload == "quick" else 0, env=launcher.create_jvm_environment())
 
 
 def main(runs: str, workload: str, *options: str) -> None:
     subprocess.run([CHECKOUT / "asaman", "--version"], check=True)
     app, uv, java = (CHECKOUT / ".tools/current").read_text().splitlines()
     default_command = launcher.jvm(java, str(CHECKOUT / ".tools" / app), f"-Dasaman.uv={CHECKOUT}/.tools/{uv}/uv",
-                                   arguments=tuple(get_asaman_arguments(workload)))
+                                   arguments=tuple(get_asaman_arguments_for_workload(workload)))
     java_commands = {"the launcher's": default_command}
     for option in options:
         without_option = [argument for argument in default_command if not argument.startswith(option)]
@@ -46,7 +46,7 @@ def main(runs: str, workload: str, *options: str) -> None:
             java_commands[f"without {option}"] = without_option
         else:
             java_commands[f"with {option}"] = [*default_command[:-1], option, default_command[-1]]
-    figures = in_turn(int(runs), {name: partial(measure_asaman_run, java_command, workload) for name, java_command in java_commands.items()})
+    figures = in_turn(int(runs), {name: partial(measure_asaman_workload, java_command, workload) for name, java_command in java_commands.items()})
     for name, rows in figures.items():
         pairs = list(zip(rows, figures["the launcher's"], strict=True))
         wall, cpu = statistics.median(a.wall / b.wall for a, b in pairs), statistics.median(a.cpu / b.cpu for a, b in pairs)

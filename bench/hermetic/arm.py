@@ -1,4 +1,4 @@
-"""Tests and times `asaman build --platform linux-aarch64`, and prints tables for docs/reference/survey.md and bench/results.md.
+"""Tests and benchmarks `asaman build --platform linux-aarch64`, and prints tables for docs/reference/survey.md and bench/results.md.
 
     python3 -m bench.hermetic.arm sandboxes FOLDER
         Builds the releases in hermetic.txt in two sandboxes, bubblewrap and Landlock. Compares the wheels, and smoke-tests them on Arm.
@@ -7,7 +7,7 @@
     python3 -m bench.hermetic.arm fresh FOLDER
         Builds each entry of arm-fresh.toml with default settings, and runs the entry's smoke test on Arm.
     python3 -m bench.hermetic.arm speed FOLDER
-        Times the builds of three releases for x86-64 and for Arm, with the build tools already in the cache.
+        Measures the build duration of three releases for x86-64 and for Arm, with the build tools already in the cache.
 
 The tests run Debian's Python for Arm in the qemu emulator. The script needs mmdebstrap to download Python and qemu.
 The script saves the built wheels in FOLDER, so an interrupted run resumes where it stopped.
@@ -51,8 +51,8 @@ def format_files_missing_from_wheel(wheel: Any) -> str:
 def read_test_outcomes(report: Path) -> dict[tuple[str, str], str]:
     """Returns the outcome of each test in a JUnit XML report, keyed by class name and test name.
 
-    pytest can prefix a class name with the name of the installation directory, which differs between two reports of the same tests.
-    This function removes that prefix. It expects the report file to have the same name as the directory.
+    pytest can prefix a class name with the name of the directory where the tested package is installed. This function removes that prefix,
+    so that reports from different directories are comparable. The report file must be named after the directory.
     """
     cases = ElementTree.parse(report).iter("testcase")
     return {
@@ -76,7 +76,8 @@ class ArmBenchmark:
         """Runs Debian's Python for Arm in qemu with `site` on PYTHONPATH, and returns the output, even if Python fails."""
         qemu = self.extract_debian_packages("amd64", "qemu-user-static") / "usr/bin/qemu-aarch64-static"
         root = self.extract_debian_packages("arm64", "python3,libstdc++6")
-        # Avoid /tmp as TMPDIR. Under qemu, a program writes files to the host's /tmp, but listing /tmp shows the directory inside `root`.
+        # Move TMPDIR out of /tmp, because a program in qemu cannot list the files that it creates there.
+        # qemu creates the files in the host's /tmp, but lists the contents of `root/tmp`.
         variables = ["-E", f"PYTHONPATH={site}", "-E", f"TMPDIR={site}"]
         return run_command(qemu, "-cpu", "neoverse-n1", "-L", root, *variables, root / "usr/bin/python3", *arguments, cwd=cwd, check=False)
 
@@ -85,7 +86,7 @@ class ArmBenchmark:
         return site
 
     def build_arm_wheels(self, project_dir: Path, *options: str | Path) -> list[Any]:
-        """Builds the project for Arm, and returns the wheel entries of asaman's JSON report. Skips the build if the report already exists."""
+        """Builds the requirements in `project_dir` for Arm, and returns the wheel entries of asaman's JSON report. Reuses an existing report."""
         if not (project_dir / "result.json").exists():
             log = run_command(self.asaman, "build", *ASAMAN_ARM_OPTIONS, "--json", "result.json", *options, cwd=project_dir, check=False)
             (project_dir / "log").write_text(log)
@@ -148,11 +149,11 @@ class ArmBenchmark:
             load_test = " ".join(wheel.get("load", {}).get(key, "") for key in ("status", "reason")).strip()
             print(f"| {release} | {load_test} | {format_files_missing_from_wheel(wheel)} | {(output.splitlines() or ['crashes'])[-1]} |", flush=True)
 
-    def compare_x86_and_arm_build_times(self) -> None:
-        """Times the build of each release for x86-64 and for Arm, with the build tools already in the cache."""
+    def compare_x86_and_arm_build_durations(self) -> None:
+        """Measures how long each release in RELEASES_TO_TIME takes to build for x86-64 and for Arm, with the build tools already in the cache."""
 
-        def measure_build(project_dir: Path, platform: str, run_number: int) -> Figures:
-            # Use a new SOURCE_DATE_EPOCH in every run, so that asaman cannot reuse a cached wheel.
+        def measure_build_for_platform(project_dir: Path, platform: str, run_number: int) -> Figures:
+            # Use a new SOURCE_DATE_EPOCH for every measured build, so that asaman cannot reuse a cached wheel.
             epoch = 1_400_000_000 + 2 * len(list(project_dir.glob("wheels-*"))) + 2 * run_number
             command = [self.asaman, "build", "--no-hash", "--platform", platform, "--source-date-epoch", epoch, "-o", f"wheels-{platform}-{epoch}"]
             return Figures([(project_dir, command)])
@@ -160,7 +161,8 @@ class ArmBenchmark:
         for release in RELEASES_TO_TIME:
             project_dir = create_project_dir(self.folder / "speed" / release, release + ("\npycparser==3.12" if release.startswith("cffi") else ""))
             run_command(self.asaman, "build", *ASAMAN_ARM_OPTIONS, "--platform", "linux-x86_64", cwd=project_dir)
-            rows = {f"{release}, {platform}": partial(measure_build, project_dir, platform) for platform in ("linux-x86_64", "linux-aarch64")}
+            rows = {f"{release}, {platform}": partial(measure_build_for_platform, project_dir, platform)
+                    for platform in ("linux-x86_64", "linux-aarch64")}
             print(table(in_turn(3, rows), next(iter(rows))))
 
 
@@ -176,5 +178,5 @@ if __name__ == "__main__":
         "sandboxes": benchmark.compare_bubblewrap_and_landlock_builds,
         "suites": benchmark.run_test_suites_on_built_and_published_wheels,
         "fresh": benchmark.build_and_test_random_packages,
-        "speed": benchmark.compare_x86_and_arm_build_times,
+        "speed": benchmark.compare_x86_and_arm_build_durations,
     }[options.part]()

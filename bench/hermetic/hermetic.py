@@ -1,7 +1,8 @@
-"""Tests and times `asaman build --hermetic`, and prints tables for docs/reference/survey.md. The script must run as root.
+"""Tests and benchmarks `asaman build --hermetic`, and prints tables for docs/reference/survey.md. The script must run as root.
 
     python3 -m bench.hermetic.hermetic systems FOLDER
-        Builds the releases in hermetic.txt on this machine and on a minimal Debian 13, with the same build lock. Tests and compares the wheels.
+        Builds the releases in hermetic.txt on this machine and on a minimal Debian 13, with identical pinned build tools.
+        Tests the wheels and compares their hashes.
     python3 -m bench.hermetic.hermetic python FOLDER
         Builds the releases in hermetic.txt for the Python version given by --python. Smoke-tests the wheels with conda-forge's Python.
     python3 -m bench.hermetic.hermetic survey FOLDER
@@ -51,14 +52,14 @@ def create_project_dir(folder: Path, requirements: str) -> Path:
 
 
 def list_extension_modules(wheel: Path) -> set[str]:
-    """Returns the names of the wheel's extension modules, without ABI tags and without the hash that mypyc puts in a name."""
+    """Returns the names of the wheel's extension modules, without ABI tags and without the hash that the mypyc compiler adds."""
     with zipfile.ZipFile(wheel) as archive:
         names = [name for name in archive.namelist() if name.endswith(".so") and ".libs/" not in name]
     return {re.sub(r"[0-9a-f]{20}__mypyc", "mypyc", name.partition(".")[0]) for name in names}
 
 
 def format_modules_missing_from_wheel(wheel: Path, folder: Path) -> str:
-    """Downloads the published counterpart of a built wheel. Returns a table cell that lists the extension modules missing from the built wheel."""
+    """Downloads the published wheel of the same release as `wheel`. Returns a table cell that lists the extension modules that `wheel` lacks."""
     name, version = wheel.name.split("-")[:2]
     run_command("python3", "-m", "pip", "download", "--no-deps", "--only-binary", ":all:", "-d", folder / name, f"{name}=={version}", check=False)
     published_wheels = list((folder / name).glob("*.whl"))
@@ -68,7 +69,7 @@ def format_modules_missing_from_wheel(wheel: Path, folder: Path) -> str:
 
 
 def smoke_test_wheels(wheels: Path, folder: Path, python: str | Path = "/usr/bin/python3") -> None:
-    """Installs the wheels in a new virtual environment, starts a PostgreSQL server with TLS for psycopg2, and runs hermetic_uses.py."""
+    """Installs the wheels in a new virtual environment, starts a PostgreSQL server with TLS for psycopg2, and runs the smoke tests."""
     run_command(python, "-m", "venv", "--clear", folder / "env")
     run_command(folder / "env/bin/pip", "install", "--no-index", *wheels.glob("*.whl"))
     postgres_bin = max(Path("/usr/lib/postgresql").glob("*/bin"))
@@ -121,10 +122,10 @@ def create_minimal_debian_root(folder: Path, packages: list[str]) -> Path:
     return root
 
 
-def build_and_test_listed_packages(asaman: Path, folder: Path, sample: str, name_pattern: str) -> None:
+def build_and_test_sample_packages(asaman: Path, folder: Path, sample: str, name_pattern: str) -> None:
     """Builds each entry of hermetic-<sample>.toml, runs the entry's smoke test on a minimal Debian, and prints a table.
 
-    The test uses published wheels for the entry's dependencies.
+    Each entry lists the releases to build. Their dependencies are installed from published wheels.
     """
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     print("| releases | build | load test | job |\n| --- | --- | --- | --- |")
@@ -154,14 +155,14 @@ def build_and_test_listed_packages(asaman: Path, folder: Path, sample: str, name
         print(f"| {releases} | built | {load_test} | {(output.splitlines() or ['crashes'])[-1]} |", flush=True)
 
 
-def compare_build_times_with_uv(asaman: Path, folder: Path) -> None:
+def compare_asaman_and_uv_build_speed(asaman: Path, folder: Path) -> None:
     """Times asaman and uv as they build four small packages for the first time, and again after psycopg2's version changes."""
     project_dir = folder / "cost"
     asaman_build = [asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--cache-dir", "cache"]
     uv_install = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt",
                   "--python", "/usr/bin/python3", "--target", "target", "--cache-dir", "uv"]
 
-    def delete_paths_and_time_command(command: Sequence[object], requirements: str, paths_to_delete: str, _run: int) -> Figures:
+    def measure_command_after_cleanup(command: Sequence[object], requirements: str, paths_to_delete: str, _run: int) -> Figures:
         run_command("rm", "-rf", *paths_to_delete.split(), cwd=create_project_dir(project_dir, requirements))
         os.sync()
         figures = Figures([(project_dir, command)])
@@ -173,14 +174,14 @@ def compare_build_times_with_uv(asaman: Path, folder: Path) -> None:
     changed_pins = SMALL_NATIVE_REQUIREMENTS.replace("2.9.13", "2.9.11")
     cache_and_outputs = "cache wheels requirements.build.toml verified-requirements.txt"
     first_builds = {
-        "uv, empty cache": partial(delete_paths_and_time_command, uv_install, SMALL_NATIVE_REQUIREMENTS, "uv target"),
-        "no lock, empty cache": partial(delete_paths_and_time_command, asaman_build, SMALL_NATIVE_REQUIREMENTS, cache_and_outputs),
-        "a lock, empty cache": partial(delete_paths_and_time_command, asaman_build, SMALL_NATIVE_REQUIREMENTS, "cache wheels"),
+        "uv, empty cache": partial(measure_command_after_cleanup, uv_install, SMALL_NATIVE_REQUIREMENTS, "uv target"),
+        "no lock, empty cache": partial(measure_command_after_cleanup, asaman_build, SMALL_NATIVE_REQUIREMENTS, cache_and_outputs),
+        "a lock, empty cache": partial(measure_command_after_cleanup, asaman_build, SMALL_NATIVE_REQUIREMENTS, "cache wheels"),
     }
     updates = {
-        "uv, another psycopg2": partial(delete_paths_and_time_command, uv_install, changed_pins, ""),
+        "uv, another psycopg2": partial(measure_command_after_cleanup, uv_install, changed_pins, ""),
         "tools in the cache, another psycopg2": partial(
-            delete_paths_and_time_command, [asaman, "sync", "--no-install", *asaman_build[2:]], changed_pins, ""
+            measure_command_after_cleanup, [asaman, "sync", "--no-install", *asaman_build[2:]], changed_pins, ""
         ),
     }
     figures_by_label = in_turn(3, first_builds | updates)
@@ -198,8 +199,8 @@ if __name__ == "__main__":
     options = parser.parse_args()
     paths = options.asaman.resolve(), options.folder.resolve()
     if options.part in ("survey", "known"):
-        build_and_test_listed_packages(*paths, options.part.replace("survey", "fresh"), options.only)
+        build_and_test_sample_packages(*paths, options.part.replace("survey", "fresh"), options.only)
     elif options.part == "python":
         build_and_test_wheels_for_python_version(*paths, options.python)
     else:
-        (compare_builds_on_two_systems if options.part == "systems" else compare_build_times_with_uv)(*paths)
+        (compare_builds_on_two_systems if options.part == "systems" else compare_asaman_and_uv_build_speed)(*paths)

@@ -17,7 +17,7 @@ warnings.filterwarnings("always", "The global interpreter lock")
 
 
 def import_module(name: str) -> Any:
-    """Imports a package by name. mypy would reject an import statement, because the tested packages are not installed where mypy runs."""
+    """Imports a package by name. An import statement would fail the mypy check, which runs without the tested packages installed."""
     return importlib.import_module(name)
 
 
@@ -62,7 +62,7 @@ def smoke_test_psycopg2() -> bool:
 
 
 def smoke_test_mysqlclient() -> bool:
-    """Checks that the client library loads its authentication plug-in. No server is running, so the expected error is 2002 (cannot connect)."""
+    """Checks that the MySQL client loads its authentication plug-in. No server is running, so the expected error is 2002 (cannot connect)."""
     mysql = import_module("MySQLdb")
     try:
         mysql.connect(unix_socket="/nonexistent", auth_plugin="caching_sha2_password")

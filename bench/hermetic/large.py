@@ -55,12 +55,12 @@ def parse_package_name(pin: str) -> str:
 
 
 def run_shell_script(project: Path, script: str) -> Figures:
-    """Runs and times a shell script in the project directory, and appends the output to a log file next to that directory."""
+    """Runs a shell script in the directory `project`, and returns its resource usage. Appends the output to a log file next to `project`."""
     project.mkdir(parents=True, exist_ok=True)
     return Figures([(project, ["sh", "-ec", f"exec >>../{project.name}.log 2>&1; set -x; {script}"])])
 
 
-def measure_build_script(project: Path, script: str) -> str:
+def measure_build_resource_usage(project: Path, script: str) -> str:
     """Runs a shell script, and returns table cells with its result, wall time, CPU time, peak compiler count and peak compiler memory."""
     monitor = CompilerMonitor()
     monitor.start()
@@ -85,7 +85,7 @@ def create_project_from_pins(project: Path, pins: list[str]) -> str:
 def measure_asaman_build(project: Path, pin: str) -> str:
     options = create_project_from_pins(project, [pin])
     run_shell_script(project, f"{ASAMAN} lock requirements.txt --hermetic --python 3.14 {options}; rm requirements.build.toml")
-    return measure_build_script(project, f"{ASAMAN} sync --python 3.14 --no-install {options}")
+    return measure_build_resource_usage(project, f"{ASAMAN} sync --python 3.14 --no-install {options}")
 
 
 def find_wheel(folder: Path, pin: str) -> Path:
@@ -101,7 +101,8 @@ def read_unpacked_wheel_size(wheel: Path) -> int:
 def compare_with_published_wheel(project: Path, pin: str) -> str:
     """Returns table cells that compare the built wheel with the published wheel.
 
-    The cells compare the wheels' sizes and their best CPU times in each benchmark. The last cell lists the features that the built wheel lacks.
+    The cells compare the wheels' sizes, and their lowest CPU times in each benchmark of large_jobs.py.
+    The last cell lists the optional features that only the published wheel has.
     """
     work_dir = project.with_name(project.name + "-jobs")
     run_shell_script(work_dir, f"""uv venv -q --clear --seed --python python3.14 published; uv venv -q --clear --python python3.14 built
@@ -126,10 +127,11 @@ def compare_with_published_wheel(project: Path, pin: str) -> str:
 
 
 def rebuild_wheels_and_compare_hashes(folder: Path, pins: list[str]) -> None:
-    """Rebuilds all pinned packages in one new project with an empty cache, and prints whether each wheel has the same hash as in its first build."""
+    """Rebuilds `pins` in one new project with an empty cache. Prints whether each wheel is identical to the one already built in `folder`."""
     project = folder / "rebuild"
     options = create_project_from_pins(project, pins)
-    print(f"| all | rebuild | {measure_build_script(project, f'{ASAMAN} sync --python 3.14 --no-install --cache-dir cache --jobs 8 {options}')} |")
+    cells = measure_build_resource_usage(project, f"{ASAMAN} sync --python 3.14 --no-install --cache-dir cache --jobs 8 {options}")
+    print(f"| all | rebuild | {cells} |")
     for pin in pins:
         wheels = (find_wheel(path / "wheels", pin) for path in (folder / parse_package_name(pin), project))
         first_hash, rebuild_hash = (hashlib.sha256(wheel.read_bytes()).hexdigest() for wheel in wheels)
@@ -139,7 +141,7 @@ def rebuild_wheels_and_compare_hashes(folder: Path, pins: list[str]) -> None:
 def measure_uv_build(project: Path, pin: str) -> str:
     work_dir = project.with_name(project.name + "-uv")
     run_shell_script(work_dir, f"uv venv -q --clear --python python3.14 venv; uv cache clean {parse_package_name(pin)}")
-    return measure_build_script(work_dir, f"uv pip install --python venv --no-deps --no-binary {parse_package_name(pin)} {pin}")
+    return measure_build_resource_usage(work_dir, f"uv pip install --python venv --no-deps --no-binary {parse_package_name(pin)} {pin}")
 
 
 PER_PACKAGE_STEPS: dict[str, Callable[[Path, str], str]] = {

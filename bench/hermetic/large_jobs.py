@@ -24,7 +24,7 @@ RUNS_PER_BENCHMARK = 3
 
 
 def import_module(name: str) -> Any:
-    """Imports a package by name. mypy would reject an import statement, because the tested packages are not installed where mypy runs."""
+    """Imports a package by name. An import statement would fail the mypy check, which runs without the tested packages installed."""
     return importlib.import_module(name)
 
 

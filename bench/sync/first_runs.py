@@ -5,7 +5,7 @@
 FOLDER must contain a checkout of each application, in a directory that has the repository's name in lower case.
 The script saves the result of each step in FOLDER, so an interrupted survey resumes where it stopped. The steps are:
 
-sync    Runs `asaman sync`, or the command that a dry run suggests. After a failure, retries with the command in asaman's hint.
+sync    Runs `asaman sync`, or the command that `asaman sync --dry-run` suggests. After a failure, runs the command that the error suggests.
 start   Checks that the application starts.
 verify  Checks that `asaman verify wheels` passes.
 test    Runs the application's tests with the wheels that asaman built, and then with the published wheels.
@@ -48,17 +48,17 @@ class Application:
         script = f". .venv/bin/activate\n{self.commands.get('setup', '')}\n{self.commands[step]}"
         return self.run_and_log_command([*NO_NETWORK_COMMAND_PREFIX, "bash", "-ec", script])
 
-    def run_sync_with_suggested_retries(self) -> str:
+    def sync_and_retry_with_suggested_command(self) -> str:
         """Runs `asaman sync`, and after a failure retries up to three times with the command that asaman suggests.
 
         Returns three table cells: the package count, the packages that were not built from source, and the number of attempts.
         """
-        first_command = run_asaman(self.asaman, self.project, ["sync", "--dry-run"], 10).parse_arguments_from_hint() or ["sync"]
+        first_command = run_asaman(self.asaman, self.project, ["sync", "--dry-run"], 10).parse_suggested_command() or ["sync"]
         runs = [run_asaman(self.asaman, self.project, first_command, 30)]
-        while runs[-1].exit_code != 0 and runs[-1].parse_arguments_from_hint() and len(runs) < 4:
-            runs.append(run_asaman(self.asaman, self.project, runs[-1].parse_arguments_from_hint(), 30))
+        while runs[-1].exit_code != 0 and runs[-1].parse_suggested_command() and len(runs) < 4:
+            runs.append(run_asaman(self.asaman, self.project, runs[-1].parse_suggested_command(), 30))
         package_count = re.search(r"(?m)^(\d+) packages?:", runs[0].output)
-        # asaman wraps a long list of packages, so the pattern also matches the indented lines that follow.
+        # Match the indented continuation lines too, because asaman wraps a long list of packages over several lines.
         published = re.search(r"(?m)^  not built from source: (.*(?:\n    .*)*)", runs[-1].output)
         command_count = str(len(runs)) if runs[-1].exit_code == 0 else "fails"
         return f"{package_count[1] if package_count else ''} | {' '.join(published[1].split()) if published else ''} | {command_count}"
@@ -74,7 +74,7 @@ class Application:
         installer = next(command for lock, command in INSTALL_COMMAND_BY_LOCK_FILE.items() if (self.project / lock).exists())
         self.run_and_log_command([*installer, *self.commands.get("install-options", "").split()]).check_returncode()
 
-    def run_tests(self) -> str:
+    def run_application_tests(self) -> str:
         """Runs the application's tests, and returns the counts from the test runner's summary, such as "3 failed, 78 passed"."""
         last_lines = self.run_application_command_offline("test").stdout.splitlines()[-6:]
         return ", ".join(TEST_COUNT_PATTERN.findall("\n".join(last_lines))) or "no result"
@@ -84,13 +84,13 @@ class Application:
         self.install_published_wheels()
         # Sync again, because uv or Poetry might have replaced one of asaman's wheels with the published wheel.
         self.run_and_log_command([str(self.asaman), "sync", "--locked"]).check_returncode()
-        built_counts = self.run_tests()
+        built_counts = self.run_application_tests()
         venv = self.project / ".venv"
         saved_venv = venv.rename(self.project.with_name(f"{self.project.name}.venv"))
         try:
             self.run_and_log_command([str((saved_venv / "bin/python").resolve()), "-m", "venv", "--without-pip", ".venv"]).check_returncode()
             self.install_published_wheels()
-            published_counts = self.run_tests()
+            published_counts = self.run_application_tests()
         finally:
             subprocess.run(["rm", "-rf", venv], check=True)
             saved_venv.rename(venv)
@@ -98,7 +98,7 @@ class Application:
 
 
 STEPS = {
-    "sync": Application.run_sync_with_suggested_retries,
+    "sync": Application.sync_and_retry_with_suggested_command,
     "start": Application.check_application_starts,
     "verify": Application.verify_wheels,
     "test": Application.run_tests_on_built_and_published_wheels,

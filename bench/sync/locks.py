@@ -27,7 +27,7 @@ Project = importlib.import_module("harness.project").Project
 Shared = importlib.import_module("harness.shared").Shared
 
 LOCK_SIZES = (1250, 2500, 5000)
-# Each value is a tuple of:
+# This table describes how to ask each lock file's own installer what it would install. Each value is a tuple of:
 # - a command that lists the packages to install
 # - the command's options for selecting only the main dependencies
 # - the command's options for selecting all groups and extras
@@ -53,7 +53,7 @@ def print_to_original_stdout(line: str) -> None:
 def install_poetry_pdm_and_pipenv(scratch: Path) -> tuple[Any, Any]:
     """Builds asaman if necessary, and installs Poetry, PDM and Pipenv.
 
-    Returns two helpers from src/e2e/harness. The `Shared` object caches test files, and the `Project` object runs these tools and uv.
+    Returns two objects from the test harness in src/e2e: a cache of test files (`Shared`), and a command runner with these installers (`Project`).
     """
     tools_dir = Project(scratch / "tools", os.environ)
     tools_dir.run([CHECKOUT / "asaman", "--version"])
@@ -66,7 +66,7 @@ def compare_lock_parsing_with_other_installers(scratch: Path, projects: list[Pat
     """Prints a table that shows whether asaman selects the same packages from each lock file as uv, Poetry, PDM or Pipenv does."""
     shared, tools = install_poetry_pdm_and_pipenv(scratch)
 
-    def list_packages_that_installer_selects(lock: Path, all_groups: bool) -> set[str] | str:
+    def list_packages_selected_by_installer(lock: Path, all_groups: bool) -> set[str] | str:
         """Asks uv, Poetry, PDM or Pipenv which packages it would install from `lock`. Returns their pins, or an error message on failure."""
         folder = shutil.copytree(lock.parent, Path(tempfile.mkdtemp(dir=scratch), lock.parent.name))
         command, main_options, all_options, pattern = DRY_RUN_BY_LOCK_FILE[lock.name]
@@ -83,7 +83,7 @@ def compare_lock_parsing_with_other_installers(scratch: Path, projects: list[Pat
     cases = [(lock, all_groups) for lock in locks for all_groups in (False, True)]
     print_to_original_stdout("| project | lock | groups and extras | tool | asaman | difference |\n" + "| --- " * 6 + "|")
     with ThreadPoolExecutor(3) as pool:
-        tool_selections = pool.map(lambda case: list_packages_that_installer_selects(*case), cases)
+        tool_selections = pool.map(lambda case: list_packages_selected_by_installer(*case), cases)
         selections = locktools.select_from_locks(shared, tools, [(lock, "--all" if all_groups else "") for lock, all_groups in cases])
         for (lock, all_groups), tool_pins, selection in zip(cases, tool_selections, selections, strict=True):
             asaman_pins = set(selection["packages"])
@@ -101,7 +101,7 @@ def compare_lock_parsing_with_other_installers(scratch: Path, projects: list[Pat
 def generate_lock_files(size: int) -> dict[str, str]:
     """Returns the text of a lock file with `size` packages in each supported format, keyed by file name.
 
-    Each package has one file. In uv.lock and poetry.lock, each package also depends on the next one.
+    Each package lists one sdist. In uv.lock and poetry.lock, package N also depends on package N + 1.
     """
     digest = "ab" * 32
 
@@ -140,7 +140,7 @@ def benchmark_reading_large_lock_files(scratch: Path) -> None:
 
 
 if __name__ == "__main__":
-    # The test harness prints every command that it runs. Discard that output, so that only the table appears.
+    # Discard stdout, because the helpers from src/e2e print every command that they run. The result table goes to the original stdout.
     with contextlib.redirect_stdout(io.StringIO()), tempfile.TemporaryDirectory(prefix="asaman-locks-") as temporary:
         if sys.argv[1:]:
             compare_lock_parsing_with_other_installers(Path(temporary), [Path(name).resolve() for name in sys.argv[1:]])

@@ -29,8 +29,8 @@ class AsamanRun:
     seconds: float
     output: str
 
-    def parse_arguments_from_hint(self) -> list[str]:
-        """Returns the arguments of the last asaman command that a hint in the output suggests, or an empty list if there is no such hint."""
+    def parse_suggested_command(self) -> list[str]:
+        """Finds the last command that asaman suggested in its output, and returns that command's arguments. Returns [] if asaman suggested none."""
         commands = SUGGESTED_COMMAND_PATTERN.findall(self.output)
         return shlex.split(commands[-1])[1:] if commands else []
 
@@ -57,7 +57,7 @@ def build_and_import_release(asaman: Path, project: Path, release: str, module: 
     subprocess.run(compile_command, cwd=project, input=release, text=True, check=True)
     dependencies = set(re.findall(r"(?m)^([\w-]+)==", (project / "requirements.txt").read_text())) - {release.partition("==")[0]}
     runs = [run_asaman(asaman, project, ["sync", "--python", "3.11", *(f"--only-binary={name}" for name in sorted(dependencies))], minutes)]
-    if retry_arguments := runs[0].parse_arguments_from_hint():
+    if retry_arguments := runs[0].parse_suggested_command():
         runs.append(run_asaman(asaman, project, retry_arguments, minutes))
     works = runs[-1].exit_code == 0 and not subprocess.run([project / ".venv/bin/python", "-c", f"import {module}"], check=False).returncode
     outcomes = ["unfinished" if run.exit_code is None else "fails" if run.exit_code else "works" if works else "DOES NOT LOAD" for run in runs]

@@ -1,4 +1,4 @@
-"""Times each step of upgrading OpenSSL in an application. For comparison, the script also times the application's first `asaman sync`.
+"""Measures how long each step of an OpenSSL upgrade takes in an application. For comparison, also measures the application's first `asaman sync`.
 
     python3 -m bench.sync.patch FOLDER [STEP...]
 
@@ -22,8 +22,8 @@ UPLOAD_COMMAND = f"uv publish --publish-url {INDEX_URL} --check-url {INDEX_URL}/
 COMMIT_COMMAND = "git add -A; git -c user.name=bench -c user.email=bench@example.org commit -qm"
 SYNC_COMMAND = f"asaman sync --no-install --no-hash --python 3.14 --wheels-from {INDEX_URL}/simple/"
 SCRIPT_BY_STEP = {
-    # The upgrade needs an old OpenSSL to start from, so --exclude-newer makes asaman lock OpenSSL 3.6.4 while it builds cryptography.
-    # The other packages are synced without that option, because some of their build dependencies were published after that date.
+    # Build cryptography with --exclude-newer, so that asaman locks an old OpenSSL (3.6.4) that this benchmark can upgrade later.
+    # Build the other packages without that option, because it would exclude some of their build dependencies.
     "first sync": f"""grep ^cryptography= ../all.txt > requirements.txt; {SYNC_COMMAND} --exclude-newer 2026-10-03
         cp ../all.txt requirements.txt; {SYNC_COMMAND}""",
     # The first sync locked a separate OpenSSL for psycopg-c. sed deletes that pin, so that psycopg-c uses the same old OpenSSL as cryptography.
@@ -50,13 +50,14 @@ def wait_for_package_index_to_start() -> None:
 
 
 def measure_openssl_upgrade_steps(folder: Path, steps: list[str]) -> None:
-    """Starts a local package index, runs the given steps until one fails, and prints a table of their times."""
+    """Starts a local package index, runs the given steps until one fails, and prints a table of their durations."""
     project, wheelhouse = folder / "project", folder / "wheelhouse"
     project.mkdir(parents=True, exist_ok=True)
     wheelhouse.mkdir(exist_ok=True)
     shutil.copy(CHECKOUT / "bench/sync/large-web.txt", folder / "all.txt")
     os.environ |= {"XDG_CACHE_HOME": str(folder / "cache"), "UV_PYTHON_DOWNLOADS": "never", "PATH": f"{CHECKOUT}:{os.environ['PATH']}"}
-    # `Figures` waits for all child processes, so it would hang if the server were one. A shell therefore starts the server and exits.
+    # Start the index server from a shell that exits at once, so that the server is not a child of this process.
+    # Otherwise the measuring class `Figures` would hang, because it waits for all child processes.
     server_command = f"pypi-server run -i 127.0.0.1 -p {INDEX_PORT} -a . -P . --disable-fallback . >/dev/null 2>&1 & echo $!"
     server_pid = int(subprocess.check_output(server_command, shell=True, cwd=wheelhouse))
     figures = {}

@@ -48,7 +48,7 @@ def fetch_pure_python_release(index_url: str, pin: tuple[str, str]) -> Release |
     return Release(name, version, hashes, SpecifierSet(sdists[0].get("requires-python") or ""))
 
 
-def sync_and_skip_failing_releases(asaman: Path, project: Path, releases: set[Release], python: str) -> tuple[set[Release], set[Release]]:
+def sync_releases_skipping_failures(asaman: Path, project: Path, releases: set[Release], python: str) -> tuple[set[Release], set[Release]]:
     """Runs `asaman sync` on the releases, and retries without the failed ones until the sync succeeds.
 
     Returns two sets: the releases for which asaman had to add a setting to asaman.toml, and the releases that failed.
@@ -69,7 +69,7 @@ def sync_and_skip_failing_releases(asaman: Path, project: Path, releases: set[Re
     return {release for release in releases - failed if {release.name, f"{release.name}=={release.version}"} & set(package_settings)}, failed
 
 
-def join_release_names(releases: set[Release]) -> str:
+def format_release_list(releases: set[Release]) -> str:
     return ", ".join(sorted(f"{release.name} {release.version}" for release in releases))
 
 
@@ -91,7 +91,7 @@ if __name__ == "__main__":
         tried, fixed, failing = set[Release](), set[Release](), set[Release]()
         for sample, candidates in samples.items():
             supported = {release for release in candidates if f"{version}.0" in release.requires_python}
-            outcome = sync_and_skip_failing_releases(options.asaman.resolve(), options.folder.resolve() / version / sample, supported, version)
+            outcome = sync_releases_skipping_failures(options.asaman.resolve(), options.folder.resolve() / version / sample, supported, version)
             tried, fixed, failing = tried | supported, fixed | outcome[0], failing | outcome[1]
-        print(f"| {version} | {len(tried)} | {len(tried - failing)} | {join_release_names(fixed - failing)} | {join_release_names(failing)} |",
+        print(f"| {version} | {len(tried)} | {len(tried - failing)} | {format_release_list(fixed - failing)} | {format_release_list(failing)} |",
               flush=True)

@@ -6,7 +6,7 @@ LIST is bench/sync/security-patches.txt or bench/sync/security-patches-fresh.txt
 REPOSITORIES must contain a Git clone of each package, in a directory that has the package's name.
 The script creates a project in FOLDER for each package, and saves the output of `asaman sync` in that project's file `log`.
 
-The script then checks each file of the built wheel that the commit changes. The fix counts as applied if `git apply --reverse` accepts them all.
+A fix counts as applied if `git apply --reverse` can undo the commit in every affected file of the built wheel.
 """
 
 import argparse
@@ -37,7 +37,7 @@ def find_file_in_wheel(repository_path: str, wheel_members: list[str]) -> "str |
 
 
 def is_diff_already_applied(diff: bytes, path: str, content: bytes) -> bool:
-    """Returns True if `git apply --reverse` accepts the diff for a file that has this path and content."""
+    """Returns True if a file's `content` already includes the changes in `diff`, which means that `git apply --reverse` can undo them."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, path)
         file.parent.mkdir(parents=True, exist_ok=True)
@@ -47,12 +47,12 @@ def is_diff_already_applied(diff: bytes, path: str, content: bytes) -> bool:
 
 
 def check_wheel_contains_security_fix(repository: Path, commit: str, wheel: Path, log: str) -> str:
-    """Checks that the wheel contains the commit's changes.
+    """Checks that `wheel` contains the changes of the git commit `commit`.
 
     Returns four table cells:
     - whether the wheel contains all the changes
     - the number of changed files in the wheel
-    - the changed files that asaman skipped, according to `log`
+    - the changed files that asaman did not patch, according to its output in `log`
     - the other changed files that are missing from the wheel
     """
     skipped, not_in_wheel = [], []
@@ -73,7 +73,7 @@ def check_wheel_contains_security_fix(repository: Path, commit: str, wheel: Path
 
 
 def build_patched_release(name: str, version: str, commit: str, repository: Path, project: Path) -> str:
-    """Builds the release with the commit as a patch, checks the wheel, and returns the result as table cells."""
+    """Builds a release with the git commit `commit` applied as a patch. Returns table cells that say whether the wheel contains the fix."""
     project.mkdir(parents=True)
     (project / "fix.patch").write_bytes(run_git(repository, "format-patch", "--stdout", "-1", commit))
     (project / "requirements.txt").write_text(f"{name}=={version}\n")

@@ -1,7 +1,8 @@
 """Measures the speed of `asaman sync`, and prints Markdown tables.
 
     python3 -m bench.sync.sync first FOLDER
-        Times a first sync and `asaman verify wheels` with empty caches. For comparison, uv and pixi build the same sdists. pixi must be on PATH.
+        Times `asaman sync` in a new project, and `asaman verify wheels`, with empty caches.
+        For comparison, uv and pixi also build that project's requirements from source. pixi must be on PATH.
     python3 -m bench.sync.sync speed PROJECT
         Times `asaman sync`, `asaman --help` and `uv sync` in a uv project whose wheels are already built. This replaces the project's .venv.
     python3 -m bench.sync.sync share PROJECT
@@ -33,7 +34,7 @@ from bench.measure import PROCESSORS, Figures, in_turn, spread, table
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 RUNS_PER_COMMAND = 5
-# benchmark_first_sync skips these packages. Their dependencies are not in bench/pure.txt, and only pixi would install them.
+# The comparison with uv and pixi skips these packages from bench/pure.txt. pixi would also install their dependencies, so it would do more work.
 PACKAGES_WITH_DEPENDENCIES = {"fastapi", "flask", "httpx", "jinja2", "requests", "rich", "typer"}
 
 
@@ -49,39 +50,39 @@ class QuietFileHandler(http.server.SimpleHTTPRequestHandler):
         pass
 
 
-def measure_cold_sync(project: Path, command: list[str | Path], _run: int) -> Figures:
-    """Deletes the project's .venv, and times the sync command with an empty cache."""
+def measure_cold_cache_sync(project: Path, command: list[str | Path], _run: int) -> Figures:
+    """Deletes the project's .venv, and measures how long `command` takes to recreate it with an empty cache."""
     shutil.rmtree(project / ".venv", ignore_errors=True)
     with tempfile.TemporaryDirectory(dir=project.parent) as cache:
         return Figures([(project, [*command, "--cache-dir", cache])])
 
 
-def measure_command(project: Path, command: list[str | Path], _run: int) -> Figures:
+def measure_command_duration(project: Path, command: list[str | Path], _run: int) -> Figures:
     return Figures([(project, command)])
 
 
-def format_child_process_time(asaman_runs: list[Figures], peer_runs: list[Figures]) -> str:
-    """Estimates how long asaman would take if its own Java process took no time. Returns a line that compares the estimate with another tool.
+def format_subprocess_cpu_time_per_core(asaman_runs: list[Figures], peer_runs: list[Figures]) -> str:
+    """Returns a line with the CPU time of asaman's subprocesses per core, and its ratio to the elapsed time of uv or pixi (`peer_runs`).
 
-    The estimate is the CPU time of asaman's child processes, divided by the number of processors.
+    The CPU time per core estimates how long asaman would take if its own Java process had no overhead.
     """
     lower_bounds = [(run.cpu - run.own_cpu) / PROCESSORS for run in asaman_runs]
     ratio = statistics.median(lower_bound / run.wall for lower_bound, run in zip(lower_bounds, peer_runs, strict=True))
     return f"asaman's child processes alone: {spread(lower_bounds)} s, {ratio:.2f} x"
 
 
-def benchmark_cold_and_warm_sync(asaman: Path, project: Path) -> None:
-    """Times `asaman sync` against `uv sync` with empty caches. Then times an up-to-date `asaman sync` against `asaman --help`."""
+def benchmark_cold_and_warm_cache_sync(asaman: Path, project: Path) -> None:
+    """Compares the speed of `asaman sync` with `uv sync` when caches are empty, and with `asaman --help` when the project is up to date."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     cold = {
-        "uv sync, empty cache": partial(measure_cold_sync, project, [uv, "sync", "--frozen", "--no-dev"]),
-        "asaman sync --locked, committed wheels, empty cache": partial(measure_cold_sync, project, [asaman, "sync", "--locked"]),
+        "uv sync, empty cache": partial(measure_cold_cache_sync, project, [uv, "sync", "--frozen", "--no-dev"]),
+        "asaman sync --locked, committed wheels, empty cache": partial(measure_cold_cache_sync, project, [asaman, "sync", "--locked"]),
     }
     print(table(in_turn(RUNS_PER_COMMAND, cold), next(iter(cold))))
-    measure_command(project, [asaman, "sync"], 0)
+    measure_command_duration(project, [asaman, "sync"], 0)
     warm = {
-        "asaman --help": partial(measure_command, project, [asaman, "--help"]),
-        "asaman sync, nothing changed": partial(measure_command, project, [asaman, "sync"]),
+        "asaman --help": partial(measure_command_duration, project, [asaman, "--help"]),
+        "asaman sync, nothing changed": partial(measure_command_duration, project, [asaman, "sync"]),
     }
     print(table(in_turn(RUNS_PER_COMMAND, warm), next(iter(warm))))
 
@@ -90,15 +91,15 @@ def benchmark_sync_from_wheel_server(asaman: Path, project: Path) -> None:
     """Serves the project's built wheels on localhost, and compares `asaman sync --wheels-from` to `uv sync`."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
-    def delete_wheels_and_time_sync(command: list[str | Path], run: int) -> Figures:
+    def measure_sync_without_local_wheels(command: list[str | Path], run: int) -> Figures:
         shutil.rmtree(project / "wheels", ignore_errors=True)
         os.sync()
-        return measure_cold_sync(project, [*command, "--no-dev", "--no-install-project"], run)
+        return measure_cold_cache_sync(project, [*command, "--no-dev", "--no-install-project"], run)
 
-    def measure_sync_time_lower_bound(urls: list[str], _run: int) -> Figures:
+    def measure_minimum_sync_duration(urls: list[str], _run: int) -> Figures:
         """Times three steps: starting asaman, installing the wheels with uv, and hashing the installed files.
 
-        `asaman sync --wheels-from` must do at least this much work to install the same wheels, so it cannot be faster.
+        The total is a lower bound for `asaman sync --wheels-from`, which must do all three to install the wheels at `urls`.
         """
         os.sync()
         with tempfile.TemporaryDirectory(dir=project.parent) as folder:
@@ -114,9 +115,9 @@ def benchmark_sync_from_wheel_server(asaman: Path, project: Path) -> None:
             threading.Thread(target=server.serve_forever, daemon=True).start()
             server_url = f"http://127.0.0.1:{server.server_port}"
             sync_arguments = ["sync", "--locked", "--no-build", f"--wheels-from={server_url}"]
-            tools = {"uv sync, empty cache": partial(delete_wheels_and_time_sync, [uv, "sync", "--frozen"]),
-                     "asaman sync --wheels-from, empty cache": partial(delete_wheels_and_time_sync, [asaman, *sync_arguments]),
-                     "the bare steps": partial(measure_sync_time_lower_bound, [f"{server_url}/{name}" for name in os.listdir(served_dir)])}
+            tools = {"uv sync, empty cache": partial(measure_sync_without_local_wheels, [uv, "sync", "--frozen"]),
+                     "asaman sync --wheels-from, empty cache": partial(measure_sync_without_local_wheels, [asaman, *sync_arguments]),
+                     "the bare steps": partial(measure_minimum_sync_duration, [f"{server_url}/{name}" for name in os.listdir(served_dir)])}
             print(table(in_turn(RUNS_PER_COMMAND, tools), next(iter(tools))))
             server.shutdown()
 
@@ -134,10 +135,10 @@ def format_pixi_manifest(pins: dict[str, str], conda_packages: list[str]) -> str
 
 
 def benchmark_first_sync(asaman: Path, folder: Path) -> None:
-    """Times asaman, uv and pixi as they build the same sdists with empty caches, once for pure Python packages and once for native ones."""
+    """Measures how long asaman, uv and pixi take to build two sets of sdists with empty caches: pure Python packages, and native ones."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
-    def clear_cache_and_time_command(project: Path, command: list[str | Path], paths_to_delete: str, _run: int) -> Figures:
+    def measure_command_with_empty_cache(project: Path, command: list[str | Path], paths_to_delete: str, _run: int) -> Figures:
         subprocess.run(["rm", "-rf", "cache", *paths_to_delete.split()], cwd=project, check=True)
         os.sync()
         return Figures([(project, command)], env=os.environ | {"XDG_CACHE_HOME": str(project / "cache")})
@@ -155,13 +156,14 @@ def benchmark_first_sync(asaman: Path, folder: Path) -> None:
         uv_args = f"pip install --native-tls --no-deps --no-binary {','.join(pins)} -r requirements.txt --python /usr/bin/python3 --target target"
         sync_outputs = ".venv wheels asaman.toml requirements.build.toml verified-requirements.txt"
         figures = in_turn(3, {
-            f"{sample}: uv": partial(clear_cache_and_time_command, project, [uv, *uv_args.split()], "target"),
-            f"{sample}: pixi": partial(clear_cache_and_time_command, project / "pixi", ["pixi", "install"], ".pixi pixi.lock"),
-            f"{sample}: asaman sync": partial(clear_cache_and_time_command, project, [asaman, "sync", "--python", "3.11", "--no-hash"], sync_outputs),
-            f"{sample}: asaman verify wheels": partial(clear_cache_and_time_command, project, [asaman, "verify", "wheels"], ""),
+            f"{sample}: uv": partial(measure_command_with_empty_cache, project, [uv, *uv_args.split()], "target"),
+            f"{sample}: pixi": partial(measure_command_with_empty_cache, project / "pixi", ["pixi", "install"], ".pixi pixi.lock"),
+            f"{sample}: asaman sync": partial(measure_command_with_empty_cache, project, [asaman, "sync", "--python", "3.11", "--no-hash"],
+                                              sync_outputs),
+            f"{sample}: asaman verify wheels": partial(measure_command_with_empty_cache, project, [asaman, "verify", "wheels"], ""),
         })
         for row in (f"{sample}: uv", f"{sample}: pixi"):
-            print(table(figures, row), format_child_process_time(figures[f"{sample}: asaman sync"], figures[row]), "", sep="\n")
+            print(table(figures, row), format_subprocess_cpu_time_per_core(figures[f"{sample}: asaman sync"], figures[row]), "", sep="\n")
 
 
 def generate_sdist(folder: Path, name: str) -> str:
@@ -185,15 +187,15 @@ def benchmark_sync_of_many_packages(asaman: Path, folder: Path) -> None:
         if not project.exists():
             lines = [generate_sdist(project / "sdists", f"made_up_{count}_{number}") for number in range(count)]
             (project / "requirements.txt").write_text("--find-links sdists\n" + "".join(lines))
-            figures[f"{count} packages, first run"] = [measure_command(project, [asaman, "sync"], 0)]
-        cold_sync = partial(measure_cold_sync, project, [asaman, "sync", "--locked"])
+            figures[f"{count} packages, first run"] = [measure_command_duration(project, [asaman, "sync"], 0)]
+        cold_sync = partial(measure_cold_cache_sync, project, [asaman, "sync", "--locked"])
         figures |= in_turn(3, {f"{count} packages, committed wheels, empty cache": cold_sync})
-        measure_command(project, [asaman, "sync"], 0)
-        figures |= in_turn(3, {f"{count} packages, nothing changed": partial(measure_command, project, [asaman, "sync"])})
+        measure_command_duration(project, [asaman, "sync"], 0)
+        figures |= in_turn(3, {f"{count} packages, nothing changed": partial(measure_command_duration, project, [asaman, "sync"])})
     print(table(figures))
 
 
-def sync_each_lock_file_commit(asaman: Path, clone: Path, start_command: str) -> None:
+def run_sync_at_each_lock_file_commit(asaman: Path, clone: Path, start_command: str) -> None:
     """Runs `asaman sync` and `start_command` at each of the last 11 commits that changed the lock file: one initial sync, and then ten updates."""
     def run_in_git_clone(*command: str | Path) -> subprocess.CompletedProcess[str]:
         return subprocess.run(command, cwd=clone, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
@@ -208,7 +210,7 @@ def sync_each_lock_file_commit(asaman: Path, clone: Path, start_command: str) ->
         start_result = run_in_git_clone("sh", "-c", f". .venv/bin/activate; {start_command}")
         print(f"## {commit}\n{sync_result.stdout}{start_result.stdout[-500:]}", flush=True)
         new_releases = re.findall(r"(?m)^ \+ \S+==", sync_result.stdout.partition("updated .venv")[0])
-        # Search only the final summary, because the sync's opening line also has a count of cached wheels.
+        # Count wheels only in the summary at the end of asaman's output, because the first line of the output also counts cached wheels.
         summary = "".join(re.findall(r"(?ms)^\d+ wheels? for Python .*", sync_result.stdout))
         built_count = sum(map(int, re.findall(r"[:,]\s+(\d+)\s+(?:built|cached)", summary)))
         starts = "no" if start_result.returncode else "yes"
@@ -227,11 +229,11 @@ if __name__ == "__main__":
     os.environ["UV_PYTHON_DOWNLOADS"] = "never"
     paths = options.asaman.resolve(), options.folder.resolve()
     if options.part == "replay":
-        sync_each_lock_file_commit(*paths, options.start)
+        run_sync_at_each_lock_file_commit(*paths, options.start)
     else:
         {
             "first": benchmark_first_sync,
-            "speed": benchmark_cold_and_warm_sync,
+            "speed": benchmark_cold_and_warm_cache_sync,
             "share": benchmark_sync_from_wheel_server,
             "scale": benchmark_sync_of_many_packages,
         }[options.part](*paths)

@@ -1,7 +1,7 @@
 """Runs `asaman verify --quick` on the requirements files or lock files of applications, and counts the releases that fail.
 
-With --runs, the script instead times that command on the first input file, and compares the time with an uncached `uv pip install`.
-That file must pin the package `requests`, because the script changes this pin to simulate an update.
+With --runs, the script instead measures that command's speed on the first input file, and compares it with an uncached `uv pip install`.
+The first input file must then pin the package `requests`, because the script changes this pin to simulate an update.
 """
 
 import argparse
@@ -43,32 +43,32 @@ def verify_applications_and_print_failures(verify_command: list[str | Path], inp
         print(f"{name}=={version}: {summary}")
 
 
-def compare_verify_time_with_uv_install(asaman: Path, python: str, pins: Path, runs: int, work: Path) -> None:
+def compare_verification_speed_with_uv_install(asaman: Path, python: str, pins: Path, runs: int, work: Path) -> None:
     """Times `asaman verify --quick` and an uncached `uv pip install`, and prints a table that compares them."""
     cache, hashed_pins = work / "cache", work / "hashed.txt"
     subprocess.run(["uv", "pip", "compile", "-q", "--no-deps", "--generate-hashes", "--no-cache", "--python", python, pins, "-o", hashed_pins],
                    check=True)
 
-    def measure_quick_verify(*arguments: str | Path) -> Figures:
+    def measure_quick_verification(*arguments: str | Path) -> Figures:
         return Figures([[asaman, "verify", "--quick", *arguments, "--python", python, "--cache-dir", cache]],
                        fine=lambda code: code in (0, 1))
 
-    def measure_verify_after_version_change(requirements: Path) -> Figures:
+    def measure_verification_after_version_change(requirements: Path) -> Figures:
         shutil.rmtree(cache)
         (work / "before.txt").write_text(re.sub(r"(?m)^requests==.*\n( .*\n)*", "requests==2.31.0\n", requirements.read_text()))
-        return measure_quick_verify(requirements, "--since", work / "before.txt")
+        return measure_quick_verification(requirements, "--since", work / "before.txt")
 
     uv_install = ["uv", "pip", "install", "--no-deps", "-r", pins, "--python", python, "--target", cache / "target", "--cache-dir", cache / "uv"]
     rows: dict[str, list[Figures]] = defaultdict(list)
     for _ in range(runs):
         rows["uv's first install"].append(Figures([uv_install]))
         shutil.rmtree(cache)
-        rows["empty cache"].append(measure_quick_verify(pins))
-        rows["again"].append(measure_quick_verify(pins))
-        measure_quick_verify(hashed_pins)
-        rows["again, with hashes"].append(measure_quick_verify(hashed_pins))
-        rows["`--since` with one changed pin, empty cache"].append(measure_verify_after_version_change(pins))
-        rows["the same with hashes"].append(measure_verify_after_version_change(hashed_pins))
+        rows["empty cache"].append(measure_quick_verification(pins))
+        rows["again"].append(measure_quick_verification(pins))
+        measure_quick_verification(hashed_pins)
+        rows["again, with hashes"].append(measure_quick_verification(hashed_pins))
+        rows["`--since` with one changed pin, empty cache"].append(measure_verification_after_version_change(pins))
+        rows["the same with hashes"].append(measure_verification_after_version_change(hashed_pins))
         shutil.rmtree(cache)
     print(table(rows, floor="uv's first install"))
 
@@ -86,7 +86,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
         if options.runs:
-            compare_verify_time_with_uv_install(options.asaman, options.python, options.inputs[0], options.runs, work)
+            compare_verification_speed_with_uv_install(options.asaman, options.python, options.inputs[0], options.runs, work)
         else:
             cache = options.cache_dir or work / "cache"
             verify_command = [options.asaman, "verify", "--quick", "--python", options.python, "--cache-dir", cache]

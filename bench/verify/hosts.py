@@ -59,7 +59,7 @@ class GitRequestHandler(BaseHTTPRequestHandler):
         cgi_headers, _, content = cgi_output.partition(b"\r\n\r\n")
         with TRAFFIC_LOCK:
             traffic = self.server.traffic.setdefault("/".join(path.lower().split("/")[2:4]), Traffic())
-            # Each git command opens a connection and starts with one GET request, so the GET requests count the connections.
+            # Each git command opens a connection and starts with one GET request, so the number of GETs equals the number of connections.
             traffic.connections += self.command == "GET"
             traffic.requests += 1
             traffic.bytes_sent += len(content)

@@ -1,9 +1,10 @@
-"""Measures the CPU time and memory that asaman needs to prove that two shared libraries are equivalent. Compares that time with their build time.
+"""Measures the CPU time and memory that asaman needs to prove that two shared libraries are equivalent.
+Compares that CPU time with the CPU time of building the libraries.
 
 Usage: python3 -m bench.verify.machine_code
 Run `mvn -Dquick package && mvn test-compile` first, or set CLASSPATH. JAVA_HOME must point to a JDK 25.
 
-Both libraries are linked from the same generated C files, and contain 10 MB of code and data.
+The script generates C files and links them into two libraries, each with 10 MB of code and data.
 gcc compiles the files without optimisation, because a slower build would make the proof look cheaper in comparison.
 """
 
@@ -28,7 +29,7 @@ def generate_c_source(file_number: int) -> str:
     return "\n".join(lines)
 
 
-def measure_command(command: list[str], folder: str) -> tuple[float, int]:
+def measure_cpu_time_and_peak_memory(command: list[str], folder: str) -> tuple[float, int]:
     """Runs `command`, and returns its CPU time in seconds and its peak memory in MB."""
     process = subprocess.Popen(command, cwd=folder)
     _, status, usage = os.wait4(process.pid, 0)
@@ -43,12 +44,12 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         for file_number in range(C_FILE_COUNT):
             Path(folder, f"{file_number}.c").write_text(generate_c_source(file_number))
-        build_seconds, _ = measure_command(["gcc", "-fPIC", "-c", *(f"{file_number}.c" for file_number in range(C_FILE_COUNT))], folder)
+        build_seconds, _ = measure_cpu_time_and_peak_memory(["gcc", "-fPIC", "-c", *(f"{number}.c" for number in range(C_FILE_COUNT))], folder)
         link = ["gcc", "-shared", *(f"{file_number}.o" for file_number in range(C_FILE_COUNT))]
-        build_seconds += measure_command([*link, "-Wl,--emit-relocs", "-o", "rebuilt.so"], folder)[0]
-        measure_command([*link, "-s", "-Wl,-z,ibtplt", "-o", "published.so"], folder)
+        build_seconds += measure_cpu_time_and_peak_memory([*link, "-Wl,--emit-relocs", "-o", "rebuilt.so"], folder)[0]
+        measure_cpu_time_and_peak_memory([*link, "-s", "-Wl,-z,ibtplt", "-o", "published.so"], folder)
         main_class = "org.asaman.proof.compare.machinecode.ElfEquivalenceBenchmarkMain"
-        proof_seconds, proof_memory = measure_command([*java, main_class, "published.so", "rebuilt.so"], folder)
+        proof_seconds, proof_memory = measure_cpu_time_and_peak_memory([*java, main_class, "published.so", "rebuilt.so"], folder)
         size = Path(folder, "published.so").stat().st_size / 10**6
     print(f"{size:.1f} MB: build {build_seconds:.1f} s, proof {proof_seconds:.1f} s ({proof_seconds / build_seconds:.0%}) in {proof_memory} MB")
 

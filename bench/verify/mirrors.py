@@ -1,10 +1,10 @@
 """Checks that `asaman verify` works through two local mirrors of a package index: a devpi server and a static file server.
 
 First create a baseline report without a mirror: `asaman verify FILE --cache-dir CACHE --json BASELINE`.
-This script copies that run's wheels, sdists and build tools from CACHE into both mirrors, so the mirrors lack wheels for other platforms.
+This script fills both mirrors with the wheels, sdists and build tools in CACHE. The mirrors therefore lack wheels for other platforms.
 The static file server provides neither hashes nor upload times.
 
-The script then runs `asaman verify` through each mirror. It fails if a wheel has the result `differs` there, but not in the baseline report.
+The script then runs `asaman verify` through each mirror. It fails if a wheel differs from its rebuild only when a mirror is used.
 Run the script with a Python that has devpi-server and requests installed.
 """
 
@@ -46,7 +46,7 @@ def populate_static_mirror(folder: Path, baseline: Path, cache: Path) -> dict[Pa
 
 
 @contextmanager
-def run_server(command: list[str | Path], log: Path) -> Iterator[str]:
+def start_server_on_free_port(command: list[str | Path], log: Path) -> Iterator[str]:
     """Starts a server on a free port, and yields its URL once it accepts connections. The port is appended to `command`."""
     with socket.create_server(("127.0.0.1", 0)) as port_finder:
         port = port_finder.getsockname()[1]
@@ -73,7 +73,7 @@ def run_devpi_mirror(work: Path, versions: dict[Path, str]) -> Iterator[str]:
     subprocess.run([bin_directory / "devpi-init", *serverdir_option, "--no-root-pypi"], check=True)
     server = bin_directory / "devpi-server"
     command: list[str | Path] = [server, *serverdir_option, "--offline-mode", "--host", "127.0.0.1", "--port"]
-    with run_server(command, work / "devpi.log") as server_url:
+    with start_server_on_free_port(command, work / "devpi.log") as server_url:
         index_url = server_url + "root/mirror"
         settings = {"bases": [], "acl_upload": [":ANONYMOUS:"]}
         requests.put(index_url, json=settings, auth=("root", ""), timeout=60).raise_for_status()
@@ -87,7 +87,7 @@ def run_devpi_mirror(work: Path, versions: dict[Path, str]) -> Iterator[str]:
         yield index_url + "/+simple/"
 
 
-def print_counts_and_list_differing_wheels(report: Path) -> set[str]:
+def print_summary_and_return_differing_wheels(report: Path) -> set[str]:
     """Prints the count of each result in a JSON report of `asaman verify`, and returns the names of the wheels whose result is `differs`."""
     wheels = json.loads(report.read_text())["wheels"]
     print(report.stem, dict(Counter(wheel["result"] for wheel in wheels)), flush=True)
@@ -106,17 +106,17 @@ def main() -> None:
     versions = populate_static_mirror(folder, args.baseline, args.cache)
     http_server_command = [sys.executable, "-m", "http.server", "--bind", "127.0.0.1", "--directory", folder]
     mirrors = {
-        "folder": run_server(http_server_command, args.work / "folder.log"),
+        "folder": start_server_on_free_port(http_server_command, args.work / "folder.log"),
         "devpi": run_devpi_mirror(args.work, versions),
     }
-    differing_in_baseline = print_counts_and_list_differing_wheels(args.baseline)
+    differing_in_baseline = print_summary_and_return_differing_wheels(args.baseline)
     new_differences = []
     for name in [args.only] if args.only else mirrors:
         report = args.work / f"{name}.json"
         with mirrors[name] as index_url:
             options = ["-i", index_url, "--cache-dir", args.cache, "--json", report]
             subprocess.run([args.asaman, "verify", args.requirements, *options], check=False)
-        differing_in_mirror = print_counts_and_list_differing_wheels(report)
+        differing_in_mirror = print_summary_and_return_differing_wheels(report)
         new_differences += [f"{file} differs through {name}" for file in sorted(differing_in_mirror - differing_in_baseline)]
     sys.exit("\n".join(new_differences) or 0)
 

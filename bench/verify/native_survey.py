@@ -17,7 +17,8 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 def format_report_as_table_cells(report: Path) -> list[str]:
     """Returns the Markdown table cells "result | cause" for each wheel in a JSON report.
 
-    Returns an empty list if the report is missing, or if it says that an index or a tool did not respond. The caller then retries the release.
+    Returns an empty list if the report is missing, or if it says that an index or a tool did not respond.
+    The caller then verifies the release again.
     """
     wheels = json.loads(report.read_text())["wheels"] if report.exists() else []
     if any("no-answer" in wheel["causes"] for wheel in wheels):

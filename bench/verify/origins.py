@@ -1,7 +1,7 @@
-"""Compares the results of `asaman verify --quick` with an earlier report of a full `asaman verify`, which rebuilt the same wheels.
+"""Compares the results of `asaman verify --quick` with a saved report of a full `asaman verify`, which rebuilds each wheel from source.
 
 The script needs access to the package index. It exits with 1 in two cases:
-- More than 5 wheels passed the full check, but `--quick` cannot trace their files to their sdists.
+- More than 5 wheels passed the full check, but `--quick` finds files in them that it cannot match to a file in the sdist.
 - The full check reported a file as added or changed, but `--quick` does not report that file.
 """
 
@@ -21,7 +21,7 @@ MAX_UNTRACED_WHEELS = 5
 WheelsByHash = dict[str, Any]
 
 
-def read_wheels_by_hash(report: Path) -> WheelsByHash:
+def read_wheels_from_report(report: Path) -> WheelsByHash:
     """Returns the wheels in a JSON or HTML report of `asaman verify`, keyed by SHA-256 hash."""
     text = report.read_text(encoding="utf-8")
     if report.suffix == ".html":
@@ -29,7 +29,7 @@ def read_wheels_by_hash(report: Path) -> WheelsByHash:
     return {wheel.get("sha256", ""): wheel for wheel in json.loads(text)["wheels"]}
 
 
-def run_quick_verify(asaman: str, wheels: WheelsByHash, options: list[str]) -> WheelsByHash:
+def run_quick_verification(asaman: str, wheels: WheelsByHash, options: list[str]) -> WheelsByHash:
     """Runs `asaman verify --quick` on `wheels`, pinned by hash, and returns the wheels in the new report."""
     pins: dict[str, str] = {}
     for digest, wheel in wheels.items():
@@ -42,7 +42,7 @@ def run_quick_verify(asaman: str, wheels: WheelsByHash, options: list[str]) -> W
         process = subprocess.run([*command, *options], capture_output=True, text=True, check=False)
         if not report.exists():
             sys.exit(process.stderr)
-        return read_wheels_by_hash(report)
+        return read_wheels_from_report(report)
 
 
 def main() -> int:
@@ -50,8 +50,8 @@ def main() -> int:
     parser.add_argument("--asaman", default=str(CHECKOUT / "asaman"))
     parser.add_argument("--report", type=Path, default=CHECKOUT / "docs/reports/survey.json")
     args, options = parser.parse_known_args()
-    rebuild_results = read_wheels_by_hash(args.report)
-    quick_results = run_quick_verify(args.asaman, rebuild_results, options)
+    rebuild_results = read_wheels_from_report(args.report)
+    quick_results = run_quick_verification(args.asaman, rebuild_results, options)
     accepted = untraced = changed = missed = 0
     for digest, wheel in rebuild_results.items():
         contents = quick_results.get(digest, {}).get("contents") or {"result": "unknown"}

@@ -1,4 +1,4 @@
-"""Measures the time and memory of `asaman verify --quick`, and writes the results to bench/results.md."""
+"""Measures the speed and memory use of `asaman verify --quick`, and writes the results to bench/results.md."""
 
 import argparse
 import base64
@@ -70,7 +70,7 @@ def write_release_to_local_index(index: Path, name: str, sources: dict[str, byte
     return f"{name}==1.0" + "".join(f" --hash=sha256:{digest}" for digest in hashes.values()) + "\n"
 
 
-def run_verify_and_list_wheels(command: list[str | Path]) -> list[dict[str, Any]]:
+def run_verification_and_list_wheels(command: list[str | Path]) -> list[dict[str, Any]]:
     """Runs an `asaman verify --quick` command, and returns the wheels in its JSON report.
 
     Exits if asaman did not compare every wheel with its sdist, because the timing of an incomplete run would be misleading.
@@ -94,7 +94,7 @@ def find_download_urls(index_url: str, wheels: list[dict[str, Any]], requirement
 
 
 def measure_curl_download(urls: set[str]) -> float:
-    """Downloads `urls` with curl, and returns the elapsed seconds. Like asaman, curl reuses connections, so their times are comparable."""
+    """Downloads `urls` with curl, and returns the elapsed seconds. curl reuses connections as asaman does, so the comparison is fair."""
     with tempfile.TemporaryDirectory() as folder:
         start = time.monotonic()
         subprocess.run(["curl", "--parallel", "--parallel-max", "16", "--no-progress-meter", "--fail", "--location", "--remote-name-all", *urls],
@@ -102,10 +102,11 @@ def measure_curl_download(urls: set[str]) -> float:
         return time.monotonic() - start
 
 
-def measure_verify_on_web_app(options: argparse.Namespace, work: Path, rows: dict[str, list[Figures]]) -> list[float]:
+def measure_verification_of_web_app(options: argparse.Namespace, work: Path, rows: dict[str, list[Figures]]) -> list[float]:
     """Times `asaman verify --quick` on web-app.txt, and appends the measurements to `rows`.
 
-    Returns the seconds that curl needs in each run to download the same files, or an empty list if --index-url is not set.
+    The measurement is repeated `options.runs` times. If --index-url is set, each repetition also downloads the verified wheels and sdists
+    with curl. Returns the elapsed seconds of each curl download.
     """
     requirements, requirements_before_update = Path(shutil.copy(WEB_APP_REQUIREMENTS, work)), work / "before.txt"
     requirements_before_update.write_text(re.sub(rf"(?m)^{UPDATED_PACKAGE}==.*\n(?: .*\n)*", "", WEB_APP_REQUIREMENTS.read_text()))
@@ -117,15 +118,15 @@ def measure_verify_on_web_app(options: argparse.Namespace, work: Path, rows: dic
         # Exit code 1 is expected, because two wheels in web-app.txt contain files that are not in their sdists.
         rows[COLD_CACHE_ROW].append(Figures([[*quick_command, cache, requirements]], fine=1))
         rows[WARM_CACHE_ROW].append(Figures([[*quick_command, cache, requirements]], fine=1))
-        run_verify_and_list_wheels([*quick_command, cache_before_update, requirements_before_update])
+        run_verification_and_list_wheels([*quick_command, cache_before_update, requirements_before_update])
         rows[ONE_UPDATE_ROW].append(Figures([[*quick_command, cache_before_update, requirements]], fine=1))
-        wheels = run_verify_and_list_wheels([*quick_command, cache, requirements])
+        wheels = run_verification_and_list_wheels([*quick_command, cache, requirements])
         if options.index_url:
             download_seconds.append(measure_curl_download(find_download_urls(options.index_url, wheels, WEB_APP_REQUIREMENTS.read_text())))
     return download_seconds
 
 
-def measure_verify_on_large_inputs(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> None:
+def measure_verification_of_large_inputs(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> None:
     """Times `asaman verify --quick` on 500 generated packages and on a wheel of 1 GB, and appends the measurements to `rows`."""
     index, many_packages, huge_package = work / "index", work / "many.txt", work / "huge.txt"
     modules = {"__init__.py": b""} | {f"module_{number}.py": b"value = %d\n" % number * 100 for number in range(199)}
@@ -138,7 +139,7 @@ def measure_verify_on_large_inputs(asaman: Path, work: Path, rows: dict[str, lis
     rows["the same, nothing changed"].append(Figures([[*quick_command, many_packages]]))
     rows["the same, as JSON"].append(Figures([[*quick_command, many_packages, "--format", "json"]]))
     rows["a generated wheel with an unexplained file of 1 GB"].append(Figures([[*quick_command, huge_package]], fine=1))
-    run_verify_and_list_wheels([*quick_command, huge_package])
+    run_verification_and_list_wheels([*quick_command, huge_package])
 
 
 def format_results_as_markdown(rows: dict[str, list[Figures]], download_seconds: list[float]) -> str:
@@ -165,8 +166,8 @@ def main() -> None:
     subprocess.run([options.asaman, "--version"], check=True)
     rows: dict[str, list[Figures]] = defaultdict(list)
     with tempfile.TemporaryDirectory() as work:
-        download_seconds = measure_verify_on_web_app(options, Path(work), rows)
-        measure_verify_on_large_inputs(options.asaman, Path(work), rows)
+        download_seconds = measure_verification_of_web_app(options, Path(work), rows)
+        measure_verification_of_large_inputs(options.asaman, Path(work), rows)
     text = format_results_as_markdown(rows, download_seconds)
     print(text)
     if failed := [name for name, runs in rows.items() if any(run.failed for run in runs)]:

@@ -1,7 +1,7 @@
 """Replays the git history of an application's lock file, and counts how many updates fail `asaman verify --quick`.
 
-The script accepts all findings at the first commit with `--accept`, and then verifies each later commit with `--since`.
-When a commit fails, the script accepts the new findings too, as the application's developers would.
+At the oldest commit, the script marks all reported problems as accepted (`--accept`). It then verifies each later commit with `--since`.
+When a commit fails, the script accepts its new problems too, as the application's developers would.
 """
 
 import argparse
@@ -21,7 +21,7 @@ def run_git(folder: Path, *arguments: str) -> str:
 def verify_each_lock_file_commit(repository: Path, commit_count: int, verify_command: list[str], work: Path) -> list[int]:
     """Verifies the last `commit_count` changes to the repository's lock file, and returns asaman's exit code for each change.
 
-    The function first runs `asaman verify --accept` on the oldest version of the lock file, so that only new findings can fail a change.
+    The function first accepts all problems in the oldest version of the lock file, so that a change fails only if it adds a new problem.
     """
     lock = next(name for name in LOCK_FILE_NAMES if run_git(repository, "ls-tree", "HEAD", name))
     commits = run_git(repository, "log", "--first-parent", "--diff-filter=AM", "--format=%h", f"-{commit_count + 1}", "--", lock).split()[::-1]

@@ -32,8 +32,8 @@ def create_monorepo(folder: Path, file_count: int) -> None:
     subprocess.run(["git", "-C", folder / "repository", "fast-import", "--quiet"], input=fast_import_script, check=True)
 
 
-def measure_verify_on_large_repositories(asaman: Path, work: Path) -> list[str]:
-    """Measures the time and memory of `--repository` on git repositories of increasing size, and returns the lines of a Markdown table."""
+def measure_verification_of_large_repositories(asaman: Path, work: Path) -> list[str]:
+    """Measures the speed and memory use of `asaman verify --repository` on ever larger git repositories. Returns a Markdown table's lines."""
     lines = ["The test release has 200 files, in a subfolder that asaman has to find. Memory is that of the largest process.\n",
              "| files in the repository | empty cache, s | MB | cached, s | MB |\n| --- | --- | --- | --- | --- |"]
     for file_count in REPOSITORY_FILE_COUNTS:
@@ -51,7 +51,7 @@ def measure_verify_on_large_repositories(asaman: Path, work: Path) -> list[str]:
 def measure_overhead_of_repository_option(asaman: Path, work: Path, releases: list[str]) -> list[str]:
     """Measures how much time `--repository` adds to `asaman verify --quick`, and returns the lines of a Markdown table.
 
-    The table compares one run for all releases with a separate run for each release.
+    The table compares verifying all `releases` in one command with verifying each release in a separate command.
     """
     quick_command: list[str | Path] = [asaman, "verify", "--quick", "-q", "--cache-dir", work / "cache"]
     subprocess.run([*quick_command, "--repository", *releases], check=True)
@@ -82,7 +82,7 @@ def main() -> None:
     subprocess.run([options.asaman, "--version"], check=True)
     lines = ["## Comparison with the repository\n", f"Written by `bench/verify/repository.py` on {PROCESSORS} processors.\n"]
     with tempfile.TemporaryDirectory() as work:
-        lines += measure_verify_on_large_repositories(options.asaman, Path(work))
+        lines += measure_verification_of_large_repositories(options.asaman, Path(work))
         if options.releases:
             lines += measure_overhead_of_repository_option(options.asaman, Path(work), options.releases)
     text = "\n".join(lines) + "\n"

@@ -20,7 +20,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 class RepositoryCheckOutcome:
     result: str
     summary: str
-    # True if asaman's only complaint is that it cannot trace some files to the git commit. Building the commit might generate those files.
+    # True if the only problem is that some published files are not in the release's git commit. Building that commit might generate them.
     needs_build: bool
     filename: str
     sha256: str
@@ -75,7 +75,7 @@ def main() -> None:
     print_verification_results(outcomes)
     pins_to_build = [pin for pin, outcome in outcomes.items() if outcome.needs_build and pin.split("==")[0] not in options.skip]
     if pins_to_build and options.build_index:
-        # Create an index without wheels. asaman then rebuilds only the sdists from their git commits, and compiles nothing.
+        # Create a package index that has no wheels, so that asaman only rebuilds each sdist from its git commit and compiles nothing.
         index = options.work.resolve() / "sdists"
         for pin in pins_to_build:
             file, folder = outcomes[pin], index / pin.split("==")[0]

@@ -188,5 +188,5 @@ class JavaBuildTools:
                 Path(config_directory, "settings.xml").write_text(settings, encoding="utf-8")
                 # If the user has a settings.xml, pass the generated file as global settings (-gs), so that the user's settings take precedence.
                 command += ["-gs" if os.path.exists(os.path.expanduser("~/.m2/settings.xml")) else "-s", str(Path(config_directory, "settings.xml"))]
-            environment = dict(launcher.environment(), JAVA_HOME=java_home)
+            environment = dict(launcher.create_jvm_environment(), JAVA_HOME=java_home)
             return subprocess.call(command + arguments, cwd=directory, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)

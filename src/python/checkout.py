@@ -1,6 +1,6 @@
 """Runs asaman from a git checkout. Usage: checkout.py asaman|asaman-generate ARGUMENT...
 
-On the first run, first_start.py builds asaman and installs uv into .tools. That setup runs again if the sources or the JDK change.
+On the first run, first_start.py builds asaman and installs uv into .tools. That setup runs again if asaman's sources or the JDK change.
 The file .tools/current describes the latest setup in three lines: the directory of asaman's jars, the directory of uv, and the Java home.
 """
 
@@ -23,7 +23,7 @@ from asaman import java, launcher  # noqa: E402
 from asaman.messages import Hint  # noqa: E402
 
 
-def read_asaman_uv_and_java_paths() -> "tuple[str, str, str] | None":
+def read_installed_tool_paths() -> "tuple[str, str, str] | None":
     """Reads .tools/current and returns three paths: asaman's jar directory, uv, and the Java home. Returns None if a required file is missing."""
     try:
         with open(CURRENT_SETUP_FILE, "rb") as file:
@@ -35,7 +35,7 @@ def read_asaman_uv_and_java_paths() -> "tuple[str, str, str] | None":
     return (app_directory, uv, java_home) if is_complete else None
 
 
-def is_modified_after(path: str, timestamp_ns: int) -> bool:
+def is_path_modified_after(path: str, timestamp_ns: int) -> bool:
     """Returns true if the path, or anything below it, was modified after the timestamp."""
     if os.stat(path).st_mtime_ns > timestamp_ns:
         return True
@@ -52,24 +52,24 @@ def is_modified_after(path: str, timestamp_ns: int) -> bool:
 def is_asaman_build_up_to_date(java_home: str) -> bool:
     setup_time_ns = os.stat(CURRENT_SETUP_FILE).st_mtime_ns
     paths = [os.path.join(java_home, "release"), *(os.path.join(CHECKOUT, name) for name in BUILD_INPUT_PATHS)]
-    return java.is_supported_java(java_home) and not any(is_modified_after(path, setup_time_ns) for path in paths)
+    return java.is_supported_java(java_home) and not any(is_path_modified_after(path, setup_time_ns) for path in paths)
 
 
 def main(program: str, *arguments: str) -> None:
     with launcher.StartupErrorHandler(program):
-        setup = read_asaman_uv_and_java_paths()
+        setup = read_installed_tool_paths()
         if not setup or not is_asaman_build_up_to_date(setup[2]):
             import first_start
 
             first_start.build_asaman_in_checkout(CHECKOUT, program)
-            setup = read_asaman_uv_and_java_paths()
+            setup = read_installed_tool_paths()
         if not setup:
             raise launcher.CannotStart(f"the build of asaman in {TOOLS_DIRECTORY} is incomplete", Hint("remove that directory and try again"))
         app_directory, uv, java_home = setup
         java_home = java_home if java.is_supported_java(java_home) else java.find_java_home() or ""
         if not java_home:
             raise launcher.CannotStart(launcher.NO_JAVA_MESSAGE, launcher.INSTALL_JAVA_HINT)
-        launcher.exec_jvm(launcher.create_and_dry_run_jvm_command(program, list(arguments), java_home, app_directory, uv))
+        launcher.exec_jvm(launcher.create_validated_jvm_command(program, list(arguments), java_home, app_directory, uv))
 
 
 main(*sys.argv[1:])

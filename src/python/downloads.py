@@ -90,7 +90,7 @@ def create_ssl_context() -> ssl.SSLContext:
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     for path in dict.fromkeys([*filter(os.path.isfile, SYSTEM_CA_BUNDLES), *list_user_ca_bundles()]):
         try:
-            # Load a directory's certificates one by one. With `capath`, they would load lazily and be missing from Maven's trust store.
+            # Load a directory's certificates one by one, because `capath` loads them lazily, and they could then not be exported for Maven.
             for file in filter(Path.is_file, Path(path).glob("*.[0-9]")) if os.path.isdir(path) else [path]:
                 context.load_verify_locations(file)
         except OSError as error:
@@ -141,7 +141,7 @@ def create_maven_settings_xml() -> str | None:
 
 
 def download_pinned_file(pin: PinnedFile, directory: Path, report_progress: Callable[[str], None]) -> Path:
-    """Downloads a file into `directory`, checks its SHA-256, and returns its path. Messages omit the URL, which might contain a password."""
+    """Downloads a file into `directory`, checks its SHA-256, and returns its path. Never prints the URL, which might contain a password."""
     file, mirror_variable = directory / pin.path.rpartition("/")[2], pin.source.mirror_variable
     mirror = os.environ.get(mirror_variable)
     origin = mirror_variable if mirror else pin.source.name

@@ -56,7 +56,7 @@ class CheckoutSetup:
             return "", ""
         return app, java_home
 
-    def build_asaman_and_install_uv_if_outdated(self) -> None:
+    def update_asaman_and_uv_if_outdated(self) -> None:
         previous_app, previous_java_home = self.read_previous_jar_dir_and_java_home()
         java_home = previous_java_home
         (self.staging / "current").touch()
@@ -112,13 +112,13 @@ class CheckoutSetup:
 
             def run_java(options: list[str], *arguments: str, main: str = launcher.MAIN_CLASS) -> int:
                 command = [*launcher.jvm(java_home, str(app), f"-Dasaman.uv={uv}", *options, main=main), *arguments]
-                return subprocess.call(command, cwd=staging, env=launcher.environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                return subprocess.call(command, cwd=staging, env=launcher.create_jvm_environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
             run_java(["-Xshare:off", "-XX:DumpLoadedClassList=1.list"], "--help")
-            # This `asaman verify` fails because of --no-index, but it still loads many of the classes that a real verification needs.
+            # Record which classes `asaman verify` loads. The command fails because of --no-index, but it loads many of the usual classes first.
             run_java(["-XX:DumpLoadedClassList=2.list"], "verify", "--quick", "--no-index", "--cache-dir", "cache", "--format", "json", "sample.txt")
             run_java([], "3.list", str(app / "asaman.jar"), *launcher.list_jars(str(app / "lib")), main=build_tools.CLASS_LIST)
-            # Merge the class lists. Remove the numeric class IDs, because each ID is valid only within its own list.
+            # Merge the lists of Java classes. Remove the numeric class IDs, because each ID is valid only within its own list.
             lines = [line.partition(" id: ")[0] for class_list in sorted(staging.glob("*.list")) for line in class_list.read_text().splitlines()]
             (staging / "archived").write_text("\n".join(dict.fromkeys(lines)) + "\n")
             if run_java(["-Xshare:dump", "-XX:SharedClassListFile=archived", "-XX:SharedArchiveFile=classes.jsa"]) == 0:
@@ -135,7 +135,7 @@ def build_asaman_in_checkout(checkout: str, program: str) -> None:
                 cause=f"you cannot write to {checkout}",
             )
         return
-    launcher.reject_path_with_class_path_separator(checkout)
+    launcher.reject_path_containing_classpath_separator(checkout)
     original_umask = os.umask(0o022)
     termination_signals = [signal_number for signal_number in (signal.SIGHUP, signal.SIGTERM) if signal.getsignal(signal_number) == signal.SIG_DFL]
     for signal_number in termination_signals:
@@ -151,7 +151,7 @@ def build_asaman_in_checkout(checkout: str, program: str) -> None:
         shutil.rmtree(setup.staging, ignore_errors=True)
         setup.staging.mkdir()
         try:
-            setup.build_asaman_and_install_uv_if_outdated()
+            setup.update_asaman_and_uv_if_outdated()
         finally:
             shutil.rmtree(setup.staging, ignore_errors=True)
     for signal_number in termination_signals:

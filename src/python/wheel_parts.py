@@ -71,12 +71,12 @@ def can_link(java_home: str) -> bool:
     if Path(java_home, "jmods/java.base.jmod").is_file():
         return True
     command = [java.tool(java_home, "jlink"), "-J-Duser.language=en", "--help"]
-    return b"run-time image enabled" in subprocess.run(command, env=launcher.environment(), capture_output=True).stdout
+    return b"run-time image enabled" in subprocess.run(command, env=launcher.create_jvm_environment(), capture_output=True).stdout
 
 
 def run(*command: object) -> None:
     """Runs a JDK tool, and raises an error if it fails. The error quotes both stderr and stdout, because jlink reports errors on stdout."""
-    result = subprocess.run(list(map(str, command)), env=launcher.environment(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    result = subprocess.run(list(map(str, command)), env=launcher.create_jvm_environment(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     if result.returncode != 0:
         raise CannotStart(
             "failed to build asaman from source",

@@ -37,7 +37,7 @@ PYTHON
 
 # Succeeds if this job should cache the compiled asaman in the GitHub Actions cache.
 # By default, a job that might publish wheels does not use the cache, because another job could have tampered with it.
-# A pull request from a fork does not use it either. Its author could push a commit that poisons the cache, and then remove that commit.
+# Nor does a pull request from a fork, because its author could push a commit that poisons the cache, and then remove that commit.
 should_use_actions_cache() {
   case ${CACHE:-auto} in
     true) ;;

@@ -7,7 +7,7 @@
     uv run tools/docs/terminal_picture.py [PROGRAM]
 
 PROGRAM is the asaman executable, and defaults to ./asaman in this checkout. uv and Python 3.14 must be on the PATH.
-The run starts with an empty cache, so it downloads the compilers and takes a few minutes.
+The script takes a few minutes, because asaman starts with an empty cache and must download compilers.
 """
 
 import argparse
@@ -73,7 +73,7 @@ def run_command_in_pseudo_terminal(command: str, project: Path, environment: dic
 
 
 def record_demo_terminal_output(program: Path) -> bytes:
-    """Runs the demo commands in a new project, and returns their terminal output, separated by empty lines."""
+    """Runs the README's example commands in a new project, and returns their terminal output, separated by empty lines."""
     with tempfile.TemporaryDirectory() as temporary:
         project, bin_directory = Path(temporary, "demo"), Path(temporary, "bin")
         project.mkdir()
@@ -92,7 +92,7 @@ def record_demo_terminal_output(program: Path) -> bytes:
 
 
 def parse_terminal_output_into_styled_lines(output: bytes) -> list[list[StyledSpan]]:
-    """Returns the lines that stay on the screen, after progress lines have been overwritten."""
+    """Replays `output` in a terminal emulator, and returns the lines on the final screen. Overwritten progress lines are omitted."""
     screen = pyte.Screen(COLUMNS, ROWS)
     pyte.ByteStream(screen).feed(output)
     lines = []

@@ -70,7 +70,7 @@ def run_command_in_running_jvm(server, server_folder, program, arguments):
     sys.path.insert(0, f"{CHECKOUT}/src/python")
     from asaman import launcher
 
-    request = {"pid": os.getpid(), "program": program, "arguments": arguments, "environment": launcher.environment()}
+    request = {"pid": os.getpid(), "program": program, "arguments": arguments, "environment": launcher.create_jvm_environment()}
     # Create the marker file `busy` for the duration of the command. If this process is killed, the marker stays behind,
     # and ResidentJvm.is_jvm_reusable() then knows that the shared JVM must be restarted.
     open(f"{server_folder}/busy", "w").close()

@@ -59,7 +59,8 @@ class ResidentJvm:
         program = find_built_program()
         *command, class_path, _ = launcher.jvm(program.jdk, str(program.folder), *OPENED_PACKAGES, f"-Dasaman.uv={program.uv}", arguments=("sync",))
         command += [f"{class_path}:{compile_java_helper(self.shared, SERVER_CLASS)}", SERVER_CLASS, self.folder / "socket"]
-        self.process = subprocess.Popen(command, env=launcher.environment(), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, process_group=0)
+        self.process = subprocess.Popen(command, env=launcher.create_jvm_environment(),
+                                        stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, process_group=0)
         wait_for(lambda: self.process.poll() is not None or (self.folder / "socket").exists(), pause=0.02)
         assert self.process.poll() is None, "the resident JVM did not start"
         self.initial_state = resident_client.read_process_state(self.process.pid)

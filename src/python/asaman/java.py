@@ -42,7 +42,10 @@ def is_supported_java(java_home: str, tool_name: str = "java") -> bool:
 
 
 def list_jdk_and_maven_cache_dirs() -> list[str]:
-    """Returns the directories where asaman caches JDK and Maven downloads, except unsafe ones. New downloads go into the first directory."""
+    """Returns the directories where asaman caches JDK and Maven downloads. New downloads go into the first directory.
+
+    The list omits any directory that another user could tamper with.
+    """
     if sys.platform == "win32":
         default_cache = os.environ.get("LOCALAPPDATA") or os.path.expanduser("~/AppData/Local")
     else:

@@ -14,7 +14,7 @@ try:
     untrusted_directories = {os.path.abspath(directory) for directory in user_directories} - required_directories
     sys.path[:] = [directory for directory in sys.path if os.path.abspath(directory) not in untrusted_directories]
 except FileNotFoundError:
-    # Print the error by hand. Importing asaman.messages is unsafe while sys.path still contains the user's directories.
+    # Print the error directly, because importing asaman.messages is unsafe while sys.path still contains the user's directories.
     print("error: the current directory does not exist\nhint: change to another directory", file=sys.stderr)
     sys.exit(2)
 

@@ -44,13 +44,13 @@ def run_jvm(command_line: list[str], environment: dict[str, str]) -> int:
                 environment["TERM"] = "dumb"
     # Stop Windows from searching the current directory for executables, because that directory might contain an untrusted project.
     environment["NoDefaultCurrentDirectoryInExePath"] = "1"
-    # Make Windows kill the JVM if this process is killed. For that, both processes must belong to one Windows job object.
+    # Put this process and its children into a Windows job object, so that Windows kills the JVM if this process is killed.
     kernel32.CreateJobObjectW.restype = ctypes.c_void_p
     job = ctypes.c_void_p(kernel32.CreateJobObjectW(None, None))
     limits = (ctypes.c_uint32 * 36)(0, 0, 0, 0, JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE)
     if kernel32.SetInformationJobObject(job, JOB_OBJECT_EXTENDED_LIMIT_INFORMATION, limits, ctypes.sizeof(limits)):
         kernel32.AssignProcessToJobObject(job, ctypes.c_void_p(-1))
-    # Add the running Python to PATH, because many Windows users have no Python there.
+    # Add this Python's directory to PATH, because many Windows users have no Python on their PATH.
     environment["PATH"] = environment.get("PATH", "") + os.pathsep + sys.base_prefix
     original_code_page = kernel32.GetConsoleOutputCP()
     kernel32.SetConsoleOutputCP(UTF_8_CODE_PAGE)

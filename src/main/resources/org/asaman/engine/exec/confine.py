@@ -1,6 +1,6 @@
 """Runs a build command in the Landlock sandbox, and supervises the build from outside. No process of the build outlives this script.
 
-All of asaman's sandboxes share one seccomp filter. The Java class `SandboxLauncher` passes that filter on file descriptor 9.
+The Java class `SandboxLauncher` passes a seccomp filter on file descriptor 9. asaman's bubblewrap sandbox uses that filter too.
 This script starts once for each build, so it imports only modules that load quickly.
 """
 
@@ -43,14 +43,14 @@ class SandboxRequest:
         self.build_dir, self.host_name, self.has_network = settings["folder"], settings["host_name"], settings["network"] == "true"
         self.cpu_count, self.max_processes, self.max_bytes = int(settings["processors"]), int(settings["processes"]), int(settings["most_bytes"])
         self.build_uid, self.max_landlock_version = int(settings["user"]), int(settings["newest"])
-        # A hermetic build runs in its own root file system (rootfs), with this working directory and user ID. Other builds lack these settings.
+        # Only a hermetic build has these settings. They are its working directory and user ID inside its own root file system (rootfs).
         self.cwd_in_rootfs, self.uid_in_rootfs = settings.get("start_in_root", ""), int(settings.get("user_in_root", 0))
         self.rootfs = self.build_dir + "/root" if self.cwd_in_rootfs else ""
 
 
-def can_all_users_reach_path(path: str) -> bool:
+def is_path_reachable_by_all_users(path: str) -> bool:
     parent = os.path.dirname(path)
-    return parent == path or (os.stat(parent).st_mode & 1 != 0 and can_all_users_reach_path(parent))
+    return parent == path or (os.stat(parent).st_mode & 1 != 0 and is_path_reachable_by_all_users(parent))
 
 
 def drop_privileges(build_uid: int, build_dir: str, readable_paths: list[str]) -> None:
@@ -64,7 +64,7 @@ def drop_privileges(build_uid: int, build_dir: str, readable_paths: list[str]) -
         try:
             os.setgroups([])
             os.chown(build_dir, build_uid, build_uid)
-            if not all(can_all_users_reach_path(resolve(path))
+            if not all(is_path_reachable_by_all_users(resolve(path))
                        for path in readable_paths if os.path.exists(path) for resolve in (os.path.abspath, os.path.realpath)):
                 kernel.prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP)
                 capabilities = 1 << CAP_DAC_OVERRIDE
@@ -112,8 +112,8 @@ def exec_sandboxed_build(request: SandboxRequest, landlock_version: int, socket_
         os.close(listener_fd)
         socket_to_supervisor.close()
         emulated_root.enter_emulated_rootfs(request.build_dir, request.uid_in_rootfs)
-        # A tracer process now emulates the root file system, so the paths below refer to the emulated file system.
-        # Apply Landlock a second time, so that the build cannot tamper with the tracer.
+        # Apply Landlock a second time, so that the build cannot tamper with the process that emulates its root file system.
+        # The paths in this call refer to the emulated file system.
         restrictions.restrict_file_access(
             landlock_version, "/tmp", ["/", "/usr", "/../programs", *(path for path in request.readable_paths if path.startswith("/proc/"))]
         )
@@ -164,7 +164,7 @@ def exceeds_disk_quota(build_dir: str, max_bytes: int) -> bool:
 def supervise_build(build_pid: int, keeper_pidfd: int, supervisor: Supervisor, max_bytes: int, initial_disk_usage: int) -> int:
     """Answers the build's intercepted system calls and monitors its disk usage until the build exits. Returns the build's exit code.
 
-    Returns 1 at once if this process's parent dies. That parent is the cleanup process from keeper.py.
+    Returns 1 at once if this process's parent, the cleanup process from keeper.py, dies.
     """
     poller = select.poll()
     poller.register(supervisor.listener_fd, select.POLLIN)

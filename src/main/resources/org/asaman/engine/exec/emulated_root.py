@@ -19,10 +19,10 @@ import kernel
 import restrictions
 
 PTRACE_POKEDATA, PTRACE_CONT, PTRACE_GETREGS, PTRACE_SETREGS, PTRACE_SYSCALL, PTRACE_SEIZE = 5, 7, 12, 13, 24, 0x4206
-# 0x1 lets the tracer process tell whether a system call or a signal has paused the build.
+# 0x1 lets the tracing process tell whether a system call or a signal has paused the build.
 # 0x2, 0x4, 0x8 and 0x10 make ptrace follow fork, vfork, clone and exec.
 # 0x80 lets the seccomp filter choose which system calls pause the build.
-# 0x100000 kills the build if the tracer process exits.
+# 0x100000 kills the build if the tracing process exits.
 PTRACE_OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000
 PTRACE_EVENT_SECCOMP, SYSCALL_STOP_SIGNAL, SECCOMP_RET_TRACE, WAIT_FOR_ALL_CHILD_TYPES = 7, 0x85, 0x7FF00000, 0x40000000
 PR_SET_DUMPABLE, PR_SET_PTRACER, AT_FDCWD = 4, 0x59616D61, -100
@@ -45,8 +45,8 @@ PATH_ARGUMENT_INDEXES = {
     **dict.fromkeys((264, 265, 316), (1, 3)),
     SYS_SYMLINKAT: (0, 2),
 }
-# Each `stat` system call writes the file's owner into a struct. The first number is the index of the argument that points to the struct.
-# The second number is the byte offset of the owner's user and group IDs in the struct.
+# Each variant of `stat` writes the file's user ID and group ID into a struct.
+# Each value here is (index of the argument that points to the struct, byte offset of the two IDs in the struct).
 STAT_OWNER_LOCATIONS = {SYS_STAT: (1, 28), SYS_FSTAT: (1, 28), SYS_LSTAT: (1, 28), SYS_NEWFSTATAT: (2, 28), SYS_STATX: (4, 20)}
 GET_UID_OR_GID_SYSCALLS = (102, 104, 107, 108)  # These numbers are the system calls getuid, getgid, geteuid and getegid.
 ELF_PT_INTERP, MAX_SHEBANG_DEPTH = 3, 4
@@ -64,7 +64,7 @@ class TracedThreadMemory:
         self.buffer = ctypes.create_string_buffer(1 << 20)
         self.local_iovec, self.remote_iovec = (ctypes.c_long * 2)(ctypes.addressof(self.buffer), 0), (ctypes.c_long * 2)()
 
-    def copy_between_buffer_and_thread(self, copy_function: Callable[..., int], thread_id: int, address: int, size: int) -> None:
+    def copy_to_or_from_thread_memory(self, copy_function: Callable[..., int], thread_id: int, address: int, size: int) -> None:
         """Copies bytes between `self.buffer` and the thread's memory. `copy_function` is process_vm_readv or process_vm_writev."""
         self.remote_iovec[0] = address
         self.local_iovec[1] = self.remote_iovec[1] = size
@@ -72,18 +72,18 @@ class TracedThreadMemory:
             raise OSError(errno.EFAULT, "no such memory")
 
     def read_thread_memory(self, thread_id: int, address: int, size: int) -> bytes:
-        self.copy_between_buffer_and_thread(kernel.libc.process_vm_readv, thread_id, address, size)
+        self.copy_to_or_from_thread_memory(kernel.libc.process_vm_readv, thread_id, address, size)
         return ctypes.string_at(self.buffer, size)
 
     def write_thread_memory(self, thread_id: int, address: int, content: bytes) -> None:
         ctypes.memmove(self.buffer, content, min(len(content), len(self.buffer)))
-        self.copy_between_buffer_and_thread(kernel.libc.process_vm_writev, thread_id, address, len(content))
+        self.copy_to_or_from_thread_memory(kernel.libc.process_vm_writev, thread_id, address, len(content))
 
     def read_string_from_thread(self, thread_id: int, address: int) -> bytes:
         """Reads a NUL-terminated string one memory page at a time, because the page after the string might not be mapped."""
         string = b""
         while address and len(string) <= MAX_PATH_LENGTH:
-            self.copy_between_buffer_and_thread(kernel.libc.process_vm_readv, thread_id, address, size := PAGE_SIZE - address % PAGE_SIZE)
+            self.copy_to_or_from_thread_memory(kernel.libc.process_vm_readv, thread_id, address, size := PAGE_SIZE - address % PAGE_SIZE)
             self.buffer[size] = b"\0"
             string += (chunk := self.buffer.value)
             address = address + size if len(chunk) == size else 0
@@ -116,7 +116,7 @@ class RootfsPathTranslator:
 
     def sandbox_path_to_host_path(self, path: bytes) -> bytes:
         if path == b"/proc/self/maps":
-            # Substitute an empty file. Landlock lets only the build's first process read its own /proc/self/maps.
+            # Substitute an empty file, because Landlock denies /proc/self/maps to every process of the build except the first.
             return b"/dev/null"
         if path.startswith((b"/proc/", b"/dev/")):
             path = PROC_ROOT_LINK_PATTERN.sub(b"/", os.path.normpath(path) if b"/.." in path else path)
@@ -155,13 +155,13 @@ class RootfsPathTranslator:
     def get_executable_with_patched_loader(self, executable: bytes, first_page: bytes) -> bytes:
         """Returns a cached copy of `executable` that uses the emulated root's dynamic loader (ld.so). Returns a static executable unchanged.
 
-        The kernel opens the loader itself, so ptrace cannot translate the loader's path. The copy therefore contains the translated path.
+        The copy must contain the loader's real path on the host, because the kernel opens the loader without a system call that ptrace could rewrite.
         """
         if not first_page.startswith(b"\x7fELF\2") or len(first_page) < 64 or executable in self.original_by_copy:
             return executable
         if b"\4\0\0\0Go\0\0" in first_page:
             os.write(2, b"asaman: Go programs have too small stacks for the Landlock sandbox; allow user namespaces\n")
-            raise SystemExit  # Exiting kills the whole build. Otherwise the build might ignore the failed Go program and continue.
+            raise SystemExit  # Kill the whole build by exiting, because the build might otherwise ignore the failed Go program.
         file_stat = os.stat(executable)
         cache_key = (executable, file_stat.st_ino, file_stat.st_ctime_ns, file_stat.st_size)
         if cache_key not in self.patched_copies:
@@ -192,7 +192,7 @@ class SyscallTracer:
     def __init__(self, translator: RootfsPathTranslator, emulated_uid: int) -> None:
         self.translator, self.emulated_uid, self.memory, self.registers = translator, emulated_uid, TracedThreadMemory(), RegisterArray()
         self.packed_real_uid = struct.pack("I", os.getuid())
-        # This dictionary stores each thread's unfinished system call by thread ID. A value is the call's number and its original arguments.
+        # This dictionary maps a thread ID to the number and the original arguments of the system call that the thread is currently making.
         self.pending_syscalls: dict[int, tuple[int, list[int]]] = {}
 
     def trace_syscalls_until_build_exits(self) -> None:
@@ -221,7 +221,7 @@ class SyscallTracer:
         self.registers[SYSCALL_NUMBER_REGISTER], self.registers[RESULT_REGISTER] = -1, result
 
     def rewrite_syscall_arguments(self, thread_id: int) -> bool:
-        """Translates the path arguments of a system call that is about to run. Returns True if the tracer must also intercept the result."""
+        """Translates the path arguments of a system call that is about to run. Returns True if the call's result also needs rewriting."""
         registers, memory = self.registers, self.memory
         number, arguments = registers[SYSCALL_NUMBER_REGISTER], [registers[index] for index in ARGUMENT_REGISTERS]
         if number in GET_UID_OR_GID_SYSCALLS:
@@ -281,7 +281,7 @@ class SyscallTracer:
     def read_full_symlink_target(self, thread_id: int, dir_fd: int, path_address: int) -> bytes:
         """Reads a symlink's target again, because the build's own `readlink` call might have truncated it.
 
-        The real target can start with the host path of the emulated root, which might make it too long for the build's buffer.
+        The real target might not fit the build's buffer, because it can start with the host directory that the build sees as `/`.
         """
         dir_fd = ctypes.c_int32(dir_fd).value
         base_dir = b"/proc/%d/%s" % (thread_id, b"cwd" if dir_fd == AT_FDCWD else b"fd/%d" % dir_fd)
@@ -292,7 +292,10 @@ class SyscallTracer:
 
 
 def sort_directory_entries(listing: bytes) -> bytes:
-    """Sorts a directory listing from `getdents64` by name, in descending order. A build sees source files in that order in the other sandboxes."""
+    """Sorts a directory listing from the system call `getdents64` by name, in descending order.
+
+    asaman's bubblewrap sandbox lists source files in that order, and a different order could change the built wheel.
+    """
     entries, offset = [], 0
     while offset < len(listing):
         size = max(24, *struct.unpack_from("H", listing, offset + 16))
@@ -306,7 +309,7 @@ def enter_emulated_rootfs(build_dir: str, emulated_uid: int) -> None:
     build_pid = os.getpid()
     kernel.prctl(PR_SET_DUMPABLE, 1)
     (from_tracer, to_build), (from_build, to_tracer) = os.pipe(), os.pipe()
-    # Fork twice, so that the tracer is not a child of the build. A build might wait for all of its children to exit.
+    # Fork twice, so that the tracing process is not a child of the build. Otherwise, a build that waits for all its children would hang.
     if os.fork() == 0:
         try:
             if os.fork() == 0:
@@ -328,7 +331,7 @@ def enter_emulated_rootfs(build_dir: str, emulated_uid: int) -> None:
     try:
         kernel.prctl(PR_SET_PTRACER, *struct.unpack("i", os.read(from_tracer, 4)))
     except OSError:
-        pass  # This kernel lacks PR_SET_PTRACER, so the tracer process can attach without this permission.
+        pass  # A kernel without PR_SET_PTRACER lets the tracing process attach without explicit permission.
     os.write(to_tracer, b".")
     if not os.read(from_tracer, 1):
         raise OSError("hermetic builds need ptrace, which this machine forbids")

@@ -27,12 +27,12 @@ def list_child_pids() -> list[int]:
     try:
         with open(f"/proc/self/task/{os.getpid()}/children") as children_file:
             return [int(field) for field in children_file.read().split()]
-    except FileNotFoundError:  # Some kernels do not provide the `children` file.
+    except FileNotFoundError:  # Some kernels do not list a process's children in /proc.
         return [pid for pid in kernel.list_pids() if kernel.read_parent_pid(pid) == os.getpid()]
 
 
 def kill_all_descendants() -> None:
-    """Kills this process's children until none are left. When a child dies, its own children become children of this process."""
+    """Kills this process's children until none are left. That reaches all descendants, because this process adopts orphaned ones."""
     while True:
         child_pids = list_child_pids()
         for child_pid in child_pids:
@@ -45,7 +45,10 @@ def kill_all_descendants() -> None:
 
 
 def wait_for_supervisor_and_clean_up(supervisor_pid: int, asaman_pidfd: int, build_uid: int) -> int:
-    """Waits until the supervisor exits, asaman dies or SIGTERM arrives. Then kills the build, deletes stale files and returns an exit code."""
+    """Waits until the process that supervises the build exits, asaman dies, or SIGTERM arrives.
+
+    Then kills the build, deletes stale build directories, and returns an exit code.
+    """
     exited_pid = status = 0
     while not exited_pid and (signal_number := signal.sigwait(AWAITED_SIGNALS)) == signal.SIGCHLD:
         exited_pid, status = os.waitpid(supervisor_pid, os.WNOHANG)
@@ -56,7 +59,7 @@ def wait_for_supervisor_and_clean_up(supervisor_pid: int, asaman_pidfd: int, bui
         kill_all_descendants()
         os.seteuid(0)
     if ASAMAN_DEATH_SIGNAL in (signal_number, *signal.sigpending()):
-        # Wait for asaman's last thread to exit. Until then, asaman's build directories stay locked, and the cleanup below would skip them.
+        # Wait for asaman's last thread to exit, because asaman locks its build directories until then, and locked directories are not removed.
         select.select([asaman_pidfd], [], [], 2)
     leftovers.remove_stale_build_dirs()
     return wait_status_to_exit_code(status) if exited_pid else 128 + int(signal_number)

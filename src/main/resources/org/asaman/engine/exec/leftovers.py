@@ -23,7 +23,7 @@ def remove_build_dir_unless_locked(lock_name: str) -> None:
 def remove_unlocked_build_dirs(parent_dir: str) -> None:
     try:
         parent_fd = os.open(parent_dir, os.O_DIRECTORY | os.O_NOFOLLOW)
-        os.fchdir(parent_fd)  # Work inside the opened directory, because another user could take over its path in /tmp at any time.
+        os.fchdir(parent_fd)  # Use the descriptor instead of the path, because another user could replace that path in /tmp at any time.
         os.close(parent_fd)
         parent_stat = os.stat(".")
         if parent_stat.st_uid == os.getuid() and parent_stat.st_mode & 0o777 == BUILD_PARENT_DIR_MODE:

@@ -28,14 +28,14 @@ OPEN_WITHOUT_READ_OR_WRITE, SIGCHLD = 3, 17
 AF_INET, AF_NETLINK, AF_INET6, SOCK_STREAM, SOCK_SEQPACKET = 2, 16, 10, 1, 5
 F_SETOWN, F_SETOWN_EX, F_SETLEASE, TIOCSTI, TIOCLINUX = 8, 15, 1024, 0x5412, 0x541C
 
-# These system calls fail with ENOSYS, as if the kernel lacked them. This sandbox has no namespaces, so most of them could reach
-# other processes or the user's files. Others, such as `openat2`, open files in ways that a seccomp filter cannot inspect.
+# The sandbox makes these system calls fail with ENOSYS, as if the kernel lacked them. Most are blocked because, without namespaces,
+# they could reach other processes or the user's files. Others, such as `openat2`, are blocked because seccomp cannot inspect their arguments.
 BLOCKED_SYSCALLS = """shmget shmat shmctl semget semop semctl semtimedop msgget msgsnd msgrcv msgctl mq_open mq_unlink
     inotify_add_watch fanotify_init openat2 quotactl quotactl_fd setns ptrace
     pidfd_send_signal process_madvise process_mrelease migrate_pages move_pages ioprio_set""".split()
-# These system calls fail with EOPNOTSUPP. With `fallocate`, a build could fill the disk between two checks of its disk usage.
+# The sandbox makes these system calls fail with EOPNOTSUPP. `fallocate` is listed because it could fill the disk before asaman notices.
 UNSUPPORTED_SYSCALLS = ["fallocate", *(name for name in SYSCALL_NUMBERS if name.endswith("xattr"))]
-# These system calls report success, but do nothing.
+# The sandbox skips these system calls, and tells the build that they succeeded.
 IGNORED_SYSCALLS = ["chown", "fchown", "lchown", "fchownat"]
 # The supervisor process (supervisor.py) checks these system calls, and performs them on the build's behalf.
 EMULATED_SYSCALLS = ["chmod", "fchmod", "fchmodat", "utime", "utimes", "futimesat", "utimensat", "truncate", "uname"]
@@ -96,7 +96,7 @@ def encode_bpf_instruction(opcode: int, operand: int, skip_if_true: int = 0, ski
 
 
 def encode_bpf_return_if_match(value: int, action: int, comparison: int = BPF_IF_EQUAL) -> bytes:
-    """Returns seccomp filter code that compares the last loaded number with `value`. On a match, the filter returns `action`."""
+    """Returns seccomp filter code that compares the BPF accumulator with `value`. On a match, the filter returns `action`."""
     return encode_bpf_instruction(comparison, value, 0, 1) + encode_bpf_instruction(BPF_RETURN, action)
 
 
@@ -115,9 +115,9 @@ def encode_syscall_rule(name: str, *checks: bytes, default: int) -> bytes:
 
 
 def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_traced: bool) -> bytes:
-    """Returns the Landlock sandbox's own seccomp filter.
+    """Returns the seccomp filter that blocks or intercepts the system calls that Landlock cannot restrict.
 
-    This filter does not check which CPU architecture a system call is for. All sandboxes share a second filter that makes that check.
+    This filter does not check a system call's CPU architecture, because `restrict_syscalls` also installs a second filter that does.
     """
     deny = RETURN_ERRNO | errno.EPERM
     # Deny the `open` modes that bypass Landlock. Landlock does not check a file that is opened for neither reading nor writing.
@@ -125,8 +125,8 @@ def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_t
     open_mode_checks = [encode_bpf_return_if_match(mode, deny)
                         for mode in (OPEN_WITHOUT_READ_OR_WRITE, OPEN_WITHOUT_READ_OR_WRITE | os.O_TRUNC, os.O_RDONLY | os.O_TRUNC)]
     open_mode_mask = OPEN_WITHOUT_READ_OR_WRITE | os.O_TRUNC
-    # The supervisor process normally checks each path lookup, in order to hide the host's files.
-    # A build that emulated_root.py traces needs no such check, because it sees its own root file system.
+    # Send each path lookup to supervisor.py, which hides the host's files from the build.
+    # Skip that check if the build has an emulated root file system (`is_traced`), because the emulation already hides those files.
     lookup_action = ALLOW_SYSCALL if is_traced else ASK_SUPERVISOR
     rules = [
         # Block fchmodat2 and all newer system calls, because nobody has reviewed whether they are safe in this sandbox.
@@ -156,12 +156,12 @@ def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_t
                             default=deny),
         encode_syscall_rule("fcntl", encode_bpf_argument_load(1),
                             *(encode_bpf_return_if_match(command, deny) for command in (F_SETOWN, F_SETOWN_EX, F_SETLEASE)), default=ALLOW_SYSCALL),
-        # Allow only the ioctl requests for terminals and pipes. Other requests can change a file's flags even if the file is open read-only.
+        # Allow only the ioctl requests for terminals and pipes, because other requests can change the flags of a file that is open read-only.
         encode_syscall_rule("ioctl", encode_bpf_argument_load(1),
                             encode_bpf_return_if_match(TIOCSTI, deny), encode_bpf_return_if_match(TIOCLINUX, deny),
                             encode_bpf_argument_load(1, 0xFF00), encode_bpf_return_if_match(0x5400, ALLOW_SYSCALL),
                             default=RETURN_ERRNO | errno.ENOTTY),
-        # Stop the build from creating a seccomp listener. A listener answers intercepted system calls, so the build could approve its own calls.
+        # Stop the build from creating a seccomp listener, because the build could use one to approve its own intercepted system calls.
         encode_syscall_rule("seccomp", encode_bpf_argument_load(1),
                             encode_bpf_return_if_match(SECCOMP_FILTER_FLAG_NEW_LISTENER, deny, BPF_IF_ANY_BIT), default=ALLOW_SYSCALL),
     ]
@@ -174,7 +174,7 @@ def install_seccomp_filter(program: bytes, flags: int = 0) -> int:
 
 
 def restrict_syscalls(shared_filter: bytes, has_network: bool, emulated_syscalls: list[str], is_traced: bool) -> int:
-    """Installs the sandbox's seccomp filters. Returns the file descriptor on which the supervisor receives the intercepted system calls."""
+    """Installs the sandbox's seccomp filters. Returns the file descriptor from which supervisor.py reads the intercepted system calls."""
     install_seccomp_filter(shared_filter)
     return install_seccomp_filter(
         compile_seccomp_filter(has_network, emulated_syscalls, is_traced), SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV

@@ -1,7 +1,7 @@
 """Checks the system calls that Landlock cannot restrict, so that a build can modify only its own files and affect only its own processes.
 
-A malicious build could change a path argument after the supervisor has read it. So the supervisor opens the file itself, checks where
-the opened file is, and then modifies the file through that descriptor.
+This module runs in a "supervisor" process outside the sandbox. A malicious build could change a path argument after the supervisor has read it.
+So the supervisor opens the file itself, checks where the opened file is, and then modifies the file through that descriptor.
 """
 
 from __future__ import annotations
@@ -27,14 +27,14 @@ def read_mount_id_of_file(fd: int) -> bytes:
 
 
 class CallingThread:
-    """A thread of the build that is paused in a system call until the supervisor answers."""
+    """A thread of the build that is paused in a system call until this process has checked the call."""
 
     def __init__(self, listener_fd: int, request_id: int, thread_id: int, build_dir: str, rootfs: str, mount_id: bytes) -> None:
         self.thread_id, self.build_dir, self.rootfs, self.mount_id = thread_id, build_dir, rootfs, mount_id
         self.memory_fd = os.open(f"/proc/{thread_id}/mem", os.O_RDWR)
         self.open_fds = [self.memory_fd]
         try:
-            # Check that the thread is still waiting. If it has exited, the kernel might have given its ID to an unrelated process.
+            # Check that the thread is still waiting, because the kernel might have reused an exited thread's ID for an unrelated process.
             syscall("ioctl", listener_fd, SECCOMP_IOCTL_NOTIF_ID_VALID, struct.pack("Q", request_id))
         except OSError:
             self.close_file_descriptors()
@@ -73,7 +73,7 @@ class Supervisor:
         self.listener_fd, self.build_dir, self.rootfs, self.host_name, self.cpu_count = listener_fd, build_dir, rootfs, host_name, cpu_count
         self.mount_id = read_mount_id_of_file(os.open(build_dir, os.O_PATH))
         try:
-            # Ask the kernel to run the supervisor on the calling thread's CPU. That CPU is idle while the thread waits for the answer.
+            # Ask the kernel to handle each intercepted system call on the caller's CPU, because that CPU is idle while the caller waits.
             syscall("ioctl", listener_fd, SECCOMP_IOCTL_NOTIF_SET_FLAGS, SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP)
         except OSError:
             pass  # Kernels before Linux 6.6 do not support this flag.
@@ -111,7 +111,7 @@ class Supervisor:
     def add_restart_flag_to_signal_handler(self, request_id: int, thread_id: int, sigaction_address: int) -> None:
         """Adds the flag SA_RESTART to the build's new SIGCHLD handler, so that the kernel retries interrupted system calls.
 
-        In this sandbox, even `stat` waits for the supervisor, so a signal can interrupt it. Shells do not expect that failure (EINTR).
+        Without the flag, a signal could make `stat` fail with EINTR while this process is checking the call. Shells do not expect `stat` to do that.
         """
         try:
             caller = CallingThread(self.listener_fd, request_id, thread_id, self.build_dir, self.rootfs, self.mount_id)
@@ -170,7 +170,7 @@ class Supervisor:
 def reject_process_outside_build(target_pid: int) -> None:
     """Raises OSError unless `target_pid` belongs to the build. As in `kill`, a negative ID means a process group.
 
-    It is enough to find one build process in a group. The build runs in its own session, so outside processes cannot join its groups.
+    A group belongs to the build if any member does, because the build runs in its own session and outside processes cannot join its groups.
     """
     member_pids = [target_pid] if target_pid > 0 else [pid for pid in list_pids() if target_pid < -1 and get_process_group(pid) == -target_pid]
     if not any(map(is_descendant_process, member_pids)):

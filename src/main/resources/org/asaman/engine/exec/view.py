@@ -1,6 +1,6 @@
-"""Hides host files from a build in the Landlock sandbox, so that the build sees only the files that asaman's other sandboxes mount.
+"""Hides host files from a build in the Landlock sandbox, so that the build sees only what it would see in asaman's bubblewrap sandbox.
 
-As a result, a well-behaved build produces the same wheel in every sandbox. Hiding is not a security measure, because a malicious build
+As a result, a well-behaved build produces the same wheel in both. Hiding is not a security measure, because a malicious build
 can change a path after this module has checked it. Landlock still denies access to the file.
 """
 
@@ -27,7 +27,7 @@ SYSCALLS_NOT_FOLLOWING_SYMLINKS = {"lstat", "readlink", "readlinkat", *NEW_PATH_
 FILE_CREATING_SYSCALLS = {"creat", *NEW_PATH_ARGUMENT_INDEX}
 # Path resolution stops at these directories, because symlinks such as /proc/self have a different target in each process.
 KERNEL_PROVIDED_DIRS = (b"/proc", b"/dev")
-# Every JVM tries to create a statistics directory with this prefix, but works normally if that fails.
+# Every JVM tries to create a statistics directory with this prefix. The JVM works without it, so the attempt does not abort the build.
 JVM_STATISTICS_DIR_PREFIX = b"/tmp/hsperfdata_"
 MAX_SYMLINKS_PER_PATH, MAX_PATH_LENGTH, MAX_CACHED_SYMLINKS = 40, 4096, 20_000
 
@@ -44,7 +44,7 @@ class FileSystemView:
         self.symlink_cache: dict[bytes, bytes] = {}
         self.visible_prefixes = tuple(os.fsencode(os.path.realpath(path)) + b"/" for path in (build_dir, *readable_paths))
         destinations = [*KERNEL_PROVIDED_DIRS, *map(os.fsencode, (build_dir, "/tmp", *readable_paths, *traversable_paths))]
-        self.visible_paths = {visited_path for path in destinations for visited_path, _ in self.list_paths_visited_by_lookup(path, True)}
+        self.visible_paths = {visited_path for path in destinations for visited_path, _ in self.list_path_resolution_steps(path, True)}
 
     def read_symlink_target(self, path: bytes) -> bytes:
         """Returns the symlink's target, or b"" if `path` is not a symlink.
@@ -61,7 +61,7 @@ class FileSystemView:
                 self.symlink_cache[path] = target
         return target
 
-    def list_paths_visited_by_lookup(self, path: bytes, follow_last_symlink: bool) -> list[tuple[bytes, bool]]:
+    def list_path_resolution_steps(self, path: bytes, follow_last_symlink: bool) -> list[tuple[bytes, bool]]:
         """Lists the paths that the kernel visits to resolve the absolute `path`. Each item is (visited path, whether it is the last component)."""
         pending_names, directory, symlink_count = path.rstrip(b"/").split(b"/")[::-1], b"", 0
         visited_paths = []
@@ -82,14 +82,14 @@ class FileSystemView:
     def should_hide_path_from_build(self, thread_id: int, syscall_name: str, arguments: list[int]) -> bool:
         """Returns True if the path in a system call's arguments should appear missing to the build.
 
-        Aborts the build if it tries to create a file in /tmp at a path that it cannot see. Only the other sandboxes can allow that write.
-        If the write merely failed, the build might continue without the file.
+        The Landlock sandbox cannot give a build a private /tmp, so creating a file at a hidden path in /tmp must fail.
+        This method then aborts the build, because the build might otherwise ignore the error and continue without the file.
         """
         path_index, flags_index = PATH_LOOKUP_SYSCALLS[syscall_name]
         flags, is_open_call = arguments[flags_index] if flags_index else 0, syscall_name.startswith("open")
         follow_symlink = syscall_name not in SYSCALLS_NOT_FOLLOWING_SYMLINKS and not flags & (os.O_NOFOLLOW if is_open_call else AT_SYMLINK_NOFOLLOW)
         dir_fd = to_signed_int32(arguments[path_index - 1]) if path_index and syscall_name not in ("rename", "link", "symlink") else AT_FDCWD
-        for path, is_last in self.list_paths_visited_by_lookup(read_absolute_path_argument(thread_id, dir_fd, arguments[path_index]), follow_symlink):
+        for path, is_last in self.list_path_resolution_steps(read_absolute_path_argument(thread_id, dir_fd, arguments[path_index]), follow_symlink):
             if path not in self.visible_paths and not path.startswith(self.visible_prefixes):
                 creates_file = is_last and (syscall_name in FILE_CREATING_SYSCALLS or (is_open_call and flags & os.O_CREAT))
                 if creates_file and path.startswith(b"/tmp/") and not path.startswith(JVM_STATISTICS_DIR_PREFIX):
@@ -101,7 +101,7 @@ class FileSystemView:
 def read_absolute_path_argument(thread_id: int, dir_fd: int, path_address: int) -> bytes:
     """Reads a system call's path argument from the calling thread's memory, and makes the path absolute.
 
-    Returns b"" if the path is empty or unreadable. The supervisor then lets the kernel handle the call.
+    Returns b"" if the path is empty or unreadable. The system call then goes to the kernel unchanged.
     """
     try:
         memory_fd = os.open(b"/proc/%d/mem" % thread_id, os.O_RDONLY)

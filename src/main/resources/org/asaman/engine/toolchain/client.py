@@ -19,7 +19,7 @@ from datetime import datetime, timezone
 from typing import Any
 
 CHANNEL_URL = os.environ.get("CHANNEL", "")
-# The solver assumes the oldest Linux system that asaman builds on, so that its result does not depend on the current machine.
+# The conda solver assumes the oldest Linux system that asaman builds on, so that its result does not depend on the current machine.
 DEFAULT_VIRTUAL_PACKAGES = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
 # These conda packages are never bundled into a wheel, so asaman does not report them as outdated libraries.
 UNBUNDLED_PACKAGE_PATTERN = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|swig|tk")
@@ -35,12 +35,12 @@ dependency_cache_by_platform: dict[str, dict[str, set[str]]] = {}
 
 
 class PackageWithdrawnError(Exception):
-    """Raised if a pinned Python, compiler or other shared build package has been removed from the conda channel."""
+    """Raised if the conda channel no longer offers a pinned package that all builds share, such as Python or a compiler."""
 
 
 @dataclass
 class ChannelView:
-    """The conda channel, filtered for one request. It excludes packages published after the `cutoff` date, unless they are already pinned."""
+    """A conda channel (package index) without the packages that were published after `cutoff`. Packages in `pinned_records` stay available."""
 
     platform: str
     cutoff: datetime | None
@@ -71,12 +71,12 @@ def depends_on_python(record: Any) -> bool:
     return any(parse_package_name(dependency) == "python" for dependency in record.depends)
 
 
-def format_package_path_size_and_hash(record: Any) -> str:
+def format_package_download_info(record: Any) -> str:
     return f"{record.subdir}/{record.file_name} {record.size} sha256:{(record.sha256 or b'').hex()}"
 
 
 async def fetch_package_records(channel: ChannelView, *specs: str) -> list[Any]:
-    """Returns the channel's index record for each package build that matches one of the requirements in `specs`."""
+    """Returns the conda index record of each package build that matches one of the requirements in `specs`."""
     record_lists = await get_conda_index_client().query([CHANNEL_URL], [channel.platform, "noarch"], list(specs), recursive=False) if specs else []
     return [record for records in record_lists for record in records if channel.is_published_by_cutoff_date(record)]
 
@@ -85,8 +85,8 @@ async def list_package_versions(channel: ChannelView, names: list[str]) -> set[s
     return {f"{record.name.normalized} {record.version}" for record in await fetch_package_records(channel, *names)}
 
 
-async def list_dependencies_between_packages(channel: ChannelView, names: list[str]) -> set[str]:
-    """Returns a line "A B" for each two packages in `names` where any build of A depends on B."""
+async def list_dependencies_among_packages(channel: ChannelView, names: list[str]) -> set[str]:
+    """Returns a line "A B" whenever some build of the conda package A depends on B, and both are in `names`."""
     dependency_cache = dependency_cache_by_platform.setdefault(channel.platform, {})
     for record in await fetch_package_records(channel, *(name for name in names if name not in dependency_cache)):
         dependency_cache.setdefault(record.name.normalized, set()).update(map(parse_package_name, record.depends))
@@ -124,10 +124,10 @@ async def run_conda_solver(channel: ChannelView, specs: list[str], constraints: 
     A spec that starts with two underscores, such as `__glibc 2.28`, is not a requirement. It declares what the target system provides.
     """
     declared_virtual_packages = dict(spec.split() for spec in specs if spec.startswith("__"))
-    # Skip libstdcxx if the channel lacks it. asaman uses libstdcxx only to test compiled wheels, so pure Python packages can build without it.
+    # Skip libstdcxx if the conda channel lacks it, because asaman needs that library only to test compiled wheels, not pure Python ones.
     if not await fetch_package_records(channel, "libstdcxx"):
         specs = [spec for spec in specs if spec != "libstdcxx"]
-    # Parse leniently, because the channel's own packages have requirements such as `cmdstan 2.37.0`, which the strict parser rejects.
+    # Parse leniently, because some published conda packages have requirements such as `cmdstan 2.37.0`, which the strict parser rejects.
     specs = [rattler.MatchSpec(spec, strict=False) for spec in specs if not spec.startswith("__")]
     virtual_packages = [
         rattler.GenericVirtualPackage(rattler.PackageName(name), rattler.Version(version), rattler.BuildString("0"))
@@ -142,7 +142,7 @@ async def run_conda_solver(channel: ChannelView, specs: list[str], constraints: 
 
 
 async def resolve_requirements(channel: ChannelView, specs: list[str]) -> set[str]:
-    return set(map(format_package_path_size_and_hash, (await run_conda_solver(channel, specs)).values()))
+    return set(map(format_package_download_info, (await run_conda_solver(channel, specs)).values()))
 
 
 async def select_packages_for_build(channel: ChannelView, arguments: list[str]) -> set[str]:
@@ -158,7 +158,7 @@ async def select_packages_for_build(channel: ChannelView, arguments: list[str]) 
     output_lines = set()
 
     async def try_add_requirements(*new_specs: str) -> bool:
-        """Adds the requirements and returns True if they are compatible with all the requirements added so far."""
+        """Adds `new_specs` to the requirements, unless that causes a conflict. Returns True if they were added."""
         nonlocal solution
         try:
             solution = await run_conda_solver(channel, [*specs, *new_specs])
@@ -188,12 +188,12 @@ async def select_packages_for_build(channel: ChannelView, arguments: list[str]) 
         if await fetch_package_records(channel, f"{name}-devel") and not await try_add_requirements(f"{name}-devel =={solution[name].version}"):
             await try_add_requirements(f"{name}-devel {solution[name].version.segments()[0][0]}.*")
     for name, newest_version, _, constraint in await find_outdated_libraries(channel, libraries, specs, solution):
-        if not constraint:  # The solver chose an old version, although no requirement excludes the newest one. Try the newest one.
+        if not constraint:  # No requirement excludes the newest version, so try it in place of the older one that the conda solver chose.
             await try_add_requirements(f"{name} =={newest_version}")
     output_lines |= {"behind " + ";".join(fields) for fields in await find_outdated_libraries(channel, libraries, specs, solution)}
     if "avoid icu" in arguments and "icu" not in map(parse_package_name, configured_specs):
         solution = {name: await prefer_build_without_icu(channel, record) for name, record in solution.items()}
-    return output_lines | {f"package {format_package_path_size_and_hash(record)}" for record in solution.values()}
+    return output_lines | {f"package {format_package_download_info(record)}" for record in solution.values()}
 
 
 async def prefer_build_without_icu(channel: ChannelView, record: Any) -> Any:
@@ -209,7 +209,7 @@ async def prefer_build_without_icu(channel: ChannelView, record: Any) -> Any:
     return max(variants, key=lambda variant: variant.build_number, default=record)
 
 
-def is_build_without_icu(record: Any) -> bool:
+def is_built_without_icu_library(record: Any) -> bool:
     return "icu" in map(parse_package_name, record.constrains)
 
 
@@ -237,7 +237,7 @@ def requirement_excludes_package(spec: str, record: Any) -> bool:
 
 
 def find_conflicting_requirement(record: Any, specs: list[str], solution: dict[str, Any]) -> tuple[str, str]:
-    """Finds a requirement that excludes `record`. Returns the name of the package that declares the requirement, and the requirement itself.
+    """Finds a requirement that excludes the conda package `record`. Returns (name of the package that declares it, requirement).
 
     The name is empty if the requirement comes from `specs`. Both strings are empty if no requirement excludes the record.
     """
@@ -247,12 +247,12 @@ def find_conflicting_requirement(record: Any, specs: list[str], solution: dict[s
 
 
 def format_as_pinned_requirement(record: Any) -> str:
-    """Returns a requirement that pins the record's version and build string.
+    """Returns a requirement that pins a conda package's version and build string.
 
     Some libraries have two builds, one with the Unicode library ICU and one without. For the build without ICU, the requirement pins
     only the version, because another package might need the build with ICU.
     """
-    return f"{record.name.normalized} =={record.version}" + ("" if is_build_without_icu(record) else f" {record.build}")
+    return f"{record.name.normalized} =={record.version}" + ("" if is_built_without_icu_library(record) else f" {record.build}")
 
 
 async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[str], specs: list[str], solution: dict[str, Any]) -> dict[str, Any]:
@@ -266,8 +266,8 @@ async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[
     newer_records = [record for record in await fetch_package_records(channel, name) if (record.version, record.build_number) > current_build]
     newer_records = [record for record in newer_records if not any(find_conflicting_requirement(record, specs, toolchain_records))]
     locked_channel = ChannelView(channel.platform, channel.cutoff, [record for other_name, record in solution.items() if other_name != name])
-    # Leave out platform-independent (noarch) packages. A cross-compilation pins packages for two platforms,
-    # so a pinned noarch package might belong to the other platform.
+    # Do not require the pinned platform-independent (noarch) packages, because this platform might not need them.
+    # When asaman cross-compiles, it pins the packages of both the build platform and the target platform.
     required_names = [other_name for other_name, record in solution.items() if record.subdir != "noarch"]
     for version in dict.fromkeys(str(record.version) for record in sorted(newer_records, key=lambda record: record.version, reverse=True)):
         is_same_version = version == str(current_build[0])
@@ -281,7 +281,7 @@ async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[
 
 
 def create_placeholder_for_removed_package(channel: ChannelView, pin: str) -> Any:
-    """Creates a placeholder record for a pinned package that the channel no longer lists.
+    """Creates a placeholder index record for a pinned package that the conda channel no longer lists.
 
     The record has no dependencies, because they are unknown. Its build number comes from the end of the pin's build string.
     """
@@ -293,7 +293,7 @@ def create_placeholder_for_removed_package(channel: ChannelView, pin: str) -> An
 
 
 async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) -> set[str]:
-    """Upgrades the pinned packages that have a `move` argument. For a `check` argument, only looks for a newer version.
+    """Upgrades each pinned package that `arguments` lists as `move NAME`. For `check NAME`, only looks for a newer version.
 
     Returns lines that list the changed packages and the packages that are still outdated. The Java class `CondaSolverResult` parses them.
     """
@@ -305,7 +305,7 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
         raise PackageWithdrawnError(", ".join(withdrawn_toolchain_pins))
     old_solution |= {name: create_placeholder_for_removed_package(channel, pin)
                      for name, pin in withdrawn_pins.items() if name in names_to_upgrade + names_to_check}
-    # The current pins might violate some constraints, or omit some dependencies. The upgrade ignores those constraints and dependencies too.
+    # Ignore any constraint that the current pins already violate, and do not add any dependency that the current pins already omit.
     specs = [spec for spec in constraints if spec.startswith("__")
              or (parse_package_name(spec) in old_solution and not requirement_excludes_package(spec, old_solution[parse_package_name(spec)]))]
     omitted_names = {parse_package_name(spec) for record in old_solution.values() for spec in record.depends} - set(map(parse_package_name, pins))
@@ -313,21 +313,21 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
     for index, name in enumerate(names_to_upgrade):
         solution = await upgrade_package(channel, name, names_to_upgrade[index:], specs, solution)
     for name, record in solution.items():
-        if name in old_solution and is_build_without_icu(old_solution[name]):
+        if name in old_solution and is_built_without_icu_library(old_solution[name]):
             is_compatible = not any(requirement_excludes_package(spec, other) for spec in old_solution[name].depends for other in solution.values())
             keep_old_build = is_compatible and record.version == old_solution[name].version and name not in names_to_upgrade
             solution[name] = old_solution[name] if keep_old_build else await prefer_build_without_icu(channel, record)
-    changed_packages = ({format_package_path_size_and_hash(record) for name, record in solution.items() if name not in omitted_names}
-                        - set(map(format_package_path_size_and_hash, old_solution.values())))
+    changed_packages = ({format_package_download_info(record) for name, record in solution.items() if name not in omitted_names}
+                        - set(map(format_package_download_info, old_solution.values())))
     output_lines = {f"package {package}" for package in changed_packages}
     output_lines |= {f"withdrawn {name}" for name in names_to_upgrade
-                     if name in withdrawn_pins and format_package_path_size_and_hash(solution[name]) not in changed_packages}
+                     if name in withdrawn_pins and format_package_download_info(solution[name]) not in changed_packages}
     toolchain_records = {name: record for name, record in solution.items() if PYTHON_OR_COMPILER_PATTERN.fullmatch(name)}
     for name in names_to_upgrade + names_to_check:
         newer_records = [record for record in await fetch_package_records(ChannelView(channel.platform, None, []), name)
                          if record.version > solution[name].version]
-        # Find the compatible versions that were published after the cutoff date. Report one of these in preference to an incompatible version,
-        # because the user can get it by changing the date.
+        # Find the compatible versions that are newer than the `exclude-newer` date. They are more useful to report than incompatible versions,
+        # because the user can get them by changing that date.
         records_after_cutoff = [record for record in newer_records if not channel.is_published_by_cutoff_date(record)
                                 and not any(find_conflicting_requirement(record, specs, toolchain_records))]
         if newer_records:
@@ -350,11 +350,11 @@ async def find_unsatisfied_constraints(_: ChannelView, arguments: list[str]) -> 
 
 
 async def list_pins_published_after_cutoff(channel: ChannelView, _: list[str]) -> set[str]:
-    """Returns the pinned packages that were published after the cutoff date. `handle_request` puts only those in `channel.pinned_records`."""
+    """Returns the pinned packages that are newer than the `exclude-newer` date. The caller has put them in `channel.pinned_records`."""
     return {f"{record.name.normalized} =={record.version} {record.build}" for record in channel.pinned_records}
 
 
-async def handle_request(task: str, items: list[str]) -> set[str]:
+async def handle_conda_request(task: str, items: list[str]) -> set[str]:
     """Runs one task from the Java enum `RattlerCondaClient.Task`, and returns the lines of the response.
 
     Do not rename the parameters, because they are the keys of the JSON request.
@@ -368,7 +368,7 @@ async def handle_request(task: str, items: list[str]) -> set[str]:
     channel = ChannelView(platforms[0] if platforms else sys.argv[2], datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, [])
     for record in await fetch_package_records(ChannelView(channel.platform, None, []), *pins):
         if not channel.is_published_by_cutoff_date(record):
-            # Clear the timestamps, because the solver would otherwise apply the cutoff date to this pinned package too.
+            # Clear this pinned package's timestamps, so that the conda solver does not reject it as newer than the `exclude-newer` date.
             record.timestamp = record.indexed_timestamp = None
             channel.pinned_records.append(record)
     task_handlers = {
@@ -379,7 +379,7 @@ async def handle_request(task: str, items: list[str]) -> set[str]:
         "too_recent": list_pins_published_after_cutoff,
         "versions": list_package_versions,
         "libraries": find_native_dependencies,
-        "dependencies": list_dependencies_between_packages,
+        "dependencies": list_dependencies_among_packages,
     }
     return await task_handlers[task](channel, [item for item in items if not item.startswith("@")])
 
@@ -389,7 +389,7 @@ def main() -> None:
     loop = asyncio.new_event_loop()
     for request in sys.stdin:
         try:
-            outcome, lines = "DONE", sorted(loop.run_until_complete(handle_request(**json.loads(request))))
+            outcome, lines = "DONE", sorted(loop.run_until_complete(handle_conda_request(**json.loads(request))))
         except Exception as error:
             outcome = {"SolverError": "NO_SOLUTION", "PackageWithdrawnError": "WITHDRAWN"}.get(type(error).__name__, "FAILED")
             lines = [str(error).replace(CHANNEL_URL, "")]

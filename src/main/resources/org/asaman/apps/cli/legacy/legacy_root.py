@@ -60,7 +60,7 @@ def create_local_apt_repository(suite: str, debs_dir: Path, packages: list[dict[
             print(read_command_output("dpkg-deb", "-f", repository_dir / name), file=index)
             print(f"Filename: ./{name}\nSize: {actual_digest['size']}\nSHA256: {actual_digest['sha256']}\n", file=index)
     checksums = "SHA256:\n {sha256} {size} Packages\n".format(**compute_file_hash_and_size(repository_dir / "Packages"))
-    # The Release file must state the suite, because mmdebstrap uses that name to find Debian's essential packages.
+    # The Release file must state the Debian suite, such as bookworm, because mmdebstrap uses it to find the essential packages.
     (repository_dir / "Release").write_text(f"Suite: {suite}\nDate: Sat, 01 Jan 2000 00:00:00 UTC\n{checksums}")
     return f"deb [trusted=yes] copy://{repository_dir} ./\n"
 
