@@ -363,15 +363,8 @@ public final class PackageIndexClient {
   /// Downloads a file that a lock file pins by URL and hash. If the URL fails, looks for the same
   /// file in `--find-links` and on the index. All pinned hashes must match.
   public Digest downloadPinned(ProjectName project, DistributionFile file, DiskCacheStore store) {
-    return downloadOrRelocate(project, file, store, () -> download(file, file.hashes(), store));
-  }
-
-  /// Runs `download`. If that finds no file at the URL, looks for the file as [#downloadPinned]
-  /// does.
-  public Digest downloadOrRelocate(
-      ProjectName project, DistributionFile file, DiskCacheStore store, Supplier<Digest> download) {
     try {
-      return download.get();
+      return download(file, file.hashes(), store);
     } catch (AsamanException e) {
       if (isOffline()) {
         throw e;

@@ -19,6 +19,7 @@ import org.asaman.engine.index.WheelhouseClient;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
+import org.asaman.engine.source.fetch.DistributionFetcher;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -161,10 +162,8 @@ public final class FetchStep {
             WheelFile.inCache(
                 store,
                 file.filename(),
-                indexes
-                    .get()
-                    .sdistIndex()
-                    .downloadPinned(planned.lockedRelease().name(), file, store),
+                new DistributionFetcher(store, indexes.get().sdistIndex())
+                    .fetch(planned.line(), file, planned.line().hashesOf(file.filename())),
                 WheelFile.Origin.DOWNLOADED));
   }
 

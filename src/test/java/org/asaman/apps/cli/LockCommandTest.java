@@ -428,7 +428,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void lockCannotReplaceSdistAtUrlWithoutHashByEarlierDownloadFromAnotherUrl() throws Exception {
+  void lockCannotReplaceSdistAtUrlWithoutHashByFileFromElsewhere() throws Exception {
     Path honest = publishDemoSdist();
     Path forged =
         new SdistBuilder("demo", "1.0")
@@ -447,6 +447,11 @@ final class LockCommandTest {
         LockAndBuildCommandFixture.sha256(honest), LockAndBuildCommandFixture.sha256(forged));
 
     assertThat(fixture.build("--no-hash").err()).contains("hash mismatch");
+
+    // A copy with the forged hash does not count either, even if the URL has stopped working.
+    fixture.index.injectFaults("/files/demo-1.0.tar.gz", new FakeIndex.Fault.Status(404, Map.of()));
+    assertThat(fixture.build("--no-hash", "--find-links", tempDir + "/forged").err())
+        .contains("was not found at");
     assertThat(tempDir.resolve("wheels").resolve(DEMO_WHEEL)).doesNotExist();
   }
 

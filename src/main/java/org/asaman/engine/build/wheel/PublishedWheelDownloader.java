@@ -61,8 +61,7 @@ public record PublishedWheelDownloader(
       DistributionFile file =
           selectWheel(
               line, plan.lockedWheel().map(List::of).orElseGet(() -> listAvailableFiles(line)));
-      Digest digest =
-          sourceFetcher.fetchFile(line, file, line.hashesOf(file.filename()), line.project());
+      Digest digest = sourceFetcher.files().fetch(line, file, line.hashesOf(file.filename()));
       if (line.isUrlWithoutHash() && sourceFetcher.index().isOffline()) {
         listener.skippedOffline(OnlineCheck.URL_FILES, name.value());
       }

@@ -1,22 +1,18 @@
 package org.asaman.engine.source.fetch;
 
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
@@ -35,7 +31,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
@@ -80,13 +75,7 @@ public record SourceFetcher(
               Optional<DistributionFile> lockedSdist) -> {
         Optional<Version> pinnedVersion = line.target().pinnedVersion();
         SdistFile file =
-            lockedSdist
-                .map(locked ->
-                    SdistFile.of(
-                        locked.filename(),
-                        fetchFile(line, locked, line.hashes(), line.target().name()),
-                        atUrlOf(line, locked)))
-                .orElseGet(() -> fetchRequirement(line));
+            lockedSdist.isPresent() ? fetchLocked(line, lockedSdist.get()) : fetchRequirement(line);
         yield readPackage(
                 Kind.ARCHIVE, file, line.target().name(), pinnedVersion, config, Optional.of(line))
             .withUploadTimeFrom(line.files());
@@ -101,7 +90,7 @@ public record SourceFetcher(
             lockedSdist.isPresent()
                 ? SdistFile.of(
                     lockedSdist.get().filename(),
-                    fetchByHash(lockedSdist.get(), hashes, name),
+                    files().fetchByHash(lockedSdist.get(), hashes, name),
                     lockedSdist.get())
                 : fetchFromIndex(
                     release.name(), VersionSpecifierSet.parse("==" + release.version()), hashes);
@@ -253,66 +242,18 @@ public record SourceFetcher(
       case RequirementTarget.Url url ->
           SdistFile.of(
               safeFileName(url.uri()),
-              downloadFromUrl(url.uri(), line.hashes()),
+              files().download(url.uri(), line.hashes()),
               DistributionFile.of(url.uri()));
     };
   }
 
-  /// Fetches the sdist or wheel that was chosen for a requirement, usually by the build lock.
-  ///
-  /// Nobody reviews that lock, and the cache may hold any file that it names. So if the requirement
-  /// is a URL or path without a hash, the file must be the one at that URL or path.
-  ///
-  /// @param name the project to search for a copy if the file's URL is dead
-  public Digest fetchFile(
-      RequirementLine line,
-      DistributionFile chosenFile,
-      List<Hash> hashes,
-      Optional<ProjectName> name) {
-    DistributionFile file = atUrlOf(line, chosenFile);
-    if (line.hashes().isEmpty() && line.target() instanceof RequirementTarget.ArchivePath archive) {
-      return importLocalFile(archive.path(), file.hashes()).digest();
-    }
-    if (line.isUrlWithoutHash() && !index.isOffline()) {
-      Supplier<Digest> download = () -> downloadFromUrl(file.url(), file.hashes());
-      return name.isPresent()
-          ? index.downloadOrRelocate(name.get(), file, store, download)
-          : download.get();
-    }
-    return fetchByHash(file, hashes, name);
+  public DistributionFetcher files() {
+    return new DistributionFetcher(store, index);
   }
 
-  private static DistributionFile atUrlOf(RequirementLine line, DistributionFile file) {
-    return line.target() instanceof RequirementTarget.Url url ? file.withUrl(url.uri()) : file;
-  }
-
-  /// Downloads a URL, unless this URL has already served a file with one of the hashes.
-  private Digest downloadFromUrl(URI url, List<Hash> hashes) {
-    Digest key = Digest.ofLines("file at URL 1", url.toString());
-    Digest digest =
-        store
-            .findDigest(key)
-            .filter(cached -> hashes.contains(Hash.sha256(cached.hash())) && store.has(cached))
-            .orElseGet(() -> index.download(DistributionFile.of(url), hashes, store));
-    store.putValue(key, digest);
-    return digest;
-  }
-
-  /// Takes exactly this file from the cache or downloads it, without searching for candidates.
-  ///
-  /// @param expectedHashes the requirement's `--hash` values, which are checked in addition to the
-  ///   file's own hash
-  private Digest fetchByHash(
-      DistributionFile file, List<Hash> expectedHashes, Optional<ProjectName> name) {
-    Digest digest =
-        file.digest()
-            .filter(store::has)
-            .orElseGet(() ->
-                name.isPresent()
-                    ? index.downloadPinned(name.get(), file, store)
-                    : index.download(file, file.hashes(), store));
-    FileHasher.verify(file.filename(), store.verifiedPath(digest), expectedHashes);
-    return digest;
+  private SdistFile fetchLocked(RequirementLine line, DistributionFile file) {
+    Digest digest = files().fetch(line, file, line.hashes());
+    return SdistFile.of(file.filename(), digest, DistributionFetcher.atUrlOf(line, file));
   }
 
   private SdistFile fetchFromIndex(
@@ -344,18 +285,7 @@ public record SourceFetcher(
   }
 
   private SdistFile importLocalFile(Path path, List<Hash> hashes) {
-    if (!Files.isRegularFile(path)) {
-      throw AsamanException.badFile(
-          path,
-          "the "
-              + (ArchiveFileExtensions.isWheel(path.toString()) ? "wheel" : "sdist")
-              + " is missing or is not a file",
-          Hint.of("check the path"));
-    }
-    Digest digest = FileDependentResultCache.put(path, store);
-    if (!hashes.isEmpty()) {
-      FileHasher.verify(path.toString(), store.verifiedPath(digest), hashes);
-    }
+    Digest digest = files().importFile(path, hashes);
     return new SdistFile(
         String.valueOf(path.getFileName()), digest, Optional.empty(), Optional.empty());
   }

@@ -4,5 +4,6 @@
 ///
 /// Start at [SourceFetcher].
 ///
+/// [DistributionFetcher] decides whether the cache may answer for a file, also for wheels.
 /// [SdistUnpacker] adds the extra files and calls `PatchApplier`.
 package org.asaman.engine.source.fetch;
