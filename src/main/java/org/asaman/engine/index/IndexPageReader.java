@@ -149,7 +149,9 @@ record IndexPageReader(
       throw NetworkErrorClassifier.requestError(
           response.url(),
           ReasonCode.INVALID_PAGE.with(
-              defect instanceof InvalidPageException known ? known.reason : description),
+              defect instanceof InvalidPageException known
+                  ? known.reason
+                  : new CodedReason.Quote(description)),
           Message.of(
                   "the response is not a valid package index page",
                   Hint.of("check the index URL, which usually ends in `/simple`"))

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 ///
 /// @param fields values such as a URL or a version, or nested reasons
 public record CodedReason(ReasonCode code, List<?> fields) {
-  /// A field with the message of an error that has no code. Only older decisions hash it.
-  private record Quote(String text) {}
+  /// A field with a message that has no code, such as one of the JDK. Only older decisions hash it.
+  public record Quote(String text) {}
 
   /// Returns the reason for an error that a finding quotes. An error without a code is identified
   /// by the file or URL that it is about.
@@ -21,7 +21,8 @@ public record CodedReason(ReasonCode code, List<?> fields) {
               .orElseGet(() -> otherError(p.url(), p));
       case Problem.NotFound p -> p.reason().orElseGet(() -> otherError(p.description(), p));
       case Problem.Quarantined p ->
-          ReasonCode.QUARANTINED.with(p.project(), ProblemReportWording.quarantineReason(p));
+          ReasonCode.QUARANTINED.with(
+              p.project(), new Quote(ProblemReportWording.quarantineReason(p)));
       case Problem.HashMismatch p ->
           ReasonCode.HASH_MISMATCH.with(p.file(), String.join(" or ", p.expected()), p.actual());
       case Problem.BadArchive p -> badArchive(p.archive(), p.member(), p.message());

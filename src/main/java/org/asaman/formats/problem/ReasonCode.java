@@ -36,6 +36,7 @@ public enum ReasonCode {
   OTHER_VERSION("it has the version %s"),
   SAMPLE_PROJECT("%s is not the project's own folder"),
   UNREADABLE_PROJECT("%s"),
+  AMBIGUOUS_FILE("installers may read this file differently"),
   EXTRA_ENTRY("%s"),
   MISSING_ENTRY("without %s"),
 

@@ -57,8 +57,8 @@ import org.tomlj.internal.antlr.v4.runtime.misc.ParseCancellationException;
 /// A missing required key or a value of the wrong type throws an error with file, line and column.
 /// A `key` parameter is always a single key, never a dotted path.
 ///
-/// Accepted findings hash the syntax and type errors in an sdist's `pyproject.toml`, so their
-/// wording must not change.
+/// Older decisions hash the syntax and type errors in an sdist's `pyproject.toml`, so their wording
+/// must not change.
 public final class TomlTableReader {
   /// The size limit for lock files. Parsing needs about 50 times the file's size in memory.
   public static final long MAX_LOCK_BYTES = 16L << 20;

@@ -17,7 +17,7 @@ class CodedReasonTest {
             .map(code -> code.with("a", "b", "c"))
             .map(reason -> reason.encode() + reason.formatLegacy())
             .toList();
-    assertThat(Digest.ofUtf8(texts.toString()).hash()).startsWith("76ef653575cdf7e7");
+    assertThat(Digest.ofUtf8(texts.toString()).hash()).startsWith("8e51ed441aff22e8");
   }
 
   @Test

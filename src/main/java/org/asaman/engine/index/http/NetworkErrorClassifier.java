@@ -108,9 +108,10 @@ public final class NetworkErrorClassifier {
       case SocketTimeoutException _ -> ReasonCode.READ_TIMEOUT.with(timeout.toSeconds());
       case SSLException e
           when e.getCause() instanceof ServerCertificateVerifier.NoCertificatesException cause ->
-          ReasonCode.NO_CERTIFICATES.with(text.replace(String.valueOf(cause.getMessage()), ""));
-      case SSLException _ -> ReasonCode.TLS_FAILED.with(text);
-      default -> ReasonCode.CONNECTION_LOST.with(text);
+          ReasonCode.NO_CERTIFICATES.with(
+              new CodedReason.Quote(text.replace(String.valueOf(cause.getMessage()), "")));
+      case SSLException _ -> ReasonCode.TLS_FAILED.with(new CodedReason.Quote(text));
+      default -> ReasonCode.CONNECTION_LOST.with(new CodedReason.Quote(text));
     };
   }
 

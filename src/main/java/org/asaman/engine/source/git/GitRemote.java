@@ -44,7 +44,7 @@ public record GitRemote(String url, boolean fromUser) {
     return url.replaceFirst("://[^/]*@", "://");
   }
 
-  /// Creates an error about this repository. Reports show only `reason`, which findings hash.
+  /// Creates an error about this repository. Reports show only `reason`, which SARIF hashes.
   AsamanException error(String reason, Hint hint) {
     return AsamanException.badFile(
         this,

@@ -276,7 +276,7 @@ public record GitRunner(
   }
 
   private static Problem toProblem(Object subject, String reason) {
-    // Findings hash `reason`, so only the terminal gets the clearer wording.
+    // SARIF fingerprints hash `reason`, so only the terminal gets the clearer wording.
     String cause =
         reason
             .replaceFirst("^the answer is ", "the server's response is ")

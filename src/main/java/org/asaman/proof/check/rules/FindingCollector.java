@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.DisplayTextSanitizer;
-import org.asaman.formats.problem.ReasonCode;
 import org.asaman.proof.compare.diff.TextLineComparer;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
@@ -236,20 +235,13 @@ public final class FindingCollector {
                   mismatch.missingEntries().stream().map("+"::concat))
               .map(FindingCollector::sanitizeDetail)
               .toList();
-      CodedReason firstEntry =
-          mismatch.unexpectedEntries().isEmpty()
-              ? ReasonCode.MISSING_ENTRY.with(mismatch.missingEntries().getFirst())
-              : ReasonCode.EXTRA_ENTRY.with(mismatch.unexpectedEntries().getFirst());
-      CodedReason reason =
-          changedEntries.size() > 1
-              ? ReasonCode.MORE_ENTRIES.with(firstEntry, changedEntries.size() - 1)
-              : firstEntry;
+      boolean isAgainstCommit = trees.project().files() instanceof CommitFileTree;
       boolean needsBuildToConfirm = mismatch.mayBeDynamic() && mismatch.missingEntries().isEmpty();
       add(
           new VerificationFinding(
                   needsBuildToConfirm
                       ? FindingType.NOT_CHECKED
-                      : trees.project().files() instanceof CommitFileTree
+                      : isAgainstCommit
                           ? FindingType.NOT_DECLARED_IN_COMMIT
                           : requirementMismatch.isPresent()
                               ? FindingType.REQUIREMENTS
@@ -269,7 +261,7 @@ public final class FindingCollector {
                   needsBuildToConfirm
                       ? new VerificationFindingDetail.Remark("only a build can confirm " + detail)
                       : new VerificationFindingDetail.ChangedDeclaration(
-                          detail, Optional.of(reason))));
+                          detail, Optional.of(mismatch.reason()).filter(_ -> isAgainstCommit))));
     });
     return metadataMismatch.isPresent();
   }

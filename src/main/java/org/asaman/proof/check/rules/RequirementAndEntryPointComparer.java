@@ -9,6 +9,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.CodedReason;
+import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
@@ -27,6 +29,9 @@ import org.asaman.proof.compare.filetree.SdistFileTree;
 /// Compares the requirements and entry points in published metadata with those of the source
 /// project or the rebuilt wheel.
 final class RequirementAndEntryPointComparer {
+  static final MetadataMismatch AMBIGUOUS_FILE =
+      new MetadataMismatch(List.of("installers may read this file differently"), List.of(), false);
+
   private RequirementAndEntryPointComparer() {}
 
   /// The requirements or entry points that a published metadata file wrongly adds or omits.
@@ -37,6 +42,18 @@ final class RequirementAndEntryPointComparer {
       List<String> unexpectedEntries, List<String> missingEntries, boolean mayBeDynamic) {
     boolean isEmpty() {
       return unexpectedEntries.isEmpty() && missingEntries.isEmpty();
+    }
+
+    CodedReason reason() {
+      if (equals(AMBIGUOUS_FILE)) {
+        return ReasonCode.AMBIGUOUS_FILE.with();
+      }
+      CodedReason firstEntry =
+          unexpectedEntries.isEmpty()
+              ? ReasonCode.MISSING_ENTRY.with(missingEntries.getFirst())
+              : ReasonCode.EXTRA_ENTRY.with(unexpectedEntries.getFirst());
+      int otherCount = unexpectedEntries.size() + missingEntries.size() - 1;
+      return otherCount == 0 ? firstEntry : ReasonCode.MORE_ENTRIES.with(firstEntry, otherCount);
     }
   }
 
@@ -264,12 +281,9 @@ final class RequirementAndEntryPointComparer {
     Optional<List<String>> publishedEntryPoints = readEntryPoints.apply(trees.published);
     if (publishedEntryPoints.isEmpty()) {
       return Optional.of(
-          new MetadataMismatch(
-              trees.testPublishedAndExpected(path, FileContentClassifier::equalsIgnoringLineEndings)
-                  ? List.of()
-                  : List.of("installers may read this file differently"),
-              List.of(),
-              false));
+          trees.testPublishedAndExpected(path, FileContentClassifier::equalsIgnoringLineEndings)
+              ? new MetadataMismatch(List.of(), List.of(), false)
+              : AMBIGUOUS_FILE);
     }
     PartiallyKnownList<String> declaredEntryPoints =
         trees.comparisonKind == FileTreeComparisonKind.REBUILD
