@@ -129,6 +129,17 @@ public record VerifyTargets(
     List<WheelWithBuildRecord> newWheelsWithRecords = new ArrayList<>(wheelsWithRecords);
     VerifyCommandArgumentParser.addWheel(
         path, /* isExplicitlyNamed= */ false, newWheelsAndRecipes, newWheelsWithRecords);
+    return withWheels(newWheelsAndRecipes, newWheelsWithRecords);
+  }
+
+  public VerifyTargets withoutWheel(WheelToVerify wheel) {
+    List<WheelToVerify> remaining = new ArrayList<>(wheelsAndRecipes);
+    remaining.remove(wheel);
+    return withWheels(remaining, wheelsWithRecords);
+  }
+
+  private VerifyTargets withWheels(
+      List<WheelToVerify> newWheelsAndRecipes, List<WheelWithBuildRecord> newWheelsWithRecords) {
     return new VerifyTargets(
         dependencyFiles,
         pipedFiles,
@@ -137,24 +148,6 @@ public record VerifyTargets(
         dependencies,
         newWheelsAndRecipes,
         newWheelsWithRecords,
-        environments,
-        unverifiableResults,
-        skippedPackages,
-        baseline,
-        resolvedInputs);
-  }
-
-  public VerifyTargets withoutWheel(WheelToVerify wheel) {
-    List<WheelToVerify> remaining = new ArrayList<>(wheelsAndRecipes);
-    remaining.remove(wheel);
-    return new VerifyTargets(
-        dependencyFiles,
-        pipedFiles,
-        directories,
-        unversionedProjects,
-        dependencies,
-        remaining,
-        wheelsWithRecords,
         environments,
         unverifiableResults,
         skippedPackages,

@@ -3,6 +3,7 @@ package org.asaman.proof.result;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.result.ArchiveDifference.Kind;
@@ -117,17 +118,10 @@ public record VerificationFinding(
 
   private VerificationFinding withTypeAndCategory(
       FindingType newType, FindingCategory newCategory) {
-    return new VerificationFinding(
-        newType,
-        newCategory,
-        path,
-        messageDetail,
-        existsInPublished,
-        existsInReference,
-        differences,
-        excerpt,
-        machineCodeReport,
-        fingerprint);
+    return with(copy -> {
+      copy.type = newType;
+      copy.category = newCategory;
+    });
   }
 
   VerificationFinding withoutMachineCodeProof() {
@@ -141,17 +135,7 @@ public record VerificationFinding(
   }
 
   public VerificationFinding withMessageDetail(Optional<VerificationFindingDetail> detail) {
-    return new VerificationFinding(
-        type,
-        category,
-        path,
-        detail,
-        existsInPublished,
-        existsInReference,
-        differences,
-        excerpt,
-        machineCodeReport,
-        fingerprint);
+    return with(copy -> copy.messageDetail = detail);
   }
 
   public VerificationFinding withFingerprint(FindingFingerprint newFingerprint) {
@@ -159,45 +143,18 @@ public record VerificationFinding(
   }
 
   public VerificationFinding withFingerprint(Optional<FindingFingerprint> newFingerprint) {
-    return new VerificationFinding(
-        type,
-        category,
-        path,
-        messageDetail,
-        existsInPublished,
-        existsInReference,
-        differences,
-        excerpt,
-        machineCodeReport,
-        newFingerprint);
+    return with(copy -> copy.fingerprint = newFingerprint);
   }
 
   public VerificationFinding withExcerpt(Optional<FileTextExcerpt> newExcerpt) {
-    return new VerificationFinding(
-        type,
-        category,
-        path,
-        messageDetail,
-        existsInPublished,
-        existsInReference,
-        differences,
-        newExcerpt,
-        machineCodeReport,
-        fingerprint);
+    return with(copy -> copy.excerpt = newExcerpt);
   }
 
   public VerificationFinding withDifferencesAndNoExcerpt(List<ArchiveDifference> newDifferences) {
-    return new VerificationFinding(
-        type,
-        category,
-        path,
-        messageDetail,
-        existsInPublished,
-        existsInReference,
-        newDifferences,
-        Optional.empty(),
-        machineCodeReport,
-        fingerprint);
+    return with(copy -> {
+      copy.differences = newDifferences;
+      copy.excerpt = Optional.empty();
+    });
   }
 
   /// Returns a copy that includes the result of the machine code comparison and the disassembly of
@@ -206,18 +163,11 @@ public record VerificationFinding(
       MachineCodeEquivalenceReport report, List<ArchiveDifference> disassemblyDiffs) {
     List<ArchiveDifference> allDifferences =
         Stream.concat(disassemblyDiffs.stream(), differences.stream()).toList();
-    Optional<MachineCodeEquivalenceReport> newReport = Optional.of(report);
-    return new VerificationFinding(
-        type,
-        category,
-        path,
-        messageDetail,
-        existsInPublished,
-        existsInReference,
-        allDifferences,
-        excerpt,
-        newReport,
-        fingerprint);
+
+    return with(copy -> {
+      copy.differences = allDifferences;
+      copy.machineCodeReport = Optional.of(report);
+    });
   }
 
   /// Returns true if this finding reports a published binary that is not proven equivalent to the
@@ -319,5 +269,32 @@ public record VerificationFinding(
         ? Stream.empty()
         : Stream.of("-" + difference.left(), "+" + difference.right())
             .filter(line -> line.length() > 1);
+  }
+
+  private VerificationFinding with(Consumer<Copy> change) {
+    Copy copy = new Copy();
+    change.accept(copy);
+    return new VerificationFinding(
+        copy.type,
+        copy.category,
+        path,
+        copy.messageDetail,
+        existsInPublished,
+        existsInReference,
+        copy.differences,
+        copy.excerpt,
+        copy.machineCodeReport,
+        copy.fingerprint);
+  }
+
+  /// The components that a `with` method may replace, initialized from this record.
+  private final class Copy {
+    FindingType type = type();
+    FindingCategory category = category();
+    Optional<VerificationFindingDetail> messageDetail = messageDetail();
+    List<ArchiveDifference> differences = differences();
+    Optional<FileTextExcerpt> excerpt = excerpt();
+    Optional<MachineCodeEquivalenceReport> machineCodeReport = machineCodeReport();
+    Optional<FindingFingerprint> fingerprint = fingerprint();
   }
 }

@@ -2,6 +2,7 @@ package org.asaman.proof.result;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Message;
@@ -173,87 +174,31 @@ public record WheelVerificationResult(
   }
 
   public WheelVerificationResult withWheelComparison(WheelToSdistComparisonResult newComparison) {
-    return new WheelVerificationResult(
-        artifact,
-        newComparison,
-        commitComparison,
-        quickCheck,
-        localRebuild,
-        publication,
-        builderResults,
-        requirementLocation);
+    return with(copy -> copy.wheelComparison = newComparison);
   }
 
   public WheelVerificationResult withLocalRebuild(LocalRebuildSummary newRebuild) {
-    return new WheelVerificationResult(
-        artifact,
-        wheelComparison,
-        commitComparison,
-        quickCheck,
-        newRebuild,
-        publication,
-        builderResults,
-        requirementLocation);
+    return with(copy -> copy.localRebuild = newRebuild);
   }
 
   public WheelVerificationResult withPublication(WheelPublicationInfo newPublication) {
-    return new WheelVerificationResult(
-        artifact,
-        wheelComparison,
-        commitComparison,
-        quickCheck,
-        localRebuild,
-        newPublication,
-        builderResults,
-        requirementLocation);
+    return with(copy -> copy.publication = newPublication);
   }
 
   public WheelVerificationResult withBuilderResults(TrustedBuilderResults newBuilderResults) {
-    return new WheelVerificationResult(
-        artifact,
-        wheelComparison,
-        commitComparison,
-        quickCheck,
-        localRebuild,
-        publication,
-        Optional.of(newBuilderResults),
-        requirementLocation);
+    return with(copy -> copy.builderResults = Optional.of(newBuilderResults));
   }
 
   public WheelVerificationResult withCommitComparison(SdistToCommitComparisonResult newComparison) {
-    return new WheelVerificationResult(
-        artifact,
-        wheelComparison,
-        newComparison,
-        quickCheck,
-        localRebuild,
-        publication,
-        builderResults,
-        requirementLocation);
+    return with(copy -> copy.commitComparison = newComparison);
   }
 
   public WheelVerificationResult withQuickCheck(Optional<QuickVerificationResult> newQuickCheck) {
-    return new WheelVerificationResult(
-        artifact,
-        wheelComparison,
-        commitComparison,
-        newQuickCheck,
-        localRebuild,
-        publication,
-        builderResults,
-        requirementLocation);
+    return with(copy -> copy.quickCheck = newQuickCheck);
   }
 
   public WheelVerificationResult withRequirementLocation(Optional<LineLocation> location) {
-    return new WheelVerificationResult(
-        artifact,
-        wheelComparison,
-        commitComparison,
-        quickCheck,
-        localRebuild,
-        publication,
-        builderResults,
-        location);
+    return with(copy -> copy.requirementLocation = location);
   }
 
   /// Returns true if the wheel has the given status in the project's lock files, such as
@@ -282,5 +227,30 @@ public record WheelVerificationResult(
             file.release().isPresent() ? WheelMatchLevel.UNKNOWN : WheelMatchLevel.DIFFERS,
             reason,
             VerificationResultCause.NOT_IN_PLAN));
+  }
+
+  private WheelVerificationResult with(Consumer<Copy> change) {
+    Copy copy = new Copy();
+    change.accept(copy);
+    return new WheelVerificationResult(
+        artifact,
+        copy.wheelComparison,
+        copy.commitComparison,
+        copy.quickCheck,
+        copy.localRebuild,
+        copy.publication,
+        copy.builderResults,
+        copy.requirementLocation);
+  }
+
+  /// The components that a `with` method may replace, initialized from this record.
+  private final class Copy {
+    WheelToSdistComparisonResult wheelComparison = wheelComparison();
+    SdistToCommitComparisonResult commitComparison = commitComparison();
+    Optional<QuickVerificationResult> quickCheck = quickCheck();
+    LocalRebuildSummary localRebuild = localRebuild();
+    WheelPublicationInfo publication = publication();
+    Optional<TrustedBuilderResults> builderResults = builderResults();
+    Optional<LineLocation> requirementLocation = requirementLocation();
   }
 }
