@@ -49,7 +49,16 @@ public record WheelVerificationResult(
   }
 
   public static WheelVerificationResult unknown(DistributionFileId artifact, Message reason) {
-    return of(artifact, WheelToSdistComparisonResult.ofFailure(WheelMatchLevel.UNKNOWN, reason));
+    return ofFailure(artifact, WheelMatchLevel.UNKNOWN, reason);
+  }
+
+  /// Creates a failed result that has an error message instead of a list of differing files.
+  public static WheelVerificationResult ofFailure(
+      DistributionFileId artifact,
+      WheelMatchLevel matchLevel,
+      Message reason,
+      VerificationResultCause... causes) {
+    return of(artifact, WheelToSdistComparisonResult.ofFailure(matchLevel, reason, causes));
   }
 
   /// Creates an `UNKNOWN` result for a dependency that comes from a repository, URL or path instead
@@ -169,6 +178,10 @@ public record WheelVerificationResult(
     return withBuilderResults(otherBuilderResults.withLocalResult(matchLevel(), summary()));
   }
 
+  public WheelVerificationResult withProvenance(BuildInputOrigin provenance) {
+    return withLocalRebuild(localRebuild.withProvenance(provenance));
+  }
+
   public WheelVerificationResult withPublicationStatus(WheelPublicationInfo.Status status) {
     return withPublication(publication.withStatus(status));
   }
@@ -221,12 +234,11 @@ public record WheelVerificationResult(
   public static WheelVerificationResult ofSyncOutputMismatch(
       DistributionFileId file, Message reason) {
     // The cause `NOT_IN_PLAN` prevents the user from waiving this failure.
-    return of(
+    return ofFailure(
         file,
-        WheelToSdistComparisonResult.ofFailure(
-            file.release().isPresent() ? WheelMatchLevel.UNKNOWN : WheelMatchLevel.DIFFERS,
-            reason,
-            VerificationResultCause.NOT_IN_PLAN));
+        file.release().isPresent() ? WheelMatchLevel.UNKNOWN : WheelMatchLevel.DIFFERS,
+        reason,
+        VerificationResultCause.NOT_IN_PLAN);
   }
 
   private WheelVerificationResult with(Consumer<Copy> change) {

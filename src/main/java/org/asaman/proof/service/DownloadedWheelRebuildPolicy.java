@@ -102,10 +102,7 @@ final class DownloadedWheelRebuildPolicy {
             .flatMap(
                 wheel -> ExceptionTranslator.tryGet(() -> fetcher.findWheelAndSdist(wheel).sdist()))
             .flatMap(SbomWheelEntry::describeSdist);
-    return result.withLocalRebuild(
-        result
-            .localRebuild()
-            .withProvenance(
-                BuildInputOrigin.forPublishedWheel(BuildInputOrigin.LockStatus.PUBLISHED, sdist)));
+    return result.withProvenance(
+        BuildInputOrigin.forPublishedWheel(BuildInputOrigin.LockStatus.PUBLISHED, sdist));
   }
 }

@@ -25,10 +25,8 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationErrorClassification;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.BuildInputOrigin;
-import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
 /// Plans the verification of a published wheel that `asaman sync` downloaded instead of building.
 /// The project's lock file determines which wheel and sdist are acceptable.
@@ -143,14 +141,13 @@ record DownloadedWheelVerificationPlanner(
     }
     if (namesFiles || !wheel.isNamedInSettings()) {
       return createPlanWithResult(
-          WheelVerificationResult.of(
+          WheelVerificationResult.ofFailure(
               wheelId(),
-              WheelToSdistComparisonResult.ofFailure(
-                  WheelMatchLevel.UNKNOWN,
-                  Message.of(
-                      "its source distribution is not in " + files.file(),
-                      OfflineBundle.CREATE_AGAIN_HINT),
-                  VerificationResultCause.NOT_IN_INDEX)));
+              WheelMatchLevel.UNKNOWN,
+              Message.of(
+                  "its source distribution is not in " + files.file(),
+                  OfflineBundle.CREATE_AGAIN_HINT),
+              VerificationResultCause.NOT_IN_INDEX));
     }
     listener.skippedOffline(OnlineCheck.MISSING_SDISTS, subject);
     return createHashOnlyPlan();
@@ -160,10 +157,9 @@ record DownloadedWheelVerificationPlanner(
     return createPlanWithResult(
         WheelVerificationResult.unknown(
                 wheelId(), "has no source distribution, and your settings allow it by its hash")
-            .withLocalRebuild(
-                LocalRebuildSummary.NONE.withProvenance(
-                    BuildInputOrigin.forPublishedWheel(
-                        BuildInputOrigin.LockStatus.HASH_ONLY, Optional.empty()))));
+            .withProvenance(
+                BuildInputOrigin.forPublishedWheel(
+                    BuildInputOrigin.LockStatus.HASH_ONLY, Optional.empty())));
   }
 
   private ReleaseVerificationPlan createRejectionPlan(String reason) {

@@ -298,9 +298,7 @@ final class VenvToWheelhouseComparer {
   private void recordFailure(Release release, WheelMatchLevel matchLevel, Message message) {
     results.put(
         release,
-        WheelVerificationResult.of(
-                DistributionFileId.of(release),
-                WheelToSdistComparisonResult.ofFailure(matchLevel, message))
+        WheelVerificationResult.ofFailure(DistributionFileId.of(release), matchLevel, message)
             .withPublicationStatus(WheelPublicationInfo.Status.ALTERED));
   }
 

@@ -14,7 +14,6 @@ import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.BuildInputOrigin;
 
@@ -63,10 +62,11 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
 
   private Optional<WheelVerificationResult> rejectWithReason(Message reason) {
     return Optional.of(
-        WheelVerificationResult.of(
+        WheelVerificationResult.ofFailure(
             DistributionFileId.of(wheel.name(), wheel.digest().hash()),
-            WheelToSdistComparisonResult.ofFailure(
-                WheelMatchLevel.UNKNOWN, reason, VerificationResultCause.OTHER_INPUTS)));
+            WheelMatchLevel.UNKNOWN,
+            reason,
+            VerificationResultCause.OTHER_INPUTS));
   }
 
   /// If `result` is for this wheel, returns a copy that states whether the lock file lists the
@@ -78,10 +78,7 @@ record WheelWithoutBuildRecord(WheelToVerify.OnDisk wheel, ExpectedBuildInputs e
             : BuildInputOrigin.LockStatus.PUBLISHED;
     return result.artifact().filename().equals(wheel.name().fileName())
             && !result.hasCause(VerificationResultCause.OTHER_INPUTS)
-        ? result.withLocalRebuild(
-            result
-                .localRebuild()
-                .withProvenance(BuildInputOrigin.forPublishedWheel(lockStatus, Optional.empty())))
+        ? result.withProvenance(BuildInputOrigin.forPublishedWheel(lockStatus, Optional.empty()))
         : result;
   }
 }

@@ -14,7 +14,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 
 /// Collects the errors in generated files. Unlike findings in wheels, users cannot ignore them.
@@ -54,31 +53,28 @@ final class GeneratedFileErrors {
   /// folder is not ready for an installer.
   void addOutdated(Path wheel) {
     results.add(
-        WheelVerificationResult.of(
+        WheelVerificationResult.ofFailure(
             DistributionFileId.ofName(DisplayTextSanitizer.escape(wheel.toString())),
-            WheelToSdistComparisonResult.ofFailure(
-                WheelMatchLevel.UNKNOWN,
-                Message.of("the wheel is outdated")
-                    .withCause("git ignores it, and it is left over from an earlier sync")
-                    .withHints(Hint.command("to update your wheels, run", "asaman", "sync")),
-                VerificationResultCause.NOT_IN_PLAN)));
+            WheelMatchLevel.UNKNOWN,
+            Message.of("the wheel is outdated")
+                .withCause("git ignores it, and it is left over from an earlier sync")
+                .withHints(Hint.command("to update your wheels, run", "asaman", "sync")),
+            VerificationResultCause.NOT_IN_PLAN));
   }
 
   /// Records that a rebuilt wheel's hash differs from the one in the verified file.
   void addWrongHash(WheelWithBuildRecord rebuilt, Path verifiedFile) {
     results.add(
-        WheelVerificationResult.of(
+        WheelVerificationResult.ofFailure(
             DistributionFileId.of(rebuilt.name(), rebuilt.digest().hash()),
-            WheelToSdistComparisonResult.ofFailure(
-                WheelMatchLevel.DIFFERS,
-                Message.of("hash mismatch in " + verifiedFile)
-                    .withCause("a rebuild from source has a different hash than that file lists")
-                    .withHints(
-                        Hint.of("before you install anything, find out who changed that file"),
-                        Hint.of(
-                            "delete the lines of " + rebuilt.name().name() + " in " + verifiedFile),
-                        SyncedProjectHints.THEN_SYNC),
-                VerificationResultCause.NOT_IN_PLAN)));
+            WheelMatchLevel.DIFFERS,
+            Message.of("hash mismatch in " + verifiedFile)
+                .withCause("a rebuild from source has a different hash than that file lists")
+                .withHints(
+                    Hint.of("before you install anything, find out who changed that file"),
+                    Hint.of("delete the lines of " + rebuilt.name().name() + " in " + verifiedFile),
+                    SyncedProjectHints.THEN_SYNC),
+            VerificationResultCause.NOT_IN_PLAN));
   }
 
   List<WheelVerificationResult> results() {

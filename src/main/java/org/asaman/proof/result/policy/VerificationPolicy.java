@@ -81,16 +81,15 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     List<WheelVerificationResult> results = new ArrayList<>(run.results());
     if (strictness() == VerificationStrictness.STRICT && skippedChecks.weakensProof()) {
       results.add(
-          WheelVerificationResult.of(
+          WheelVerificationResult.ofFailure(
               DistributionFileId.ofName(
                   DisplayTextSanitizer.escape(skippedChecks.bundle().toString())),
-              WheelToSdistComparisonResult.ofFailure(
-                  WheelMatchLevel.UNKNOWN,
-                  Message.of(
-                      "a strict verification needs checks that cannot run offline",
-                      Hint.of(
-                          "verify online, or run `asaman verify` without `--strict` and the `strict` setting")),
-                  VerificationResultCause.OFFLINE)));
+              WheelMatchLevel.UNKNOWN,
+              Message.of(
+                  "a strict verification needs checks that cannot run offline",
+                  Hint.of(
+                      "verify online, or run `asaman verify` without `--strict` and the `strict` setting")),
+              VerificationResultCause.OFFLINE));
     }
     return evaluate(results, run.coverage().withOffline(skippedChecks));
   }
