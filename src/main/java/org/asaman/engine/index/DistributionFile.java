@@ -106,29 +106,25 @@ public record DistributionFile(
   /// can download a wheel's metadata separately (PEP 714). Without the hash, they must download the
   /// wheel itself.
   public DistributionFile withoutMetadataHash() {
-    return new DistributionFile(
-        filename,
-        url,
-        hashes,
-        uploadTime,
-        size,
-        requiresPython,
-        yanked,
-        provenance,
-        Optional.empty());
+    return copyWith(url, hashes, Optional.empty());
   }
 
   public DistributionFile withUrl(URI newUrl) {
+    return copyWith(newUrl, hashes, metadataHash);
+  }
+
+  private DistributionFile copyWith(
+      URI newUrl, List<Hash> newHashes, Optional<Hash> newMetadataHash) {
     return new DistributionFile(
         filename,
         newUrl,
-        hashes,
+        newHashes,
         uploadTime,
         size,
         requiresPython,
         yanked,
         provenance,
-        metadataHash);
+        newMetadataHash);
   }
 
   /// Returns true if the index lists one of `allowedHashes` for this file, or if `allowedHashes` is
@@ -232,15 +228,7 @@ public record DistributionFile(
 
   /// Returns a copy with one more hash that a download must match.
   public DistributionFile withHash(Hash hash) {
-    return new DistributionFile(
-        filename,
-        url,
-        Stream.concat(Stream.of(hash), hashes.stream()).distinct().toList(),
-        uploadTime,
-        size,
-        requiresPython,
-        yanked,
-        provenance,
-        metadataHash);
+    return copyWith(
+        url, Stream.concat(Stream.of(hash), hashes.stream()).distinct().toList(), metadataHash);
   }
 }

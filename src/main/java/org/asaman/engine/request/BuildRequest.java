@@ -102,38 +102,26 @@ public record BuildRequest(
   }
 
   public BuildRequest withPackages(DependencySelectionOptions selection) {
-    return copyWith(selection, noHash);
+    return copyWith(selection, noHash, bundle);
   }
 
   public BuildRequest withNoHash(boolean enabled) {
-    return copyWith(packages, enabled);
+    return copyWith(packages, enabled, bundle);
   }
 
   public BuildRequest withBundle(Optional<Path> newBundle) {
-    return new BuildRequest(
-        requirements,
-        sdists,
-        projects,
-        noHash,
-        lockRequiredBy,
-        newBundle,
-        settings,
-        pythons,
-        sandbox,
-        rootfs,
-        index,
-        servers,
-        packages);
+    return copyWith(packages, noHash, newBundle);
   }
 
-  private BuildRequest copyWith(DependencySelectionOptions selection, boolean newNoHash) {
+  private BuildRequest copyWith(
+      DependencySelectionOptions selection, boolean newNoHash, Optional<Path> newBundle) {
     return new BuildRequest(
         requirements,
         sdists,
         projects,
         newNoHash,
         lockRequiredBy,
-        bundle,
+        newBundle,
         settings,
         pythons,
         sandbox,

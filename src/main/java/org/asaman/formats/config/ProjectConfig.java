@@ -167,13 +167,20 @@ public record ProjectConfig(
 
   ProjectConfig withOptionsAndSyncConfigs(
       List<String> newOptions, List<SyncCommandConfig> newSyncConfigs) {
+    return copyWith(verify, newOptions, newSyncConfigs);
+  }
+
+  private ProjectConfig copyWith(
+      VerificationConfig newVerify,
+      List<String> newOptions,
+      List<SyncCommandConfig> newSyncConfigs) {
     return new ProjectConfig(
         file,
         packageEntries,
         seeds,
         allowBinary,
         onlyBinary,
-        verify,
+        newVerify,
         trust,
         newOptions,
         remote,
@@ -195,17 +202,7 @@ public record ProjectConfig(
   }
 
   public ProjectConfig withVerify(VerificationConfig newVerify) {
-    return new ProjectConfig(
-        file,
-        packageEntries,
-        seeds,
-        allowBinary,
-        onlyBinary,
-        newVerify,
-        trust,
-        options,
-        remote,
-        syncConfigs);
+    return copyWith(newVerify, options, syncConfigs);
   }
 
   /// Returns a copy with the values of `--seed` and `--allow-binary` added.

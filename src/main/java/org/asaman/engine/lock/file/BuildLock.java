@@ -75,15 +75,7 @@ public record BuildLock(
   }
 
   public BuildLock withToolchain(Optional<PinnedToolchain> newToolchain) {
-    return new BuildLock(
-        interpreter,
-        fromSource,
-        packages,
-        requirements,
-        newToolchain,
-        publishedWheels,
-        publishedPlatform,
-        builders);
+    return copyWith(packages, newToolchain, builders);
   }
 
   public BuildLock withPublishedWheels(
@@ -103,12 +95,19 @@ public record BuildLock(
   }
 
   public BuildLock withBuilders(SortedMap<Release, BuildLock> newBuilders) {
+    return copyWith(packages, toolchain, newBuilders);
+  }
+
+  private BuildLock copyWith(
+      SortedMap<Release, LockedPackage> newPackages,
+      Optional<PinnedToolchain> newToolchain,
+      SortedMap<Release, BuildLock> newBuilders) {
     return new BuildLock(
         interpreter,
         fromSource,
-        packages,
+        newPackages,
         requirements,
-        toolchain,
+        newToolchain,
         publishedWheels,
         publishedPlatform,
         newBuilders);
@@ -146,15 +145,7 @@ public record BuildLock(
                 releases.stream()
                     .filter(release -> builder.equals(builders.get(release)))
                     .toList()));
-    return new BuildLock(
-        interpreter,
-        fromSource,
-        retainedPackages,
-        requirements,
-        toolchain,
-        publishedWheels,
-        publishedPlatform,
-        retainedBuilders);
+    return copyWith(retainedPackages, toolchain, retainedBuilders);
   }
 
   /// Returns the published wheel that the build lock file pins for a requirement, if any. Such pins

@@ -103,14 +103,7 @@ public record PackageManagerBuildConfig(
             mergedSources.putIfAbsent(
                 sources.parseValue(name, name, ProjectName::of),
                 new NonIndexSource("its [tool.uv.sources]", Optional.empty())));
-    return new PackageManagerBuildConfig(
-        globalSettings,
-        projectCutoffs,
-        settingsByPackage,
-        requirements,
-        mergedSources,
-        config,
-        warnings);
+    return copyWith(requirements, mergedSources);
   }
 
   /// Returns a copy with another project's git, URL and path dependencies added.
@@ -123,12 +116,19 @@ public record PackageManagerBuildConfig(
     Stream<RequirementLine> directRequirements =
         other.requirements.stream()
             .filter(requirement -> !(requirement.target() instanceof RequirementTarget.Named));
+    return copyWith(
+        Stream.concat(requirements.stream(), directRequirements).distinct().toList(),
+        mergedSources);
+  }
+
+  private PackageManagerBuildConfig copyWith(
+      List<RequirementLine> newRequirements, SortedMap<ProjectName, NonIndexSource> newSources) {
     return new PackageManagerBuildConfig(
         globalSettings,
         projectCutoffs,
         settingsByPackage,
-        Stream.concat(requirements.stream(), directRequirements).distinct().toList(),
-        mergedSources,
+        newRequirements,
+        newSources,
         config,
         warnings);
   }
