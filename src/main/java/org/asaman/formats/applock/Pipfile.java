@@ -41,8 +41,7 @@ record Pipfile(TomlTableReader root) {
   private static Optional<Pipfile> readNextTo(Path lock) {
     return Optional.of(FileAccessTracker.track(lock.resolveSibling("Pipfile")))
         .filter(Files::isRegularFile)
-        .map(file ->
-            new Pipfile(TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)));
+        .map(file -> new Pipfile(TomlTableReader.read(file, TomlTableReader.MAX_LOCK_BYTES)));
   }
 
   /// Returns the packages declared with a plain version, such as `idna = ">=3"`. Skips the form

@@ -22,8 +22,7 @@ record PyprojectDependencies(TomlTableReader root) {
     return Optional.of(lock.resolveSibling("pyproject.toml"))
         .filter(FileAccessTracker::isRegularFile)
         .map(file ->
-            new PyprojectDependencies(
-                TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)))
+            new PyprojectDependencies(TomlTableReader.read(file, TomlTableReader.MAX_LOCK_BYTES)))
         .filter(pyproject ->
             pyproject.root.has("project")
                 || pyproject.toolSections().anyMatch(PyprojectToolSection::describesProject));

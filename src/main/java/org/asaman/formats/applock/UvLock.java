@@ -276,8 +276,7 @@ record UvLock(
         Optional.of(pyproject)
             .filter(FileAccessTracker::isRegularFile)
             .map(file ->
-                TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)
-                    .tableAt("tool.uv"))
+                TomlTableReader.read(file, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv"))
             .filter(uvSettings -> uvSettings.has("default-groups"))
             .map(uvSettings ->
                 uvSettings.stringOrStrings("default-groups").stream()

@@ -35,7 +35,7 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
       return List.of();
     }
     TomlTableReader uvSettings =
-        TomlTableReader.readSettings(pyproject, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv");
+        TomlTableReader.read(pyproject, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv");
     Map<String, Boolean> upToDateBySetting = new LinkedHashMap<>();
     upToDateBySetting.put("requires-python", matchesRequiresPython());
     upToDateBySetting.put(

@@ -128,7 +128,7 @@ public record ConfigReader(Path folder) {
     Path pyproject = folder.resolve(PYPROJECT_TOML);
     Optional<TomlTableReader> pyprojectTable =
         mayContainSettings(pyproject, ownershipCheck)
-            ? TomlTableReader.readSettings(pyproject, MAX_FILE_BYTES)
+            ? TomlTableReader.read(pyproject, MAX_FILE_BYTES)
                 .optionalTable("tool")
                 .flatMap(toolTable -> toolTable.optionalTable("asaman"))
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
@@ -149,7 +149,7 @@ public record ConfigReader(Path folder) {
     }
     ownershipCheck.accept(asamanToml);
     return new ConfigReader(folder)
-        .read(TomlTableReader.readSettings(asamanToml, MAX_FILE_BYTES), TOP_LEVEL_KEYS);
+        .read(TomlTableReader.read(asamanToml, MAX_FILE_BYTES), TOP_LEVEL_KEYS);
   }
 
   /// Parses `text` as if it were the content of the settings file `file`.

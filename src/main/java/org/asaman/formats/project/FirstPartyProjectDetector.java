@@ -191,7 +191,7 @@ public final class FirstPartyProjectDetector {
     Path file = folder.resolve("pyproject.toml");
     try {
       return Files.isRegularFile(FileAccessTracker.track(file))
-          ? reader.apply(TomlTableReader.readSettings(file, MAX_PYPROJECT_BYTES))
+          ? reader.apply(TomlTableReader.read(file, MAX_PYPROJECT_BYTES))
           : Optional.empty();
     } catch (AsamanException | IllegalArgumentException _) {
       return Optional.empty();

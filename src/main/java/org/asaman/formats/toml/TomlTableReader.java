@@ -129,11 +129,6 @@ public final class TomlTableReader {
         file, message.hints().isEmpty() ? message.withHints(defaultHint) : message, message);
   }
 
-  /// Parses a TOML settings file of at most `maxBytes`, and returns its root table.
-  public static TomlTableReader readSettings(Path file, long maxBytes) {
-    return read(file, maxBytes);
-  }
-
   /// Parses `text` and returns its root table. Errors report `file` as their location.
   public static TomlTableReader parse(String file, String text, Hint... hints) {
     return parse(file, text, TomlTableReader::truncateAfterSyntaxError, hints);

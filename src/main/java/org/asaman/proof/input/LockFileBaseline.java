@@ -94,7 +94,7 @@ public record LockFileBaseline(String reference, Map<String, String> environment
       for (String name : List.of("asaman.toml", "pyproject.toml")) {
         Path path = extractedFile.resolveSibling(name);
         if (Files.isRegularFile(path)) {
-          TomlTableReader document = TomlTableReader.readSettings(path, MAX_SETTINGS_BYTES);
+          TomlTableReader document = TomlTableReader.read(path, MAX_SETTINGS_BYTES);
           TomlTableReader packages =
               (name.equals("asaman.toml")
                       ? document

@@ -159,7 +159,7 @@ public final class OwnPackageCheck {
     Path file = project.resolve("pyproject.toml");
     TomlTableReader pyproject =
         Files.isRegularFile(file)
-            ? TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)
+            ? TomlTableReader.read(file, TomlTableReader.MAX_LOCK_BYTES)
             : TomlTableReader.parse("", "");
     return Stream.of(PackageManager.values())
         .flatMap(manager ->

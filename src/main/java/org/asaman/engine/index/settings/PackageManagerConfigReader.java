@@ -42,7 +42,7 @@ public record PackageManagerConfigReader(
   public static Optional<TomlTableReader> readTomlIfExists(Path path) {
     return Files.isRegularFile(FileAccessTracker.track(path))
             || (Files.isSymbolicLink(path) && Files.notExists(path))
-        ? Optional.of(TomlTableReader.readSettings(path, MAX_FILE_BYTES))
+        ? Optional.of(TomlTableReader.read(path, MAX_FILE_BYTES))
         : Optional.empty();
   }
 
