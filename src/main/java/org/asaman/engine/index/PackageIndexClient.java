@@ -95,7 +95,7 @@ public final class PackageIndexClient {
         PackageIndexOptions.NO_INDEX,
         () ->
             PipConfiguration.of(python.toString(), environment)
-                .toIndexConfiguration(List.of())
+                .toIndexConfiguration()
                 .withOptions(PackageIndexOptions.NO_INDEX),
         environment);
   }

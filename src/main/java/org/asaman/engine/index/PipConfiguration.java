@@ -146,7 +146,7 @@ public final class PipConfiguration {
       }
     }
     PackageIndexSelector indexSelector = new PackageIndexSelector(configuredIndexes);
-    IndexConfiguration configuration = toIndexConfiguration(List.of()).withOptions(options);
+    IndexConfiguration configuration = toIndexConfiguration().withOptions(options);
     List<IndexUrl> generalIndexes =
         new ArrayList<>(
             indexSelector.indexesMatching(
@@ -188,16 +188,16 @@ public final class PipConfiguration {
         .orElse(downloadIndex);
   }
 
-  /// Combines the given indexes with pip's network settings, such as its proxy and timeout.
+  /// Returns pip's network settings, such as its proxy and timeout, without any index.
   ///
   /// Ignores pip's `find-links` setting, so that stray wheels on this machine cannot affect which
   /// build tools are chosen.
-  IndexConfiguration toIndexConfiguration(List<IndexUrl> indexes) {
+  IndexConfiguration toIndexConfiguration() {
     int maxRetries = IndexConfiguration.MAX_RETRIES;
     PackageManagerConfigReader uvSettings =
         new PackageManagerConfigReader(Path.of(""), environment, Map.of());
     return new IndexConfiguration(
-        indexes,
+        /* indexes= */ List.of(),
         caCertificates(),
         settings
             .path("client-cert")

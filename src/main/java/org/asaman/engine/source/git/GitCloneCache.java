@@ -35,16 +35,6 @@ public record GitCloneCache(
   private static final String CACHE_SECTION = "git";
 
   public GitCloneCache(
-      DiskCacheStore store,
-      Map<String, String> environment,
-      GitHostAllowlist allowedHosts,
-      Duration timeout,
-      long maxBytes,
-      SharedGitClientState sharedState) {
-    this(store, environment, allowedHosts, timeout, maxBytes, sharedState, Optional.empty());
-  }
-
-  public GitCloneCache(
       DiskCacheStore store, Map<String, String> environment, GitHostAllowlist allowedHosts) {
     this(
         store,
@@ -52,7 +42,8 @@ public record GitCloneCache(
         allowedHosts,
         Duration.ofMinutes(10),
         2L << 30,
-        new SharedGitClientState(new GitHostTokens(environment)));
+        new SharedGitClientState(new GitHostTokens(environment)),
+        /* offlineClones= */ Optional.empty());
   }
 
   GitCloneCache withOfflineClones(Path folder) {
