@@ -3,6 +3,7 @@ package org.asaman.formats.requirements;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -101,23 +102,13 @@ public record RequirementLine(
   /// Returns the hashes of this requirement's wheels. If the hashes come without file names, as in
   /// `requirements.txt`, returns all of them.
   public List<Hash> wheelHashes() {
-    return files.isEmpty()
-        ? hashes
-        : files.stream()
-            .filter(file -> ArchiveFileExtensions.isWheel(file.name()))
-            .map(LockedFile::hash)
-            .toList();
+    return hashesOfFiles(ArchiveFileExtensions::isWheel);
   }
 
   /// Returns the hashes of this requirement's sdists. If the hashes come without file names,
   /// returns all of them.
   public List<Hash> sdistHashes() {
-    return files.isEmpty()
-        ? hashes
-        : files.stream()
-            .filter(file -> ArchiveFileExtensions.isSdist(file.name()))
-            .map(LockedFile::hash)
-            .toList();
+    return hashesOfFiles(ArchiveFileExtensions::isSdist);
   }
 
   /// Returns the allowed hashes for the wheel or sdist with this name.
@@ -125,10 +116,14 @@ public record RequirementLine(
   /// If this requirement comes from a lock file such as `uv.lock`, returns only the hashes listed
   /// for that name, if any. If it comes from `requirements.txt`, returns all its `--hash` values.
   public List<Hash> hashesOf(String fileName) {
+    return hashesOfFiles(fileName::equals);
+  }
+
+  private List<Hash> hashesOfFiles(Predicate<String> nameFilter) {
     return files.isEmpty()
         ? hashes
         : files.stream()
-            .filter(file -> file.name().equals(fileName))
+            .filter(file -> nameFilter.test(file.name()))
             .map(LockedFile::hash)
             .toList();
   }
