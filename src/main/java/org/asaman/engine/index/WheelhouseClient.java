@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -263,12 +264,13 @@ public final class WheelhouseClient {
   /// Downloads a wheel into the cache and verifies it against the hash in `request`. Ignores the
   /// size and hashes in `listedFile`, because they come from the untrusted server.
   private FetchResult download(DistributionFile listedFile, WheelRequest request) {
-    Path folder = store.createTempFolder("download");
+    ScratchFolder folder = store.createScratchFolder("download");
     Path target = folder.resolve("file");
     DistributionFile file =
         new DistributionFile(listedFile.filename(), listedFile.url(), List.of());
-    try (ResumableDownload download =
-        new ResumableDownload(file, List.of(request.hash()), target, listener)) {
+    try (folder;
+        ResumableDownload download =
+            new ResumableDownload(file, List.of(request.hash()), target, listener)) {
       download.maxBytes = Math.min(request.maxBytes(), ResumableDownload.MAX_FILE_BYTES);
       Optional<Miss> miss = tryDownload(file.url(), download, target);
       if (download.lastStatus() == 200 || miss.isEmpty()) {
@@ -280,8 +282,6 @@ public final class WheelhouseClient {
       store.moveIn(target, download.digest());
       store.indexBySha256(download.digest());
       return new Hit(file.filename(), download.digest());
-    } finally {
-      store.deleteTempFolder(folder);
     }
   }
 

@@ -11,6 +11,7 @@ import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.archive.ArchiveLimits;
@@ -77,14 +78,13 @@ public record CachingWheelCanonicalizer(DiskCacheStore store, long epoch) {
   }
 
   private Digest writeWithTag(BuildBackendResponse.Built untaggedWheel, WheelBuildTag tag) {
-    Path folder = store.createTempFolder("wheel");
-    try (ValidatedWheel wheel =
-        ValidatedWheel.open(
-            store.materializeTempFile(untaggedWheel.digest(), untaggedWheel.fileName()),
-            ArchiveLimits.DEFAULT)) {
-      return store.putFile(CanonicalWheel.write(wheel, folder, epoch, Optional.of(tag)).file());
-    } finally {
-      store.deleteTempFolder(folder);
+    try (ScratchFolder folder = store.createScratchFolder("wheel");
+        ValidatedWheel wheel =
+            ValidatedWheel.open(
+                store.materializeTempFile(untaggedWheel.digest(), untaggedWheel.fileName()),
+                ArchiveLimits.DEFAULT)) {
+      return store.putFile(
+          CanonicalWheel.write(wheel, folder.path(), epoch, Optional.of(tag)).file());
     }
   }
 

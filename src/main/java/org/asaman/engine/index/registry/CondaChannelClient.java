@@ -99,10 +99,11 @@ public final class CondaChannelClient {
   /// Downloads the package at `path` into the cache. Throws unless it has the given hash and size.
   public void download(String path, Digest digest) {
     DistributionFile file = DistributionFile.of(channelUrl.resolve(path));
-    Path folder = store.createTempFolder("download");
+    ScratchFolder folder = store.createScratchFolder("download");
     Path target = folder.resolve("file");
-    try (ResumableDownload download =
-        new ResumableDownload(file, List.of(Hash.sha256(digest.hash())), target, listener)) {
+    try (folder;
+        ResumableDownload download =
+            new ResumableDownload(file, List.of(Hash.sha256(digest.hash())), target, listener)) {
       download.maxBytes = MAX_FILE_BYTES;
       get(file.url(), download);
       if (!download.digest().equals(digest)) {
@@ -120,8 +121,6 @@ public final class CondaChannelClient {
                     "the hash matches, so the file is intact and the locked size is wrong"));
       }
       store.moveIn(target, digest);
-    } finally {
-      store.deleteTempFolder(folder);
     }
   }
 
