@@ -175,6 +175,11 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
         .orElseGet(() -> download(wheel.release().name(), findWheelFile(wheel)));
   }
 
+  /// Downloads `file`, unless the cache already has content with its SHA-256.
+  public Digest findOrDownload(ProjectName project, DistributionFile file) {
+    return file.sha256().flatMap(store::findBySha256).orElseGet(() -> download(project, file));
+  }
+
   /// Returns the SHA-256 of the published wheel with this file name, or empty if the index has no
   /// such wheel.
   public Optional<String> findPublishedSha256(WheelName name) {

@@ -160,13 +160,11 @@ final class GitRepositoryCheckRunner {
                 release, sdist.file().withHash(Hash.sha256(archiveDigest.hash())));
         Optional<WheelBuiltFromCommitCheck> buildComparer =
             comparison.followUpChecks().buildComparer();
-        repositoryResults.add(
-            comparison
-                .repositoryResult()
-                .withAddedFindings(
-                    buildComparer.isPresent()
-                        ? buildComparer.get().compare(LocalRebuildSummary.NONE)
-                        : List.of()));
+        List<VerificationFinding> buildFindings =
+            buildComparer.isPresent()
+                ? buildComparer.get().compare(LocalRebuildSummary.NONE)
+                : List.of();
+        repositoryResults.add(comparison.repositoryResult().withAddedFindings(buildFindings));
       }
       return Collections.max(
           repositoryResults,
@@ -203,10 +201,7 @@ final class GitRepositoryCheckRunner {
 
   private CommitComparison compareFilesWithCommit(Release release, DistributionFile file)
       throws InterruptedException {
-    Digest archiveDigest =
-        file.sha256()
-            .flatMap(fetcher.store()::findBySha256)
-            .orElseGet(() -> fetcher.download(release.name(), file));
+    Digest archiveDigest = fetcher.findOrDownload(release.name(), file);
     GitRepositoryCheckResult.ComparedFile archiveId =
         new GitRepositoryCheckResult.ComparedFile(file.filename(), archiveDigest.hash());
     CommitComparison comparison = comparisonCache.get(archiveId);

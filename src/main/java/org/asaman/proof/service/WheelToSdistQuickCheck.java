@@ -127,12 +127,7 @@ final class WheelToSdistQuickCheck {
     PublishedDistributionFetcher.WheelAndSdist indexFiles = fetcher.findWheelAndSdist(target);
     DistributionFile sdist = indexFiles.sdist();
     FetchedSdist fetchedSdist =
-        new FetchedSdist(
-            sdist.filename(),
-            sdist
-                .sha256()
-                .flatMap(store::findBySha256)
-                .orElseGet(() -> fetcher.download(project, sdist)));
+        new FetchedSdist(sdist.filename(), fetcher.findOrDownload(project, sdist));
     if (target instanceof WheelToVerify.OnDisk wheel) {
       // Copy the wheel into the cache, so that the file cannot change between hashing and
       // comparison.

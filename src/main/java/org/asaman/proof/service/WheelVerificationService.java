@@ -196,7 +196,6 @@ public record WheelVerificationService(
     try (WheelBuildService.RebuildSession session =
         buildService.openRebuildSession(
             wheels.buildRequest(), wheels.input(), pythonScope, listener)) {
-      InstallableWheelFinder wheelFinder = createWheelFinder(session);
       List<ReleaseVerificationPlan> plans = new ArrayList<>();
       IdentityHashMap<WheelRebuildRequest, WheelsFromAsamanSync.LocallyBuiltWheel>
           builtWheelsByRequest = new IdentityHashMap<>();
@@ -204,30 +203,21 @@ public record WheelVerificationService(
         plans.add(ReleaseVerificationPlan.forRebuildRequest(wheel.rebuildRequest()));
         builtWheelsByRequest.put(wheel.rebuildRequest(), wheel);
       }
-      plans.addAll(
-          ParallelTasks.mapIo(
-              wheels.publishedWheels(),
-              wheel ->
-                  new DownloadedWheelVerificationPlanner(
-                          wheel, buildService.importBundle(wheels.buildRequest()), listener)
-                      .createPlan(wheelFinder, options.checksRepository())));
+      plans.addAll(planDownloadedWheels(wheels, session, options.checksRepository()));
 
       List<WheelVerificationResult> knownResults =
           plans.stream().flatMap(plan -> plan.knownResults().stream()).toList();
       plans.removeIf(plan -> !plan.knownResults().isEmpty());
       onlyBinarySelector.reportSkippedRebuilds(plans, listener);
-      PublishedDistributionFetcher fetcher =
-          new PublishedDistributionFetcher(buildService.store(), session.index());
-      return Stream.concat(
-              createPipeline(session, builtWheelsByRequest)
-                  .run(
-                      plans,
-                      onlyBinarySelector::selectCheckMode,
-                      onlyBinarySelector::applyMachineCodeExemption,
-                      listener)
-                  .stream(),
-              knownResults.stream())
-          .map(result -> onlyBinarySelector.markIfDownloaded(result, plans, fetcher))
+      WheelVerificationPipeline pipeline = createPipeline(session, builtWheelsByRequest);
+      List<WheelVerificationResult> results =
+          pipeline.run(
+              plans,
+              onlyBinarySelector::selectCheckMode,
+              onlyBinarySelector::applyMachineCodeExemption,
+              listener);
+      return Stream.concat(results.stream(), knownResults.stream())
+          .map(result -> onlyBinarySelector.markIfDownloaded(result, plans, pipeline.fetcher()))
           .toList();
     }
   }
@@ -242,27 +232,32 @@ public record WheelVerificationService(
             wheels.input(),
             VerificationPythonFinder.Scope.TARGET,
             listener)) {
-      InstallableWheelFinder wheelFinder = createWheelFinder(session);
       List<ReleaseVerificationPlan> plans =
-          ParallelTasks.mapIo(
-              wheels.publishedWheels(),
-              wheel ->
-                  new DownloadedWheelVerificationPlanner(
-                          wheel, buildService.importBundle(wheels.buildRequest()), listener)
-                      .createPlan(wheelFinder, false));
+          planDownloadedWheels(wheels, session, /* checksRepository= */ false);
       return createPipeline(session).runQuickChecksOnly(plans).stream()
           .map(options.policy()::evaluate)
           .toList();
     }
   }
 
-  private InstallableWheelFinder createWheelFinder(WheelBuildService.RebuildSession session) {
-    return new InstallableWheelFinder(
-        buildService.store(),
-        session.index(),
-        session.python(),
-        PublishedDistributionFetcher.WheelFilter.BEST,
-        true);
+  private List<ReleaseVerificationPlan> planDownloadedWheels(
+      WheelsFromAsamanSync wheels,
+      WheelBuildService.RebuildSession session,
+      boolean checksRepository)
+      throws InterruptedException {
+    InstallableWheelFinder wheelFinder =
+        new InstallableWheelFinder(
+            buildService.store(),
+            session.index(),
+            session.python(),
+            PublishedDistributionFetcher.WheelFilter.BEST,
+            true);
+    return ParallelTasks.mapIo(
+        wheels.publishedWheels(),
+        wheel ->
+            new DownloadedWheelVerificationPlanner(
+                    wheel, buildService.importBundle(wheels.buildRequest()), listener)
+                .createPlan(wheelFinder, checksRepository));
   }
 
   private static List<WheelWithoutBuildRecord> findWheelsWithoutBuildRecord(
