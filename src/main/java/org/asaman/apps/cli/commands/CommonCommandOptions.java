@@ -270,8 +270,17 @@ public final class CommonCommandOptions {
   /// Creates a build request for a command that writes no wheels to an output directory.
   public BuildRequest createRequest(
       BuildInputOptions inputOptions, WheelRepairSettings repair, RemoteServerOptions servers) {
+    return createRequest(inputOptions, Path.of("wheels"), repair, servers);
+  }
+
+  /// Creates a request for canonical wheels in `outputDirectory`, without their sdists.
+  BuildRequest createRequest(
+      BuildInputOptions inputOptions,
+      Path outputDirectory,
+      WheelRepairSettings repair,
+      RemoteServerOptions servers) {
     return createRequest(
-        inputOptions, Path.of("wheels"), false, OutputFolderLayout.WHEELS, repair, servers);
+        inputOptions, outputDirectory, false, OutputFolderLayout.WHEELS, repair, servers);
   }
 
   /// Creates a build request from the command-line options.

@@ -20,6 +20,7 @@ import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.asamangenerate.VerifiedFileWriter;
@@ -214,9 +215,8 @@ public final class GenerateCommand extends AbstractCliCommand {
     VerifiedFile file = generatedFile.content();
     console.printLine(
         generatedFile.path()
-            + (": " + statusPrefix + file.lines().size())
-            + (file.lines().size() == 1 ? " requirement, " : " requirements, ")
-            + (file.hashes() + (file.hashes() == 1 ? " wheel" : " wheels"))
+            + (": " + statusPrefix + ProblemFormatter.pluralize(file.lines().size(), "requirement"))
+            + (", " + ProblemFormatter.pluralize(file.hashes(), "wheel"))
             + (file.published().isEmpty()
                 ? ""
                 : "; not built from source: "

@@ -95,21 +95,13 @@ public final class KeyCommand extends AbstractCliCommand {
       throw AsamanException.usage(
           keyFile + " already exists", Hint.of("pass a different file name for the new key"));
     } catch (IOException e) {
-      throw AsamanException.badFile(
-          keyFile,
-          "failed to write the file",
-          e,
-          Hint.of("check that its directory exists and is writable"));
+      throw createWriteError(keyFile, e);
     }
     try {
       Files.write(keyFile, pemBytes);
     } catch (IOException e) {
       boolean _ = keyFile.toFile().delete();
-      throw AsamanException.badFile(
-          keyFile,
-          "failed to write the file",
-          e,
-          Hint.of("check that its directory exists and is writable"));
+      throw createWriteError(keyFile, e);
     }
   }
 
@@ -143,5 +135,13 @@ public final class KeyCommand extends AbstractCliCommand {
             AsamanException.usage(
                 "cannot prompt for the key's passphrase, as there is no terminal",
                 Hint.of("set the environment variable " + PASSPHRASE_VARIABLE)));
+  }
+
+  private static AsamanException createWriteError(Path keyFile, IOException e) {
+    return AsamanException.badFile(
+        keyFile,
+        "failed to write the file",
+        e,
+        Hint.of("check that its directory exists and is writable"));
   }
 }

@@ -29,7 +29,6 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.request.OutputFolderLayout;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.toolchain.WheelRepairSettings;
@@ -433,12 +432,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
           options
               .commonOptions
               .createRequest(
-                  inputOptions,
-                  directory.resolve("wheels"),
-                  false,
-                  OutputFolderLayout.WHEELS,
-                  WheelRepairSettings.NONE,
-                  servers)
+                  inputOptions, directory.resolve("wheels"), WheelRepairSettings.NONE, servers)
               .withPython(lookupSession.python().executable())
               .withDefaultCutoff(
                   ExcludeNewerCutoff.candidates(

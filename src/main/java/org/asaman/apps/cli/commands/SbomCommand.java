@@ -12,7 +12,6 @@ import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockUpdateOptions;
-import org.asaman.engine.request.OutputFolderLayout;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.toolchain.WheelRepairSettings;
@@ -190,12 +189,7 @@ public final class SbomCommand extends AbstractCliCommand {
     BuildRequest buildRequest =
         commonOptions
             .createRequest(
-                inputOptions,
-                layout.output(),
-                false,
-                OutputFolderLayout.WHEELS,
-                WheelRepairSettings.NONE,
-                RemoteServerOptions.NONE)
+                inputOptions, layout.output(), WheelRepairSettings.NONE, RemoteServerOptions.NONE)
             .withPythons(List.of());
     return new SyncRequest(
         layout,

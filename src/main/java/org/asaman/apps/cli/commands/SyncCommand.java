@@ -22,7 +22,6 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.request.BuildDepsInstallMode;
-import org.asaman.engine.request.OutputFolderLayout;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
@@ -315,8 +314,6 @@ public final class SyncCommand extends AbstractCliCommand {
             commonOptions.createRequest(
                 inputOptions,
                 outputDirectory.orElseGet(layout::output),
-                false,
-                OutputFolderLayout.WHEELS,
                 repairOptions.toSettings(),
                 remoteOptions.toServerOptions(console.environment())),
             upgradeOption.toLockUpdateOptions(buildDeps, List.of(), List.of()),
