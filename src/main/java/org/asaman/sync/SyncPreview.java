@@ -53,13 +53,7 @@ public record SyncPreview(
       ProgressListener listener) {
     SyncProject project = plan.project();
     SyncRequest request = plan.request();
-    List<String> tag =
-        plan.wheels().stream()
-            .filter(PlannedWheel::needsBuildTag)
-            .map(PlannedWheel::subject)
-            .distinct()
-            .sorted()
-            .toList();
+    List<String> tag = plan.subjects(PlannedWheel::needsBuildTag);
     boolean rewrites =
         (plan.hasAllWheels() && tag.isEmpty())
             ? WriteStep.needsRewrite(plan, GeneratedFiles.render(plan).verified(), listener)
@@ -69,13 +63,10 @@ public record SyncPreview(
                     || !tag.isEmpty()
                     || project.listed().text().isEmpty()));
     List<String> fetch =
-        plan.wheels(PlannedWheel.Action.BUILD).stream()
-            .filter(
-                planned -> request.sources().hasWheelhouse() && !plan.fetchable(planned).isEmpty())
-            .map(PlannedWheel::subject)
-            .distinct()
-            .sorted()
-            .toList();
+        plan.subjects(planned ->
+            planned.action() == PlannedWheel.Action.BUILD
+                && request.sources().hasWheelhouse()
+                && !plan.fetchable(planned).isEmpty());
     List<String> patched = patches.stream().map(patch -> patch.release().toString()).toList();
     List<String> build =
         Stream.concat(

@@ -191,7 +191,11 @@ public final class SyncPlan {
 
   /// The sorted names of the packages with this action, such as `six==1.16.0`.
   public List<String> subjects(PlannedWheel.Action action) {
-    return wheels(action).stream().map(PlannedWheel::subject).distinct().sorted().toList();
+    return subjects(planned -> planned.action() == action);
+  }
+
+  public List<String> subjects(Predicate<PlannedWheel> filter) {
+    return wheels.stream().filter(filter).map(PlannedWheel::subject).distinct().sorted().toList();
   }
 
   /// The wheels that this sync downloaded instead of building them.

@@ -66,7 +66,8 @@ public record ProjectGit(Path root, Map<String, String> environment) {
         .isPresent();
   }
 
-  private GitRunner git() {
+  /// Returns a runner for git in `root`, with the time and output limits of a sync.
+  public GitRunner git() {
     return new GitRunner(
         root.toAbsolutePath(), environment, Duration.ofMinutes(1), TomlTableReader.MAX_LOCK_BYTES);
   }

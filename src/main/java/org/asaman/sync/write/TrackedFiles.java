@@ -3,7 +3,6 @@ package org.asaman.sync.write;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -16,7 +15,7 @@ import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.buildrecord.BuildRecordIgnoreFile;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.sync.read.ProjectGit;
 
 /// What git has of the files in the wheel folder.
 public final class TrackedFiles {
@@ -24,12 +23,7 @@ public final class TrackedFiles {
   private final Supplier<Map<String, String>> blobIds;
 
   public TrackedFiles(Path folder, Map<String, String> environment) {
-    git =
-        new GitRunner(
-            folder.toAbsolutePath(),
-            environment,
-            Duration.ofMinutes(1),
-            TomlTableReader.MAX_LOCK_BYTES);
+    git = new ProjectGit(folder, environment).git();
     blobIds = new Lazy<>(this::readBlobIds);
   }
 
