@@ -119,8 +119,11 @@ record VerificationSummaryFormatter(
             .filter(wheel ->
                 wheel.localRebuild().recipe().flatMap(RebuildRecipe::hermetic).isPresent()));
     addWheelCountLine(
-        quickCheckedResults(
-                quickCheck -> quickCheck.isExplainedBySdist() && quickCheck.hasDynamicFileList())
+        allResults()
+            .filter(wheel ->
+                wheel.wheelComparison() instanceof QuickVerificationResult quickCheck
+                    && quickCheck.isExplainedBySdist()
+                    && quickCheck.hasDynamicFileList())
             .count(),
         "not checked in %s: whether the build script selects the same files",
         Hint.of("to check the selection of files, rebuild with `asaman verify` (no `--quick`)"));
@@ -592,14 +595,6 @@ record VerificationSummaryFormatter(
     return run.evaluatedWheels().stream()
         .filter(entry -> entry.wheelDecision().status() == status)
         .map(WheelVerificationVerdict::result);
-  }
-
-  private Stream<WheelVerificationResult> quickCheckedResults(
-      Predicate<QuickVerificationResult> predicate) {
-    return allResults()
-        .filter(wheel ->
-            wheel.wheelComparison() instanceof QuickVerificationResult quickCheck
-                && predicate.test(quickCheck));
   }
 
   /// Adds `template` with `%s` replaced by a count such as `3 wheels`. Adds nothing if `wheelCount`
