@@ -164,11 +164,8 @@ record PythonInterpreterInspector(
     if (folder.endsWith("shims") && Files.isDirectory(folder.resolveSibling("versions"))) {
       // pyenv selects a Python by its global version file and by .python-version files.
       files.add(folder.resolveSibling("version"));
-      for (Path ancestor = Path.of("").toAbsolutePath();
-          ancestor != null;
-          ancestor = ancestor.getParent()) {
-        files.add(ancestor.resolve(".python-version"));
-      }
+      Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+          .forEach(ancestor -> files.add(ancestor.resolve(".python-version")));
     } else if (!isSameFile(program, binary)) {
       return Optional.empty();
     }

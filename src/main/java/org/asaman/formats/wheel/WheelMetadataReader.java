@@ -38,9 +38,7 @@ public final class WheelMetadataReader {
   /// cannot parse either.
   public static List<Requirement> readRequirements(Path wheel) {
     return readHeaders(wheel).values("Requires-Dist").stream()
-        .flatMap(text -> {
-          return ExceptionTranslator.tryParse(() -> Requirement.parse(text)).stream();
-        })
+        .flatMap(text -> ExceptionTranslator.tryParse(() -> Requirement.parse(text)).stream())
         .toList();
   }
 

@@ -105,11 +105,8 @@ public final class OutputFolder {
   }
 
   private static void deleteQuietly(Path file) {
-    try {
-      Files.deleteIfExists(file);
-    } catch (IOException _) {
-      // Ignore a failed cleanup, so that it cannot hide an error from writing the wheel.
-    }
+    // Ignore a failed cleanup, so that it cannot hide an error from writing the wheel.
+    ExceptionTranslator.runQuietly(() -> Files.deleteIfExists(file));
   }
 
   /// Copies a file from the cache to the output folder. An existing identical file is kept, unless

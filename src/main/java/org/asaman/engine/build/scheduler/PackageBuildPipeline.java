@@ -208,8 +208,7 @@ public final class PackageBuildPipeline {
     try {
       pendingSources.await();
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("interrupted while fetching sources");
+      throw ParallelTasks.cancelled("interrupted while fetching sources");
     }
     return uploadTimes.stream().max(Comparator.naturalOrder());
   }

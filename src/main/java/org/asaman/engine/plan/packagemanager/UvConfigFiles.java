@@ -29,11 +29,7 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
           "uv's configuration file was not found",
           Hint.of("correct or unset `UV_CONFIG_FILE`"));
     }
-    if (explicitFile.isPresent()
-        || settings
-            .environmentVariable("UV_NO_CONFIG")
-            .filter(UvConfigFiles::isTruthy)
-            .isPresent()) {
+    if (explicitFile.isPresent() || isEnabled("UV_NO_CONFIG")) {
       return explicitFile.flatMap(PackageManagerConfigReader::readTomlIfExists).stream().toList();
     }
     List<TomlTableReader> files = new ArrayList<>(List.of(projectSettings));
@@ -49,11 +45,7 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
             : Stream.of(
                 (settings.environmentVariable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc")
                     .split(":")))
-        .filter(_ ->
-            settings
-                .environmentVariable("UV_NO_SYSTEM_CONFIG")
-                .filter(UvConfigFiles::isTruthy)
-                .isEmpty())
+        .filter(_ -> !isEnabled("UV_NO_SYSTEM_CONFIG"))
         .flatMap(folder ->
             PackageManagerConfigReader.readTomlIfExists(Path.of(folder, "uv/uv.toml")).stream())
         .findFirst()
@@ -154,6 +146,10 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
         .filter(FileAccessTracker::isDirectory)
         .filter(entry -> ConfiguredPackageIndex.compileGlob(pattern).matches(entry.getFileName()))
         .toList();
+  }
+
+  private boolean isEnabled(String variable) {
+    return settings.environmentVariable(variable).filter(UvConfigFiles::isTruthy).isPresent();
   }
 
   /// Returns true if uv interprets this value of an environment variable as true.

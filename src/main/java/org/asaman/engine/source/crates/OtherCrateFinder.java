@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveMemberPaths;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Lists the crates of a package that come from git, or that its sdist has copies of.
@@ -78,13 +78,10 @@ record OtherCrateFinder(DiskCacheStore store, CrateVendorer.Request request) {
   }
 
   private <T> Optional<T> read(String path, Function<TomlTableReader, T> reader) {
-    try {
-      return new MerkleTreeStore(store)
-          .findFile(request.sourceTree(), path)
-          .filter(file -> file.size() <= CargoFileReader.MAX_FILE_BYTES)
-          .map(file -> reader.apply(TomlTableReader.parse(path, store.readText(file))));
-    } catch (AsamanException _) {
-      return Optional.empty();
-    }
+    return ExceptionTranslator.tryFind(() ->
+        new MerkleTreeStore(store)
+            .findFile(request.sourceTree(), path)
+            .filter(file -> file.size() <= CargoFileReader.MAX_FILE_BYTES)
+            .map(file -> reader.apply(TomlTableReader.parse(path, store.readText(file)))));
   }
 }

@@ -117,9 +117,7 @@ record ArchiveReleaseIdentifier(SdistFile file, String fileName, Optional<Releas
     return IntStream.range(1, stem.length())
         .filter(i -> stem.charAt(i) == '-')
         .mapToObj(i -> stem.substring(0, i) + "==" + stem.substring(i + 1))
-        .flatMap(text -> {
-          return ExceptionTranslator.tryParse(() -> Release.parse(text)).stream();
-        })
+        .flatMap(text -> ExceptionTranslator.tryParse(() -> Release.parse(text)).stream())
         .toList();
   }
 }
