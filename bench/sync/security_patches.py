@@ -51,9 +51,9 @@ def check_wheel_contains_security_fix(repository: Path, commit: str, wheel: Path
 
     Returns four table cells:
     - whether the wheel contains all the changes
-    - the number of changed files in the wheel
-    - the changed files that asaman did not patch, according to its output in `log`
-    - the other changed files that are missing from the wheel
+    - how many of the commit's files the wheel includes
+    - the commit's files that asaman skipped, according to its output in `log`
+    - the commit's files that asaman patched, but that the wheel does not include
     """
     skipped, not_in_wheel = [], []
     is_fixed: dict[str, bool] = {}

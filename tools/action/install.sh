@@ -23,7 +23,7 @@ download_wheel_from_find_links() {
 }
 
 # Succeeds if the asaman version in this checkout's pom.xml matches the version specifier $1.
-checkout_version_matches_specifier() {
+is_checkout_version_allowed_by_specifier() {
   run_venv_python - "$1" "$checkout/pom.xml" << 'PYTHON'
 import sys
 from xml.etree import ElementTree
@@ -37,7 +37,7 @@ PYTHON
 
 # Succeeds if this job should cache the compiled asaman in the GitHub Actions cache.
 # By default, a job that might publish wheels does not use the cache, because another job could have tampered with it.
-# Nor does a pull request from a fork, because its author could push a commit that poisons the cache, and then remove that commit.
+# A pull request from a fork does not use the cache either. Its author could poison the cache with one commit, and hide that commit from reviewers.
 should_use_actions_cache() {
   case ${CACHE:-auto} in
     true) ;;
@@ -83,7 +83,7 @@ if [ -n "${WHEEL-}" ]; then
 elif { [ -n "$VERSION" ] || { [ "$MODE" != verify ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! has_maven_and_jdk; }; }; } \
   && download_wheel_from_find_links "${VERSION:->=1}"; then
   run_venv_python -m pip install --quiet "$download_directory"/*.whl
-elif [ -z "$VERSION" ] || checkout_version_matches_specifier "$VERSION"; then
+elif [ -z "$VERSION" ] || is_checkout_version_allowed_by_specifier "$VERSION"; then
   install_symlinks_to_checkout
 else
   exit_with_error 'neither PIP_FIND_LINKS nor this action has the asaman that the input "version" asks for; it is never taken from an index'

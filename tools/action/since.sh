@@ -16,7 +16,7 @@ resolve_remote_ref() {
 }
 
 # Exits with an error if a branch's commit ($1) and a tag's commit ($2) both exist and differ.
-reject_conflicting_branch_and_tag() {
+reject_name_used_by_both_branch_and_tag() {
   if [ -n "$1" ] && [ -n "$2" ] && [ "$1" != "$2" ]; then
     exit_with_revision_error 'is ambiguous, as a branch and a tag have that name; use origin/BRANCH, refs/tags/TAG or a commit hash'
   fi
@@ -25,7 +25,7 @@ reject_conflicting_branch_and_tag() {
 if git rev-parse --verify --quiet --end-of-options "$SINCE^{commit}" > /dev/null; then
   name=${SINCE%%[~^]*}
   if git show-ref --verify --quiet "refs/tags/$name"; then
-    reject_conflicting_branch_and_tag "$(resolve_remote_ref "refs/heads/$name")" "$(git rev-parse "refs/tags/$name^{commit}")"
+    reject_name_used_by_both_branch_and_tag "$(resolve_remote_ref "refs/heads/$name")" "$(git rev-parse "refs/tags/$name^{commit}")"
   fi
   printf '%s\n' "$SINCE"
   exit
@@ -43,7 +43,7 @@ else
     *)
       branch_commit=$(resolve_remote_ref "refs/heads/$SINCE")
       tag_commit=$(resolve_remote_ref "refs/tags/$SINCE")
-      reject_conflicting_branch_and_tag "$branch_commit" "$tag_commit"
+      reject_name_used_by_both_branch_and_tag "$branch_commit" "$tag_commit"
       commit=${branch_commit:-$tag_commit}
       ;;
   esac

@@ -64,40 +64,40 @@ class TracedThreadMemory:
         self.buffer = ctypes.create_string_buffer(1 << 20)
         self.local_iovec, self.remote_iovec = (ctypes.c_long * 2)(ctypes.addressof(self.buffer), 0), (ctypes.c_long * 2)()
 
-    def copy_to_or_from_thread_memory(self, copy_function: Callable[..., int], thread_id: int, address: int, size: int) -> None:
+    def copy_to_or_from_traced_process_memory(self, copy_function: Callable[..., int], thread_id: int, address: int, size: int) -> None:
         """Copies bytes between `self.buffer` and the thread's memory. `copy_function` is process_vm_readv or process_vm_writev."""
         self.remote_iovec[0] = address
         self.local_iovec[1] = self.remote_iovec[1] = size
         if size > len(self.buffer) or copy_function(thread_id, self.local_iovec, 1, self.remote_iovec, 1, 0) != size:
             raise OSError(errno.EFAULT, "no such memory")
 
-    def read_thread_memory(self, thread_id: int, address: int, size: int) -> bytes:
-        self.copy_to_or_from_thread_memory(kernel.libc.process_vm_readv, thread_id, address, size)
+    def read_traced_process_memory(self, thread_id: int, address: int, size: int) -> bytes:
+        self.copy_to_or_from_traced_process_memory(kernel.libc.process_vm_readv, thread_id, address, size)
         return ctypes.string_at(self.buffer, size)
 
-    def write_thread_memory(self, thread_id: int, address: int, content: bytes) -> None:
+    def write_traced_process_memory(self, thread_id: int, address: int, content: bytes) -> None:
         ctypes.memmove(self.buffer, content, min(len(content), len(self.buffer)))
-        self.copy_to_or_from_thread_memory(kernel.libc.process_vm_writev, thread_id, address, len(content))
+        self.copy_to_or_from_traced_process_memory(kernel.libc.process_vm_writev, thread_id, address, len(content))
 
-    def read_string_from_thread(self, thread_id: int, address: int) -> bytes:
+    def read_string_from_traced_memory(self, thread_id: int, address: int) -> bytes:
         """Reads a NUL-terminated string one memory page at a time, because the page after the string might not be mapped."""
         string = b""
         while address and len(string) <= MAX_PATH_LENGTH:
-            self.copy_to_or_from_thread_memory(kernel.libc.process_vm_readv, thread_id, address, size := PAGE_SIZE - address % PAGE_SIZE)
+            self.copy_to_or_from_traced_process_memory(kernel.libc.process_vm_readv, thread_id, address, size := PAGE_SIZE - address % PAGE_SIZE)
             self.buffer[size] = b"\0"
             string += (chunk := self.buffer.value)
             address = address + size if len(chunk) == size else 0
         return string
 
-    def push_onto_thread_stack(self, thread_id: int, stack_top: int, content: bytes) -> int:
+    def push_onto_traced_process_stack(self, thread_id: int, stack_top: int, content: bytes) -> int:
         """Writes `content` to the thread's stack just below the address `stack_top`, and returns the address of the content."""
         address = (stack_top - len(content)) & ~15
         try:
-            self.write_thread_memory(thread_id, address, content)
+            self.write_traced_process_memory(thread_id, address, content)
         except OSError:
             # The stack might be too small. Write one word with ptrace, which makes the kernel grow the stack, and then retry.
             ptrace(PTRACE_POKEDATA, thread_id, address, 0)
-            self.write_thread_memory(thread_id, address, content)
+            self.write_traced_process_memory(thread_id, address, content)
         return address
 
 
@@ -148,11 +148,11 @@ class RootfsPathTranslator:
                 first_page = file.read(PAGE_SIZE)
             shebang = first_page[2:256].partition(b"\n")[0].strip().split(None, 1)
             if not first_page.startswith(b"#!") or not shebang:
-                return self.get_executable_with_patched_loader(executable, first_page), argv_prefix
+                return self.get_executable_patched_to_use_rootfs_loader(executable, first_page), argv_prefix
             argv_prefix, path = [*shebang, path, *argv_prefix[1:]], shebang[0]
         raise OSError(errno.ELOOP, "too many scripts")
 
-    def get_executable_with_patched_loader(self, executable: bytes, first_page: bytes) -> bytes:
+    def get_executable_patched_to_use_rootfs_loader(self, executable: bytes, first_page: bytes) -> bytes:
         """Returns a cached copy of `executable` that uses the emulated root's dynamic loader (ld.so). Returns a static executable unchanged.
 
         The copy must contain the loader's real path on the host, because the kernel opens the loader without a system call that ptrace could rewrite.
@@ -165,10 +165,10 @@ class RootfsPathTranslator:
         file_stat = os.stat(executable)
         cache_key = (executable, file_stat.st_ino, file_stat.st_ctime_ns, file_stat.st_size)
         if cache_key not in self.patched_copies:
-            self.patched_copies[cache_key] = self.copy_executable_with_patched_loader(executable, *struct.unpack_from("Q16xH", first_page, 32))
+            self.patched_copies[cache_key] = self.copy_executable_and_patch_its_loader_path(executable, *struct.unpack_from("Q16xH", first_page, 32))
         return self.patched_copies[cache_key]
 
-    def copy_executable_with_patched_loader(self, executable: bytes, header_table_offset: int, header_count: int) -> bytes:
+    def copy_executable_and_patch_its_loader_path(self, executable: bytes, header_table_offset: int, header_count: int) -> bytes:
         with open(executable, "rb") as original_file:
             content = bytearray(original_file.read())
         for header_offset in range(header_table_offset, min(header_table_offset + 56 * header_count, len(content) - 55), 56):
@@ -229,9 +229,9 @@ class SyscallTracer:
             return False
         stack_top, new_arguments = registers[STACK_POINTER_REGISTER] - STACK_RED_ZONE_SIZE, {}
         for index in PATH_ARGUMENT_INDEXES.get(number, ()):
-            path = memory.read_string_from_thread(thread_id, arguments[index])
+            path = memory.read_string_from_traced_memory(thread_id, arguments[index])
             if (host_path := self.translator.sandbox_path_to_host_path(path)) != path:
-                stack_top = new_arguments[index] = memory.push_onto_thread_stack(thread_id, stack_top, host_path + b"\0")
+                stack_top = new_arguments[index] = memory.push_onto_traced_process_stack(thread_id, stack_top, host_path + b"\0")
         if number == SYS_EXECVE:
             new_arguments = self.translate_execve_arguments(thread_id, stack_top, *arguments[:2])
         for index, value in new_arguments.items():
@@ -243,14 +243,14 @@ class SyscallTracer:
 
     def translate_execve_arguments(self, thread_id: int, stack_top: int, path_address: int, argv_address: int) -> dict[int, int]:
         """Writes the translated path and argv of an `execve` call to the thread's stack. Returns their addresses, keyed by argument index."""
-        executable, argv_prefix = self.translator.resolve_executable(thread_id, self.memory.read_string_from_thread(thread_id, path_address))
-        new_arguments = {0: (stack_top := self.memory.push_onto_thread_stack(thread_id, stack_top, executable + b"\0"))}
+        executable, argv_prefix = self.translator.resolve_executable(thread_id, self.memory.read_string_from_traced_memory(thread_id, path_address))
+        new_arguments = {0: (stack_top := self.memory.push_onto_traced_process_stack(thread_id, stack_top, executable + b"\0"))}
         if argv_prefix:
-            pointers = [stack_top := self.memory.push_onto_thread_stack(thread_id, stack_top, argument + b"\0") for argument in argv_prefix]
+            pointers = [stack_top := self.memory.push_onto_traced_process_stack(thread_id, stack_top, argument + b"\0") for argument in argv_prefix]
             while pointers[-1]:
                 argv_address += 8
-                pointers += struct.unpack("q", self.memory.read_thread_memory(thread_id, argv_address, 8))
-            new_arguments[1] = self.memory.push_onto_thread_stack(thread_id, stack_top, struct.pack(f"{len(pointers)}q", *pointers))
+                pointers += struct.unpack("q", self.memory.read_traced_process_memory(thread_id, argv_address, 8))
+            new_arguments[1] = self.memory.push_onto_traced_process_stack(thread_id, stack_top, struct.pack(f"{len(pointers)}q", *pointers))
         return new_arguments
 
     def rewrite_syscall_result(self, thread_id: int, number: int, arguments: list[int]) -> None:
@@ -263,19 +263,19 @@ class SyscallTracer:
             return
         if number in STAT_OWNER_LOCATIONS:
             index, offset = STAT_OWNER_LOCATIONS[number]
-            if self.memory.read_thread_memory(thread_id, arguments[index] + offset, 4) == self.packed_real_uid:
-                self.memory.write_thread_memory(thread_id, arguments[index] + offset, struct.pack("II", self.emulated_uid, self.emulated_uid))
+            if self.memory.read_traced_process_memory(thread_id, arguments[index] + offset, 4) == self.packed_real_uid:
+                self.memory.write_traced_process_memory(thread_id, arguments[index] + offset, struct.pack("II", self.emulated_uid, self.emulated_uid))
         elif number == SYS_GETDENTS64:
-            self.memory.write_thread_memory(
-                thread_id, arguments[1], sort_directory_entries(self.memory.read_thread_memory(thread_id, arguments[1], result))
+            self.memory.write_traced_process_memory(
+                thread_id, arguments[1], sort_directory_entries(self.memory.read_traced_process_memory(thread_id, arguments[1], result))
             )
         elif number in (SYS_GETCWD, SYS_READLINK, SYS_READLINKAT):
             buffer_index = (SYS_GETCWD, SYS_READLINK, SYS_READLINKAT).index(number)
-            path = self.memory.read_thread_memory(thread_id, arguments[buffer_index], result).rstrip(b"\0")
+            path = self.memory.read_traced_process_memory(thread_id, arguments[buffer_index], result).rstrip(b"\0")
             if number != SYS_GETCWD and result == arguments[buffer_index + 1]:
                 path = self.read_full_symlink_target(thread_id, arguments[0] if number == SYS_READLINKAT else AT_FDCWD, arguments[buffer_index - 1])
             path = (self.translator.host_path_to_sandbox_path(path) + b"\0" * (number == SYS_GETCWD))[:arguments[buffer_index + 1]]
-            self.memory.write_thread_memory(thread_id, arguments[buffer_index], path.ljust(result, b"\0"))
+            self.memory.write_traced_process_memory(thread_id, arguments[buffer_index], path.ljust(result, b"\0"))
             self.registers[RESULT_REGISTER] = len(path)
 
     def read_full_symlink_target(self, thread_id: int, dir_fd: int, path_address: int) -> bytes:
@@ -285,7 +285,7 @@ class SyscallTracer:
         """
         dir_fd = ctypes.c_int32(dir_fd).value
         base_dir = b"/proc/%d/%s" % (thread_id, b"cwd" if dir_fd == AT_FDCWD else b"fd/%d" % dir_fd)
-        path = self.translator.sandbox_path_to_host_path(self.memory.read_string_from_thread(thread_id, path_address)).replace(
+        path = self.translator.sandbox_path_to_host_path(self.memory.read_string_from_traced_memory(thread_id, path_address)).replace(
             b"/proc/self/", b"/proc/%d/" % thread_id
         )
         return os.readlink(os.path.join(base_dir, path))

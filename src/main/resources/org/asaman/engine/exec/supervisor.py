@@ -100,7 +100,7 @@ class Supervisor:
             self.add_restart_flag_to_signal_handler(request_id, thread_id, arguments[1])
             return 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE
         if not hasattr(self, name):
-            reject_process_outside_build(to_signed_int32(arguments[0]))
+            raise_unless_pid_belongs_to_build(to_signed_int32(arguments[0]))
             return 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE
         caller = CallingThread(self.listener_fd, request_id, thread_id, self.build_dir, self.rootfs, self.mount_id)
         try:
@@ -167,7 +167,7 @@ class Supervisor:
         return os.pwrite(caller.memory_fd, struct.pack("Q", (1 << self.cpu_count) - 1), mask_address)
 
 
-def reject_process_outside_build(target_pid: int) -> None:
+def raise_unless_pid_belongs_to_build(target_pid: int) -> None:
     """Raises OSError unless `target_pid` belongs to the build. As in `kill`, a negative ID means a process group.
 
     A group belongs to the build if any member does, because the build runs in its own session and outside processes cannot join its groups.

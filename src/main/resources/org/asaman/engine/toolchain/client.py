@@ -23,7 +23,7 @@ CHANNEL_URL = os.environ.get("CHANNEL", "")
 DEFAULT_VIRTUAL_PACKAGES = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
 # These conda packages are never bundled into a wheel, so asaman does not report them as outdated libraries.
 UNBUNDLED_PACKAGE_PATTERN = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|swig|tk")
-# This pattern matches the build's Python and compilers. These packages keep their versions when asaman upgrades a library.
+# Matches the names of the conda packages for Python and the compilers. `asaman sync --upgrade LIBRARY` does not change their versions.
 PYTHON_OR_COMPILER_PATTERN = re.compile(r"python|python_abi|rust|rust-std-.*|clang.*|.*_linux-.*")
 MAX_FILE_BYTES = 1 << 30
 
