@@ -42,7 +42,7 @@ class GoalResult:
     runs: RunsByCommand
     note: str = ""
 
-    def format_table_row(self) -> str:
+    def format_as_markdown_table_row(self) -> str:
         failed = sum(run.failed for runs in self.runs.values() for run in runs)
         verdict = f"**invalid: {failed} of its commands failed**" if failed else "yes" if self.met else "no"
         return f"| {self.description} | {self.goal} | {self.measured} | {verdict if self.runs else ''} |"
@@ -59,15 +59,15 @@ def get_median_wall_times(runs: RunsByCommand) -> list[float]:
     return [statistics.median(run.wall for run in command_runs) for command_runs in runs.values()]
 
 
-def count_files(folder: Path) -> int:
+def count_files_in_directory_tree(folder: Path) -> int:
     return sum(len(files) for _, _, files in os.walk(folder))
 
 
-def read_verification_results(report: Path) -> dict[str, str]:
+def read_results_from_verify_report(report: Path) -> dict[str, str]:
     return {wheel["name"]: wheel["result"] for wheel in json.loads(report.read_text())["wheels"]} if report.exists() else {}
 
 
-def list_verification_regressions(before: dict[str, str], now: dict[str, str]) -> list[str]:
+def list_packages_whose_verify_result_got_worse(before: dict[str, str], now: dict[str, str]) -> list[str]:
     """Returns a message for each package whose `asaman verify` result got worse, or changed from one kind of failure to another."""
     changes = []
     for name, old in before.items():
@@ -78,12 +78,12 @@ def list_verification_regressions(before: dict[str, str], now: dict[str, str]) -
     return changes
 
 
-def format_verification_result_counts(results: dict[str, str]) -> str:
+def format_package_count_per_verify_result(results: dict[str, str]) -> str:
     return ", ".join(f"{count} `{result}`" for result, count in Counter(results.values()).most_common()) or "no results"
 
 
-def format_speed_goals_as_markdown(rows: list[GoalResult]) -> str:
-    lines = ["| | goal | measured | met |", "| --- | --- | --- | --- |", *(row.format_table_row() for row in rows)]
+def format_benchmark_results_as_markdown(rows: list[GoalResult]) -> str:
+    lines = ["| | goal | measured | met |", "| --- | --- | --- | --- |", *(row.format_as_markdown_table_row() for row in rows)]
     lines += ["", "| | runs | wall, s | CPU, s | asaman's own share of the CPU | largest process, MB |", "| --- " * 6 + "|"]
     for row in rows:
         for name, runs in row.runs.items():
@@ -109,14 +109,17 @@ class Goals:
     def pages(self, released: Path | None, to_verify: Path, package_count: int) -> Iterator[str]:
         """Measures the speed goals one by one. After each goal, yields a Markdown report of all results so far."""
         rows = []
-        verify_goal: list[Callable[[], GoalResult]] = [partial(self.measure_verification_speedup, released, to_verify)] if released else []
+        verify_goal: list[Callable[[], GoalResult]] = (
+            [partial(self.compare_verify_speed_with_released_asaman, released, to_verify)] if released else []
+        )
         measures: list[Callable[[], GoalResult]] = [
-            self.measure_cold_cache_build, self.measure_warm_cache_build, self.measure_up_to_date_build, *verify_goal,
+            self.compare_cold_cache_build_time_with_uv, self.compare_build_time_with_direct_backend_calls,
+            self.measure_build_when_wheels_are_up_to_date, *verify_goal,
             partial(self.measure_build_time_by_package_count, package_count),
         ]
         for measure in measures:
             rows.append(measure())
-            yield format_speed_goals_as_markdown(rows)
+            yield format_benchmark_results_as_markdown(rows)
 
     def measure_asaman_build(self, *options: object, cache: int = 0) -> Figures:
         return Figures([(self.work, [self.asaman, "-q", "--python", sys.executable, "--cache-dir", f"cache-{cache}", *options])])
@@ -125,7 +128,7 @@ class Goals:
         command = [self.uv, "build", "--wheel", "-q", "--no-config", "--python", sys.executable, "--cache-dir", f"uv-{run}", "-o", f"uv-wheels-{run}"]
         return Figures([(self.work, [*command, sdist]) for sdist in self.builds.sdists], PROCESSORS)
 
-    def measure_cold_cache_build(self) -> GoalResult:
+    def compare_cold_cache_build_time_with_uv(self) -> GoalResult:
         """Compares asaman's build time with that of `uv build`, when both start with an empty cache."""
         runs = in_turn(self.runs, {
             "empty cache: asaman": lambda run: self.measure_asaman_build("-d", self.sdists, "-o", f"wheels-{run}", cache=run),
@@ -134,11 +137,12 @@ class Goals:
         asaman_seconds, uv_seconds = get_median_wall_times(runs)
         speedup = uv_seconds / asaman_seconds
         note = (f"The first three goals build {len(self.builds.sdists)} pure sdists from disk. After the first run, asaman's cache holds "
-                f"{count_files(self.work / 'cache-0'):,} files, and uv's holds {count_files(self.work / 'uv-0'):,}.")
+                f"{count_files_in_directory_tree(self.work / 'cache-0'):,} files, "
+                f"and uv's holds {count_files_in_directory_tree(self.work / 'uv-0'):,}.")
         description = f"empty cache, speed against `uv build`, {PROCESSORS} at a time"
         return GoalResult(description, "at least 1.3 x", f"{speedup:.2f} x", speedup >= 1.3, runs, note)
 
-    def measure_warm_cache_build(self) -> GoalResult:
+    def compare_build_time_with_direct_backend_calls(self) -> GoalResult:
         """Measures how long asaman takes to build with cached build environments, compared with calling the build backends directly."""
         self.builds.prepare(compiled=False)
         # Build once before measuring, so that Python writes .pyc files for the build backends. That is faster than precompiling every module.
@@ -153,8 +157,8 @@ class Goals:
                 "Their sources keep bytecode and `.egg-info` between runs. asaman starts each build from the sdist.")
         return GoalResult("environments at hand, time against the bare backends", "at most 1.4 x", f"{ratio:.2f} x", ratio <= 1.4, runs, note)
 
-    def measure_up_to_date_build(self) -> GoalResult:
-        """Compares the time of a build whose wheels are all up to date with the time of `asaman --help`."""
+    def measure_build_when_wheels_are_up_to_date(self) -> GoalResult:
+        """Times a build that has nothing to do, because all its wheels are up to date. Uses `asaman --help` as the baseline."""
         commands: dict[str, Callable[[int], Figures]] = {
             "nothing changed: `asaman -d`": lambda _: self.measure_asaman_build("-d", self.sdists, "-o", "of-folder"),
             "nothing changed: `asaman -r`": lambda _: self.measure_asaman_build("-r", self.requirements, "-o", "of-file"),
@@ -169,7 +173,7 @@ class Goals:
         met = max(directory_seconds, requirements_seconds) <= 2 * help_seconds
         return GoalResult("nothing changed, time against `asaman --help`", "at most 2 x", measured, met, runs)
 
-    def measure_verification_speedup(self, released: Path, requirements: Path) -> GoalResult:
+    def compare_verify_speed_with_released_asaman(self, released: Path, requirements: Path) -> GoalResult:
         """Runs `asaman verify` with the current asaman and with the older version `released`, and compares their speed and results."""
         file = copy_pure_python_requirements(requirements, self.work / "verify.txt")
         pure_count = len(file.read_text().splitlines())
@@ -178,20 +182,20 @@ class Goals:
         # If `released` is a checkout's ./asaman script, it builds its jar on the first run, so run it once before measuring.
         subprocess.run([released, "--version"], check=True)
 
-        def measure_verify_command(program: Path, name: str) -> Figures:
+        def time_asaman_verify_command(program: Path, name: str) -> Figures:
             command = [program, "verify", "-q", file, "--cache-dir", name, "--json", f"{name}.json"]
             # Exit code 1 with a report means that a wheel failed verification. asaman still did all its work, so the measurement is valid.
             return Figures([(self.work, command)], fine=lambda code: code in (0, 1) and (self.work / f"{name}.json").exists())
 
         runs = in_turn(1, {
-            "`verify`: the released asaman": lambda _: measure_verify_command(released, "before"),
-            "`verify`: asaman": lambda _: measure_verify_command(self.asaman, "now"),
+            "`verify`: the released asaman": lambda _: time_asaman_verify_command(released, "before"),
+            "`verify`: asaman": lambda _: time_asaman_verify_command(self.asaman, "now"),
         })
         released_seconds, current_seconds = get_median_wall_times(runs)
-        before, now = read_verification_results(self.work / "before.json"), read_verification_results(self.work / "now.json")
-        regressions = list_verification_regressions(before, now)
+        before, now = read_results_from_verify_report(self.work / "before.json"), read_results_from_verify_report(self.work / "now.json")
+        regressions = list_packages_whose_verify_result_got_worse(before, now)
         measured = f"{released_seconds / current_seconds:.2f} x, {', '.join(regressions) or 'no worse result'}"
-        note = f"`verify` gives {format_verification_result_counts(now)}. The release gives {format_verification_result_counts(before)}."
+        note = f"`verify` gives {format_package_count_per_verify_result(now)}. The release gives {format_package_count_per_verify_result(before)}."
         return GoalResult(description, goal, measured, released_seconds / current_seconds >= 2 and not regressions, runs, note)
 
     def measure_build_time_by_package_count(self, package_count: int) -> GoalResult:

@@ -13,7 +13,7 @@ import zipfile
 from pathlib import Path
 
 
-def clone_and_build_repository(repository: str, clone: Path, command: list[str]) -> bool:
+def clone_git_repository_and_run_build(repository: str, clone: Path, command: list[str]) -> bool:
     """Clones `repository`, runs the build `command` in the clone, and returns True if it succeeds. The output goes to CLONE.log."""
     subprocess.run(["git", "clone", "--quiet", repository, clone], check=True)
     with clone.with_suffix(".log").open("w") as log:
@@ -21,7 +21,7 @@ def clone_and_build_repository(repository: str, clone: Path, command: list[str])
     return process.returncode == 0
 
 
-def list_wheel_and_sdist_files(dist: Path) -> set[str]:
+def list_files_inside_wheel_and_sdist(dist: Path) -> set[str]:
     """Returns "ARCHIVE:PATH" for each file in the wheel and the sdist in `dist`.
 
     An archive's name includes the version, so comparing two of these sets also compares the versions.
@@ -36,18 +36,18 @@ def compare_asaman_and_uv_builds(repository: str, work: Path, asaman: str, uv: s
     """Builds `repository` with asaman and with uv, and returns the cells of a table row that compares the two builds' file lists."""
     asaman_clone, uv_clone = work / "asaman", work / "uv"
     python_option = ["--python", sys.executable]
-    if not clone_and_build_repository(repository, asaman_clone, [asaman, "build", ".", "--release", *python_option]):
-        both_fail = not clone_and_build_repository(repository, uv_clone, [uv, "build", *python_option])
+    if not clone_git_repository_and_run_build(repository, asaman_clone, [asaman, "build", ".", "--release", *python_option]):
+        both_fail = not clone_git_repository_and_run_build(repository, uv_clone, [uv, "build", *python_option])
         return [repository, "", "", "both fail" if both_fail else "asaman fails"]
     record = json.loads(next(asaman_clone.glob("dist/.records/*.json")).read_text())
     date = record["run"].get("as-of")
-    files = list_wheel_and_sdist_files(asaman_clone / "dist")
+    files = list_files_inside_wheel_and_sdist(asaman_clone / "dist")
     backend = record["inputs"]["build-system"]["build-backend"]
     row = [record["wheel"]["filename"], backend, str(len(files))]
     exclude_newer_option = ["--exclude-newer", date] if date else []
-    if not clone_and_build_repository(repository, uv_clone, [uv, "build", *python_option, *exclude_newer_option]):
+    if not clone_git_repository_and_run_build(repository, uv_clone, [uv, "build", *python_option, *exclude_newer_option]):
         return [*row, "uv fails"]
-    differing_files = sorted(files ^ list_wheel_and_sdist_files(uv_clone / "dist"))
+    differing_files = sorted(files ^ list_files_inside_wheel_and_sdist(uv_clone / "dist"))
     return [*row, f"{len(differing_files)} differ, such as {differing_files[0]}" if differing_files else "same"]
 
 

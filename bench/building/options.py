@@ -22,15 +22,15 @@ sys.path.insert(0, str(CHECKOUT / "src/python"))
 from asaman import launcher  # noqa: E402
 
 
-def get_asaman_arguments_for_workload(workload: str) -> list[str]:
+def get_asaman_arguments_for_benchmark(workload: str) -> list[str]:
     named_workloads = {"start": ["--help"], "quick": ["verify", "--quick", str(CHECKOUT / "bench/web-app.txt")]}
     return named_workloads.get(workload, ["build", "-d", str(Path(workload).resolve())])
 
 
-def measure_asaman_workload(java_command: list[str], workload: str, _run: int) -> Figures:
+def time_asaman_with_jvm_options(java_command: list[str], workload: str, _run: int) -> Figures:
     with tempfile.TemporaryDirectory(prefix="asaman-bench-") as folder:
         extra_options = [] if workload == "start" else ["--cache-dir", "cache", "--python", sys.executable]
-        return Figures([(folder, java_command + get_asaman_arguments_for_workload(workload) + extra_options)],
+        return Figures([(folder, java_command + get_asaman_arguments_for_benchmark(workload) + extra_options)],
                        fine=1 if workload == "quick" else 0, env=launcher.create_jvm_environment())
 
 
@@ -38,7 +38,7 @@ def main(runs: str, workload: str, *options: str) -> None:
     subprocess.run([CHECKOUT / "asaman", "--version"], check=True)
     app, uv, java = (CHECKOUT / ".tools/current").read_text().splitlines()
     default_command = launcher.jvm(java, str(CHECKOUT / ".tools" / app), f"-Dasaman.uv={CHECKOUT}/.tools/{uv}/uv",
-                                   arguments=tuple(get_asaman_arguments_for_workload(workload)))
+                                   arguments=tuple(get_asaman_arguments_for_benchmark(workload)))
     java_commands = {"the launcher's": default_command}
     for option in options:
         without_option = [argument for argument in default_command if not argument.startswith(option)]
@@ -46,7 +46,9 @@ def main(runs: str, workload: str, *options: str) -> None:
             java_commands[f"without {option}"] = without_option
         else:
             java_commands[f"with {option}"] = [*default_command[:-1], option, default_command[-1]]
-    figures = in_turn(int(runs), {name: partial(measure_asaman_workload, java_command, workload) for name, java_command in java_commands.items()})
+    figures = in_turn(
+        int(runs), {name: partial(time_asaman_with_jvm_options, java_command, workload) for name, java_command in java_commands.items()}
+    )
     for name, rows in figures.items():
         pairs = list(zip(rows, figures["the launcher's"], strict=True))
         wall, cpu = statistics.median(a.wall / b.wall for a, b in pairs), statistics.median(a.cpu / b.cpu for a, b in pairs)

@@ -22,7 +22,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 EXAMPLE_REQUIREMENTS = CHECKOUT / "examples/requirements.txt"
 
 
-def measure_build_duration_and_wheel_hashes(folder: Path, *command: object) -> tuple[float, dict[str, str]]:
+def time_build_and_hash_built_wheels(folder: Path, *command: object) -> tuple[float, dict[str, str]]:
     """Runs a build command with a fresh copy of the cache in `folder/filled`. Returns the elapsed seconds and each wheel's SHA-256 hash."""
     for name in ("cache", "wheels"):
         shutil.rmtree(folder / name, ignore_errors=True)
@@ -42,8 +42,8 @@ def main(pairs: int) -> None:
         subprocess.run([*map(str, build_command), "-q", "--sandbox", "none", "--cache-dir", "filled"], cwd=folder, check=True)
         ratios = []
         for _ in range(pairs):
-            bwrap_seconds, bwrap_hashes = measure_build_duration_and_wheel_hashes(folder, *build_command, "--sandbox", "bwrap")
-            landlock_seconds, landlock_hashes = measure_build_duration_and_wheel_hashes(folder, *without_user_namespaces, *build_command)
+            bwrap_seconds, bwrap_hashes = time_build_and_hash_built_wheels(folder, *build_command, "--sandbox", "bwrap")
+            landlock_seconds, landlock_hashes = time_build_and_hash_built_wheels(folder, *without_user_namespaces, *build_command)
             ratios.append(landlock_seconds / bwrap_seconds)
             equal_count = len(landlock_hashes.items() & bwrap_hashes.items())
             print(f"bubblewrap {bwrap_seconds:.1f} s, Landlock {landlock_seconds:.1f} s; {equal_count} of {len(bwrap_hashes)} wheels equal")

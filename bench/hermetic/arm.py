@@ -27,7 +27,7 @@ from xml.etree import ElementTree
 
 import tomllib
 
-from bench.hermetic.hermetic import CHECKOUT, SCRIPT_DIR, create_project_dir, run_command
+from bench.hermetic.hermetic import CHECKOUT, SCRIPT_DIR, create_dir_with_requirements_txt, run_command
 from bench.measure import Figures, in_turn, table
 
 ASAMAN_ARM_OPTIONS = "--platform linux-aarch64 --python 3.11 --no-hash".split()
@@ -43,16 +43,17 @@ PYTEST_ARGUMENTS_BY_PACKAGE = {
 RELEASES_TO_TIME = ["markupsafe==3.0.4", "cffi==2.1.1", "pyyaml==6.0.5"]
 
 
-def format_files_missing_from_wheel(wheel: Any) -> str:
+def format_files_found_only_in_published_wheel(wheel: Any) -> str:
     """Returns a table cell that lists the files that exist only in the published wheel. `wheel` is a built wheel's entry in a JSON report."""
     return ", ".join(wheel.get("lacks", ["not compared"])) or "none"
 
 
-def read_test_outcomes(report: Path) -> dict[tuple[str, str], str]:
+def read_test_outcomes_from_junit_xml(report: Path) -> dict[tuple[str, str], str]:
     """Returns the outcome of each test in a JUnit XML report, keyed by class name and test name.
 
     pytest can prefix a class name with the name of the directory where the tested package is installed. This function removes that prefix,
-    so that reports from different directories are comparable. The report file must be named after the directory.
+    so that reports from different directories are comparable. The function takes the prefix from the report's file name,
+    so the report for the directory NAME must be called NAME.xml.
     """
     cases = ElementTree.parse(report).iter("testcase")
     return {
@@ -72,7 +73,7 @@ class ArmBenchmark:
             run_command("mmdebstrap", "--variant=extract", f"--architectures={architecture}", f"--include={packages}", "bookworm", root)
         return root
 
-    def run_arm_python(self, site: Path, *arguments: str | Path, cwd: Path | None = None) -> str:
+    def run_arm_python_in_qemu(self, site: Path, *arguments: str | Path, cwd: Path | None = None) -> str:
         """Runs Debian's Python for Arm in qemu with `site` on PYTHONPATH, and returns the output, even if Python fails."""
         qemu = self.extract_debian_packages("amd64", "qemu-user-static") / "usr/bin/qemu-aarch64-static"
         root = self.extract_debian_packages("arm64", "python3,libstdc++6")
@@ -81,7 +82,7 @@ class ArmBenchmark:
         variables = ["-E", f"PYTHONPATH={site}", "-E", f"TMPDIR={site}"]
         return run_command(qemu, "-cpu", "neoverse-n1", "-L", root, *variables, root / "usr/bin/python3", *arguments, cwd=cwd, check=False)
 
-    def install_arm_packages(self, site: Path, *arguments: str | Path) -> Path:
+    def install_python_packages_for_arm(self, site: Path, *arguments: str | Path) -> Path:
         run_command(self.uv, "pip", "install", *UV_ARM_OPTIONS, "--reinstall", "--target", site, *arguments)
         return site
 
@@ -99,7 +100,9 @@ class ArmBenchmark:
             name = release.partition("=")[0]
             dependencies = [other for other in releases if name in ("cryptography", "pynacl") and re.match("cffi|pycparser", other)]
             requirements = "\n".join([release, *dependencies])
-            bwrap_project, landlock_project = (create_project_dir(self.folder / sandbox / name, requirements) for sandbox in ("bwrap", "landlock"))
+            bwrap_project, landlock_project = (
+                create_dir_with_requirements_txt(self.folder / sandbox / name, requirements) for sandbox in ("bwrap", "landlock")
+            )
             wheel = self.build_arm_wheels(bwrap_project, "--sandbox", "bwrap")[0]
             if wheel["result"] == "failed":
                 print(f"| {release} | {wheel['problem'][0]} | | | |", flush=True)
@@ -108,21 +111,25 @@ class ArmBenchmark:
             self.build_arm_wheels(landlock_project, "--sandbox", "landlock", "--cache-dir", self.folder / "landlock-cache")
             wheel_files = (directory / "wheels" / wheel["filename"] for directory in (bwrap_project, landlock_project))
             hashes = (hashlib.sha256(file.read_bytes()).hexdigest()[:12] for file in wheel_files)
-            site = self.install_arm_packages(bwrap_project / "site", *bwrap_project.glob("wheels/*.whl"), *(["pycparser"] if name == "cffi" else []))
-            test_result = self.run_arm_python(site, SCRIPT_DIR / "hermetic_uses.py", "", "", name.replace("-", "_")).strip() or "works"
-            print(f"| {release} | {' | '.join(hashes)} | {format_files_missing_from_wheel(wheel)} | {test_result} |", flush=True)
+            site = self.install_python_packages_for_arm(
+                bwrap_project / "site", *bwrap_project.glob("wheels/*.whl"), *(["pycparser"] if name == "cffi" else [])
+            )
+            test_result = self.run_arm_python_in_qemu(site, SCRIPT_DIR / "hermetic_uses.py", "", "", name.replace("-", "_")).strip() or "works"
+            print(f"| {release} | {' | '.join(hashes)} | {format_files_found_only_in_published_wheel(wheel)} | {test_result} |", flush=True)
 
     def run_test_suites_on_built_and_published_wheels(self) -> None:
         print("| release | own wheel | published wheel | tests with another result |\n| --- | --- | --- | --- |")
         for name, pytest_arguments in PYTEST_ARGUMENTS_BY_PACKAGE.items():
             (wheel,) = (self.folder / "bwrap" / name).glob("wheels/*.whl")
-            release, work_dir = "==".join(wheel.name.split("-")[:2]), create_project_dir(self.folder / "suites" / name, "")
+            release, work_dir = "==".join(wheel.name.split("-")[:2]), create_dir_with_requirements_txt(self.folder / "suites" / name, "")
             source_dir = work_dir if name == "numpy" else self.download_and_unpack_sdist(wheel, work_dir)
             for variant, requirement in ("own", str(wheel)), ("published", release):
-                site = self.install_arm_packages(work_dir / variant, "--only-binary", ":all:", requirement, "pytest", "hypothesis", "setuptools")
+                site = self.install_python_packages_for_arm(
+                    work_dir / variant, "--only-binary", ":all:", requirement, "pytest", "hypothesis", "setuptools"
+                )
                 report_option = f"--junitxml={work_dir / variant}.xml"
-                self.run_arm_python(site, "-m", "pytest", "-q", "-p", "no:cacheprovider", report_option, *pytest_arguments, cwd=source_dir)
-            built, published = read_test_outcomes(work_dir / "own.xml"), read_test_outcomes(work_dir / "published.xml")
+                self.run_arm_python_in_qemu(site, "-m", "pytest", "-q", "-p", "no:cacheprovider", report_option, *pytest_arguments, cwd=source_dir)
+            built, published = read_test_outcomes_from_junit_xml(work_dir / "own.xml"), read_test_outcomes_from_junit_xml(work_dir / "published.xml")
             counts = (", ".join(f"{count} {kind}" for kind, count in sorted(Counter(variant.values()).items())) for variant in (built, published))
             differing_tests = sorted(test[1] for test in built | published if built.get(test) != published.get(test))
             print(f"| {release} | {' | '.join(counts)} | {', '.join(differing_tests) or 'none'} |", flush=True)
@@ -135,33 +142,38 @@ class ArmBenchmark:
             archive.extractall(work_dir / "source", filter="data")
         return next((work_dir / "source").iterdir())
 
-    def build_and_test_random_packages(self) -> None:
+    def smoke_test_arm_builds_of_packages_listed_in_toml(self) -> None:
         print("| release | load test | files that it lacks | job |\n| --- | --- | --- | --- |")
         for release, entry in tomllib.loads((SCRIPT_DIR / "arm-fresh.toml").read_text()).items():
             dependencies = entry.get("published", [])
-            project_dir = create_project_dir(self.folder / "fresh" / release, "\n".join([release, *dependencies]))
+            project_dir = create_dir_with_requirements_txt(self.folder / "fresh" / release, "\n".join([release, *dependencies]))
             wheel = self.build_arm_wheels(project_dir, *(f"--only-binary={dependency.partition('=')[0]}" for dependency in dependencies))[0]
             if wheel["result"] == "failed":
                 print(f"| {release} | {wheel['problem'][0]} | | |", flush=True)
                 continue
-            site = self.install_arm_packages(project_dir / "site", "--no-deps", *project_dir.glob("wheels/*.whl"))
-            output = self.run_arm_python(site, "-c", entry["job"] + "\nprint('works')")
+            site = self.install_python_packages_for_arm(project_dir / "site", "--no-deps", *project_dir.glob("wheels/*.whl"))
+            output = self.run_arm_python_in_qemu(site, "-c", entry["job"] + "\nprint('works')")
             load_test = " ".join(wheel.get("load", {}).get(key, "") for key in ("status", "reason")).strip()
-            print(f"| {release} | {load_test} | {format_files_missing_from_wheel(wheel)} | {(output.splitlines() or ['crashes'])[-1]} |", flush=True)
+            print(
+                f"| {release} | {load_test} | {format_files_found_only_in_published_wheel(wheel)} | {(output.splitlines() or ['crashes'])[-1]} |",
+                flush=True,
+            )
 
     def compare_x86_and_arm_build_durations(self) -> None:
         """Measures how long each release in RELEASES_TO_TIME takes to build for x86-64 and for Arm, with the build tools already in the cache."""
 
-        def measure_build_for_platform(project_dir: Path, platform: str, run_number: int) -> Figures:
+        def time_wheel_build_for_target_platform(project_dir: Path, platform: str, run_number: int) -> Figures:
             # Use a new SOURCE_DATE_EPOCH for every measured build, so that asaman cannot reuse a cached wheel.
             epoch = 1_400_000_000 + 2 * len(list(project_dir.glob("wheels-*"))) + 2 * run_number
             command = [self.asaman, "build", "--no-hash", "--platform", platform, "--source-date-epoch", epoch, "-o", f"wheels-{platform}-{epoch}"]
             return Figures([(project_dir, command)])
 
         for release in RELEASES_TO_TIME:
-            project_dir = create_project_dir(self.folder / "speed" / release, release + ("\npycparser==3.12" if release.startswith("cffi") else ""))
+            project_dir = create_dir_with_requirements_txt(
+                self.folder / "speed" / release, release + ("\npycparser==3.12" if release.startswith("cffi") else "")
+            )
             run_command(self.asaman, "build", *ASAMAN_ARM_OPTIONS, "--platform", "linux-x86_64", cwd=project_dir)
-            rows = {f"{release}, {platform}": partial(measure_build_for_platform, project_dir, platform)
+            rows = {f"{release}, {platform}": partial(time_wheel_build_for_target_platform, project_dir, platform)
                     for platform in ("linux-x86_64", "linux-aarch64")}
             print(table(in_turn(3, rows), next(iter(rows))))
 
@@ -177,6 +189,6 @@ if __name__ == "__main__":
     {
         "sandboxes": benchmark.compare_bubblewrap_and_landlock_builds,
         "suites": benchmark.run_test_suites_on_built_and_published_wheels,
-        "fresh": benchmark.build_and_test_random_packages,
+        "fresh": benchmark.smoke_test_arm_builds_of_packages_listed_in_toml,
         "speed": benchmark.compare_x86_and_arm_build_durations,
     }[options.part]()

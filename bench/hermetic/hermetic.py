@@ -45,27 +45,27 @@ def run_command(*command: str | Path, cwd: Path | None = None, check: bool = Tru
     return process.stdout
 
 
-def create_project_dir(folder: Path, requirements: str) -> Path:
+def create_dir_with_requirements_txt(folder: Path, requirements: str) -> Path:
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "requirements.txt").write_text(requirements)
     return folder
 
 
-def list_extension_modules(wheel: Path) -> set[str]:
+def list_extension_modules_in_wheel(wheel: Path) -> set[str]:
     """Returns the names of the wheel's extension modules, without ABI tags and without the hash that the mypyc compiler adds."""
     with zipfile.ZipFile(wheel) as archive:
         names = [name for name in archive.namelist() if name.endswith(".so") and ".libs/" not in name]
     return {re.sub(r"[0-9a-f]{20}__mypyc", "mypyc", name.partition(".")[0]) for name in names}
 
 
-def format_modules_missing_from_wheel(wheel: Path, folder: Path) -> str:
+def format_modules_found_only_in_published_wheel(wheel: Path, folder: Path) -> str:
     """Downloads the published wheel of the same release as `wheel`. Returns a table cell that lists the extension modules that `wheel` lacks."""
     name, version = wheel.name.split("-")[:2]
     run_command("python3", "-m", "pip", "download", "--no-deps", "--only-binary", ":all:", "-d", folder / name, f"{name}=={version}", check=False)
     published_wheels = list((folder / name).glob("*.whl"))
     if not published_wheels:
         return "no published wheel for Linux"
-    return ", ".join(sorted(list_extension_modules(published_wheels[0]) - list_extension_modules(wheel))) or "none"
+    return ", ".join(sorted(list_extension_modules_in_wheel(published_wheels[0]) - list_extension_modules_in_wheel(wheel))) or "none"
 
 
 def smoke_test_wheels(wheels: Path, folder: Path, python: str | Path = "/usr/bin/python3") -> None:
@@ -89,9 +89,11 @@ def smoke_test_wheels(wheels: Path, folder: Path, python: str | Path = "/usr/bin
             run_command(*as_nobody, postgres_bin / "pg_ctl", "-D", data_dir, "stop", cwd=data_dir)
 
 
-def compare_builds_on_two_systems(asaman: Path, folder: Path) -> None:
+def compare_wheels_built_on_host_and_minimal_debian(asaman: Path, folder: Path) -> None:
     """Builds the releases in hermetic.txt on this machine and on a minimal Debian 13, and prints the hashes of the wheels from both."""
-    local_project, debian_project = (create_project_dir(folder / name, (SCRIPT_DIR / "hermetic.txt").read_text()) for name in ("here", "there"))
+    local_project, debian_project = (
+        create_dir_with_requirements_txt(folder / name, (SCRIPT_DIR / "hermetic.txt").read_text()) for name in ("here", "there")
+    )
     run_command(asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", cwd=local_project)
     smoke_test_wheels(local_project / "wheels", folder)
     (debian_project / "requirements.build.toml").write_bytes((local_project / "requirements.build.toml").read_bytes())
@@ -99,11 +101,11 @@ def compare_builds_on_two_systems(asaman: Path, folder: Path) -> None:
     print("Every package does its work.\n\n| wheel | on both systems | modules that it lacks |\n| --- | --- | --- |")
     for wheel in sorted(local_project.glob("wheels/*.whl")):
         hashes = {hashlib.sha256((directory / "wheels" / wheel.name).read_bytes()).hexdigest()[:12] for directory in (local_project, debian_project)}
-        print(f"| {wheel.name} | {' and '.join(hashes)} | {format_modules_missing_from_wheel(wheel, folder / 'published')} |")
+        print(f"| {wheel.name} | {' and '.join(hashes)} | {format_modules_found_only_in_published_wheel(wheel, folder / 'published')} |")
 
 
 def build_and_test_wheels_for_python_version(asaman: Path, folder: Path, version: str) -> None:
-    project_dir, prefix = create_project_dir(folder / version, (SCRIPT_DIR / "hermetic.txt").read_text()), folder / f"python{version}"
+    project_dir, prefix = create_dir_with_requirements_txt(folder / version, (SCRIPT_DIR / "hermetic.txt").read_text()), folder / f"python{version}"
     if not prefix.exists():
         name = "python-freethreading" if version.endswith("t") else "python"
         run_command("micromamba", "create", "-y", "-p", prefix, "-c", "conda-forge", f"{name}={version.rstrip('t')}")
@@ -112,7 +114,7 @@ def build_and_test_wheels_for_python_version(asaman: Path, folder: Path, version
     print("Every package does its work.")
 
 
-def create_minimal_debian_root(folder: Path, packages: list[str]) -> Path:
+def create_minimal_debian_root_filesystem(folder: Path, packages: list[str]) -> Path:
     """Returns a Debian root file system that has Python and the given Debian packages. Reuses the directory if it already exists."""
     root = folder / "-".join(["debian", *packages])
     if not root.exists():
@@ -122,7 +124,7 @@ def create_minimal_debian_root(folder: Path, packages: list[str]) -> Path:
     return root
 
 
-def build_and_test_sample_packages(asaman: Path, folder: Path, sample: str, name_pattern: str) -> None:
+def build_and_smoke_test_packages_listed_in_toml(asaman: Path, folder: Path, sample: str, name_pattern: str) -> None:
     """Builds each entry of hermetic-<sample>.toml, runs the entry's smoke test on a minimal Debian, and prints a table.
 
     Each entry lists the releases to build. Their dependencies are installed from published wheels.
@@ -133,7 +135,7 @@ def build_and_test_sample_packages(asaman: Path, folder: Path, sample: str, name
         if not re.search(name_pattern, releases):
             continue
         dependencies = entry.get("published", [])
-        project_dir = create_project_dir(folder / releases, "\n".join([*releases.split(), *dependencies]))
+        project_dir = create_dir_with_requirements_txt(folder / releases, "\n".join([*releases.split(), *dependencies]))
         if not (project_dir / "result.json").exists():
             options = [f"--only-binary={release.partition('=')[0]}" for release in dependencies]
             log = run_command(
@@ -147,7 +149,14 @@ def build_and_test_sample_packages(asaman: Path, folder: Path, sample: str, name
             continue
         built_wheels = project_dir.glob("wheels/*.whl")
         run_command(uv, "pip", "install", "--python", "/usr/bin/python3", "--reinstall", "--no-deps", "--target", project_dir / "site", *built_wheels)
-        root_mounts = ("--ro-bind", create_minimal_debian_root(folder, entry.get("debian", [])), "/", "--ro-bind", project_dir / "site", "/opt")
+        root_mounts = (
+            "--ro-bind",
+            create_minimal_debian_root_filesystem(folder, entry.get("debian", [])),
+            "/",
+            "--ro-bind",
+            project_dir / "site",
+            "/opt",
+        )
         sandbox_options = "--unshare-all --as-pid-1 --clearenv --dev /dev --proc /proc --tmpfs /tmp --chdir /tmp".split()
         sandbox_options += "--setenv HOME /tmp --setenv PYTHONPATH /opt".split()
         smoke_test = entry["job"] + "\nprint('works')"
@@ -162,8 +171,8 @@ def compare_asaman_and_uv_build_speed(asaman: Path, folder: Path) -> None:
     uv_install = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt",
                   "--python", "/usr/bin/python3", "--target", "target", "--cache-dir", "uv"]
 
-    def measure_command_after_cleanup(command: Sequence[object], requirements: str, paths_to_delete: str, _run: int) -> Figures:
-        run_command("rm", "-rf", *paths_to_delete.split(), cwd=create_project_dir(project_dir, requirements))
+    def delete_paths_then_time_command(command: Sequence[object], requirements: str, paths_to_delete: str, _run: int) -> Figures:
+        run_command("rm", "-rf", *paths_to_delete.split(), cwd=create_dir_with_requirements_txt(project_dir, requirements))
         os.sync()
         figures = Figures([(project_dir, command)])
         if "cache" in paths_to_delete:
@@ -174,14 +183,14 @@ def compare_asaman_and_uv_build_speed(asaman: Path, folder: Path) -> None:
     changed_pins = SMALL_NATIVE_REQUIREMENTS.replace("2.9.13", "2.9.11")
     cache_and_outputs = "cache wheels requirements.build.toml verified-requirements.txt"
     first_builds = {
-        "uv, empty cache": partial(measure_command_after_cleanup, uv_install, SMALL_NATIVE_REQUIREMENTS, "uv target"),
-        "no lock, empty cache": partial(measure_command_after_cleanup, asaman_build, SMALL_NATIVE_REQUIREMENTS, cache_and_outputs),
-        "a lock, empty cache": partial(measure_command_after_cleanup, asaman_build, SMALL_NATIVE_REQUIREMENTS, "cache wheels"),
+        "uv, empty cache": partial(delete_paths_then_time_command, uv_install, SMALL_NATIVE_REQUIREMENTS, "uv target"),
+        "no lock, empty cache": partial(delete_paths_then_time_command, asaman_build, SMALL_NATIVE_REQUIREMENTS, cache_and_outputs),
+        "a lock, empty cache": partial(delete_paths_then_time_command, asaman_build, SMALL_NATIVE_REQUIREMENTS, "cache wheels"),
     }
     updates = {
-        "uv, another psycopg2": partial(measure_command_after_cleanup, uv_install, changed_pins, ""),
+        "uv, another psycopg2": partial(delete_paths_then_time_command, uv_install, changed_pins, ""),
         "tools in the cache, another psycopg2": partial(
-            measure_command_after_cleanup, [asaman, "sync", "--no-install", *asaman_build[2:]], changed_pins, ""
+            delete_paths_then_time_command, [asaman, "sync", "--no-install", *asaman_build[2:]], changed_pins, ""
         ),
     }
     figures_by_label = in_turn(3, first_builds | updates)
@@ -199,8 +208,8 @@ if __name__ == "__main__":
     options = parser.parse_args()
     paths = options.asaman.resolve(), options.folder.resolve()
     if options.part in ("survey", "known"):
-        build_and_test_sample_packages(*paths, options.part.replace("survey", "fresh"), options.only)
+        build_and_smoke_test_packages_listed_in_toml(*paths, options.part.replace("survey", "fresh"), options.only)
     elif options.part == "python":
         build_and_test_wheels_for_python_version(*paths, options.python)
     else:
-        (compare_builds_on_two_systems if options.part == "systems" else compare_asaman_and_uv_build_speed)(*paths)
+        (compare_wheels_built_on_host_and_minimal_debian if options.part == "systems" else compare_asaman_and_uv_build_speed)(*paths)

@@ -50,7 +50,7 @@ class CompilerMonitor(threading.Thread):
             self.peak_megabytes = max(self.peak_megabytes, sum(pages) * os.sysconf("SC_PAGE_SIZE") // 10**6)
 
 
-def parse_package_name(pin: str) -> str:
+def get_requirement_name(pin: str) -> str:
     return pin.partition("==")[0]
 
 
@@ -60,7 +60,7 @@ def run_shell_script(project: Path, script: str) -> Figures:
     return Figures([(project, ["sh", "-ec", f"exec >>../{project.name}.log 2>&1; set -x; {script}"])])
 
 
-def measure_build_resource_usage(project: Path, script: str) -> str:
+def measure_build_time_and_compiler_memory(project: Path, script: str) -> str:
     """Runs a shell script, and returns table cells with its result, wall time, CPU time, peak compiler count and peak compiler memory."""
     monitor = CompilerMonitor()
     monitor.start()
@@ -71,7 +71,7 @@ def measure_build_resource_usage(project: Path, script: str) -> str:
     return f"{result} | {time_cells} | {monitor.peak_count} compilers | {monitor.peak_megabytes} MB"
 
 
-def create_project_from_pins(project: Path, pins: list[str]) -> str:
+def create_project_with_pinned_requirements(project: Path, pins: list[str]) -> str:
     """Creates a new project directory, and runs `uv pip compile` on the pins to write its requirements.txt.
 
     Returns an `--only-binary` option for each dependency, so that asaman builds only the packages in `pins`.
@@ -79,17 +79,17 @@ def create_project_from_pins(project: Path, pins: list[str]) -> str:
     shutil.rmtree(project, ignore_errors=True)
     run_shell_script(project, f"printf '%s\\n' {' '.join(pins)} | uv pip compile -q --generate-hashes --python python3.14 - -o requirements.txt")
     locked_names = re.findall(r"(?m)^([\w.-]+)==", (project / "requirements.txt").read_text())
-    return " ".join(f"--only-binary {name}" for name in locked_names if name not in map(parse_package_name, pins))
+    return " ".join(f"--only-binary {name}" for name in locked_names if name not in map(get_requirement_name, pins))
 
 
 def measure_asaman_build(project: Path, pin: str) -> str:
-    options = create_project_from_pins(project, [pin])
+    options = create_project_with_pinned_requirements(project, [pin])
     run_shell_script(project, f"{ASAMAN} lock requirements.txt --hermetic --python 3.14 {options}; rm requirements.build.toml")
-    return measure_build_resource_usage(project, f"{ASAMAN} sync --python 3.14 --no-install {options}")
+    return measure_build_time_and_compiler_memory(project, f"{ASAMAN} sync --python 3.14 --no-install {options}")
 
 
-def find_wheel(folder: Path, pin: str) -> Path:
-    (wheel,) = folder.glob(parse_package_name(pin).replace("-", "_") + "-*.whl")
+def find_wheel_file_for_requirement(folder: Path, pin: str) -> Path:
+    (wheel,) = folder.glob(get_requirement_name(pin).replace("-", "_") + "-*.whl")
     return wheel
 
 
@@ -98,7 +98,7 @@ def read_unpacked_wheel_size(wheel: Path) -> int:
         return sum(member.file_size for member in archive.infolist())
 
 
-def compare_with_published_wheel(project: Path, pin: str) -> str:
+def compare_built_wheel_with_published_wheel(project: Path, pin: str) -> str:
     """Returns table cells that compare the built wheel with the published wheel.
 
     The cells compare the wheels' sizes, and their lowest CPU times in each benchmark of large_jobs.py.
@@ -111,12 +111,15 @@ def compare_with_published_wheel(project: Path, pin: str) -> str:
         uv pip install -q --python built --no-index -f {project}/wheels --require-hashes -r {project}/verified-requirements.txt""")
     pythons = [work_dir / variant / "bin/python" for variant in ("built", "published")]
     runs = [
-        [json.loads(subprocess.check_output([python, SCRIPT_DIR / "large_jobs.py", parse_package_name(pin)])) for python in pythons]
+        [json.loads(subprocess.check_output([python, SCRIPT_DIR / "large_jobs.py", get_requirement_name(pin)])) for python in pythons]
         for _ in range(RUNS_PER_WHEEL)
     ]
     built, published = zip(*runs, strict=True)
     ratios = {job: min(run["seconds"][job] for run in built) / min(run["seconds"][job] for run in published) for job in built[0]["seconds"]}
-    built_wheel, published_wheel = find_wheel(project / "wheels", pin), find_wheel(work_dir / "download", pin)
+    built_wheel, published_wheel = (
+        find_wheel_file_for_requirement(project / "wheels", pin),
+        find_wheel_file_for_requirement(work_dir / "download", pin),
+    )
     built_size, published_size = built_wheel.stat().st_size, published_wheel.stat().st_size
     return " | ".join([
         f"{built_size / 1e6:.1f} / {published_size / 1e6:.1f} MB = {built_size / published_size:.2f}",
@@ -129,24 +132,24 @@ def compare_with_published_wheel(project: Path, pin: str) -> str:
 def rebuild_wheels_and_compare_hashes(folder: Path, pins: list[str]) -> None:
     """Rebuilds `pins` in one new project with an empty cache. Prints whether each wheel is identical to the one already built in `folder`."""
     project = folder / "rebuild"
-    options = create_project_from_pins(project, pins)
-    cells = measure_build_resource_usage(project, f"{ASAMAN} sync --python 3.14 --no-install --cache-dir cache --jobs 8 {options}")
+    options = create_project_with_pinned_requirements(project, pins)
+    cells = measure_build_time_and_compiler_memory(project, f"{ASAMAN} sync --python 3.14 --no-install --cache-dir cache --jobs 8 {options}")
     print(f"| all | rebuild | {cells} |")
     for pin in pins:
-        wheels = (find_wheel(path / "wheels", pin) for path in (folder / parse_package_name(pin), project))
+        wheels = (find_wheel_file_for_requirement(path / "wheels", pin) for path in (folder / get_requirement_name(pin), project))
         first_hash, rebuild_hash = (hashlib.sha256(wheel.read_bytes()).hexdigest() for wheel in wheels)
         print(f"| {pin} | rebuild | {'same' if first_hash == rebuild_hash else 'differs'} | {rebuild_hash[:12]} |")
 
 
 def measure_uv_build(project: Path, pin: str) -> str:
     work_dir = project.with_name(project.name + "-uv")
-    run_shell_script(work_dir, f"uv venv -q --clear --python python3.14 venv; uv cache clean {parse_package_name(pin)}")
-    return measure_build_resource_usage(work_dir, f"uv pip install --python venv --no-deps --no-binary {parse_package_name(pin)} {pin}")
+    run_shell_script(work_dir, f"uv venv -q --clear --python python3.14 venv; uv cache clean {get_requirement_name(pin)}")
+    return measure_build_time_and_compiler_memory(work_dir, f"uv pip install --python venv --no-deps --no-binary {get_requirement_name(pin)} {pin}")
 
 
 PER_PACKAGE_STEPS: dict[str, Callable[[Path, str], str]] = {
     "build": measure_asaman_build,
-    "jobs": compare_with_published_wheel,
+    "jobs": compare_built_wheel_with_published_wheel,
     "uv": measure_uv_build,
 }
 
@@ -158,14 +161,14 @@ def main() -> None:
     parser.add_argument("packages", nargs="*", help="names in large.txt, or NAME==VERSION; default: all of large.txt")
     options = parser.parse_args()
     folder = options.folder.resolve()
-    pin_by_name = {parse_package_name(pin): pin for pin in (SCRIPT_DIR / "large.txt").read_text().splitlines() if not pin.startswith("#")}
+    pin_by_name = {get_requirement_name(pin): pin for pin in (SCRIPT_DIR / "large.txt").read_text().splitlines() if not pin.startswith("#")}
     pins = [pin_by_name.get(package, package) for package in options.packages or pin_by_name]
     os.environ |= {"XDG_CACHE_HOME": str(folder / "cache"), "UV_PYTHON_DOWNLOADS": "never"}
     if options.step == "rebuild":
         rebuild_wheels_and_compare_hashes(folder, pins)
         return
     for pin in pins:
-        print(f"| {pin} | {options.step} | {PER_PACKAGE_STEPS[options.step](folder / parse_package_name(pin), pin)} |", flush=True)
+        print(f"| {pin} | {options.step} | {PER_PACKAGE_STEPS[options.step](folder / get_requirement_name(pin), pin)} |", flush=True)
 
 
 if __name__ == "__main__":

@@ -91,16 +91,18 @@ def prepare_pandas_benchmarks() -> tuple[BenchmarksByName, list[str]]:
 def prepare_matplotlib_benchmarks() -> tuple[BenchmarksByName, list[str]]:
     figure, values = import_module("matplotlib.figure").Figure, import_module("numpy").random.default_rng(0).random((300, 300))
 
-    def render_plot(plot: Callable[[Any], object], kind: str = "png") -> None:
+    def render_matplotlib_plot_in_memory(plot: Callable[[Any], object], kind: str = "png") -> None:
         plot((picture := figure()).subplots())
         picture.savefig(file := io.BytesIO(), format=kind)
         assert file.tell() > 1000
 
     benchmarks: BenchmarksByName = {
-        "lines": lambda: render_plot(lambda axes: axes.plot(values[:, :8])),
-        "image": lambda: render_plot(lambda axes: axes.imshow(values, interpolation="lanczos")),
-        "triangles": lambda: render_plot(lambda axes: axes.tricontour(*(part[:20].ravel() for part in (values, values.T, values**2)))),
-        "text in PDF": lambda: render_plot(lambda axes: [axes.text(x, y, "Wheels") for x, y in values[:200, :2]], "pdf"),
+        "lines": lambda: render_matplotlib_plot_in_memory(lambda axes: axes.plot(values[:, :8])),
+        "image": lambda: render_matplotlib_plot_in_memory(lambda axes: axes.imshow(values, interpolation="lanczos")),
+        "triangles": lambda: render_matplotlib_plot_in_memory(
+            lambda axes: axes.tricontour(*(part[:20].ravel() for part in (values, values.T, values**2)))
+        ),
+        "text in PDF": lambda: render_matplotlib_plot_in_memory(lambda axes: [axes.text(x, y, "Wheels") for x, y in values[:200, :2]], "pdf"),
     }
     return benchmarks, []
 
@@ -219,7 +221,7 @@ def prepare_lxml_benchmarks() -> tuple[BenchmarksByName, list[str]]:
     return benchmarks, list(etree.LIBXML_FEATURES)
 
 
-def measure_cpu_seconds(benchmark: Callable[[], object]) -> float:
+def measure_cpu_seconds_of_benchmark(benchmark: Callable[[], object]) -> float:
     start_time = time.process_time()
     benchmark()
     return time.process_time() - start_time
@@ -227,7 +229,9 @@ def measure_cpu_seconds(benchmark: Callable[[], object]) -> float:
 
 def main() -> None:
     benchmarks, features = globals()[f"prepare_{sys.argv[1].replace('-', '_')}_benchmarks"]()
-    best_seconds = {name: min(measure_cpu_seconds(benchmark) for _ in range(RUNS_PER_BENCHMARK)) for name, benchmark in benchmarks.items()}
+    best_seconds = {
+        name: min(measure_cpu_seconds_of_benchmark(benchmark) for _ in range(RUNS_PER_BENCHMARK)) for name, benchmark in benchmarks.items()
+    }
     print(json.dumps({"seconds": best_seconds, "features": features}))
 
 

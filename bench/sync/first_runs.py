@@ -43,45 +43,45 @@ class Application:
             log.write(f"$ {command[-1]}\n{process.stdout}")
         return process
 
-    def run_application_command_offline(self, step: str) -> subprocess.CompletedProcess[str]:
+    def start_or_test_application_without_network(self, step: str) -> subprocess.CompletedProcess[str]:
         """Runs the application's `start` or `test` command from first-runs.toml, with .venv activated and without network access."""
         script = f". .venv/bin/activate\n{self.commands.get('setup', '')}\n{self.commands[step]}"
         return self.run_and_log_command([*NO_NETWORK_COMMAND_PREFIX, "bash", "-ec", script])
 
-    def sync_and_retry_with_suggested_command(self) -> str:
+    def run_asaman_sync_and_follow_its_error_hints(self) -> str:
         """Runs `asaman sync`, and after a failure retries up to three times with the command that asaman suggests.
 
         Returns three table cells: the package count, the packages that were not built from source, and the number of attempts.
         """
-        first_command = run_asaman(self.asaman, self.project, ["sync", "--dry-run"], 10).parse_suggested_command() or ["sync"]
+        first_command = run_asaman(self.asaman, self.project, ["sync", "--dry-run"], 10).parse_command_suggested_in_asaman_output() or ["sync"]
         runs = [run_asaman(self.asaman, self.project, first_command, 30)]
-        while runs[-1].exit_code != 0 and runs[-1].parse_suggested_command() and len(runs) < 4:
-            runs.append(run_asaman(self.asaman, self.project, runs[-1].parse_suggested_command(), 30))
+        while runs[-1].exit_code != 0 and runs[-1].parse_command_suggested_in_asaman_output() and len(runs) < 4:
+            runs.append(run_asaman(self.asaman, self.project, runs[-1].parse_command_suggested_in_asaman_output(), 30))
         package_count = re.search(r"(?m)^(\d+) packages?:", runs[0].output)
         # Match the indented continuation lines too, because asaman wraps a long list of packages over several lines.
         published = re.search(r"(?m)^  not built from source: (.*(?:\n    .*)*)", runs[-1].output)
         command_count = str(len(runs)) if runs[-1].exit_code == 0 else "fails"
         return f"{package_count[1] if package_count else ''} | {' '.join(published[1].split()) if published else ''} | {command_count}"
 
-    def check_application_starts(self) -> str:
-        return "no" if self.run_application_command_offline("start").returncode else "yes"
+    def check_that_installed_application_starts(self) -> str:
+        return "no" if self.start_or_test_application_without_network("start").returncode else "yes"
 
-    def verify_wheels(self) -> str:
+    def run_asaman_verify_on_built_wheels(self) -> str:
         return "passes" if run_asaman(self.asaman, self.project, ["verify", "wheels"], 30).exit_code == 0 else "fails"
 
-    def install_published_wheels(self) -> None:
+    def install_missing_packages_with_uv_or_poetry(self) -> None:
         """Runs uv or Poetry to install the locked packages that are missing from .venv, such as pytest."""
         installer = next(command for lock, command in INSTALL_COMMAND_BY_LOCK_FILE.items() if (self.project / lock).exists())
         self.run_and_log_command([*installer, *self.commands.get("install-options", "").split()]).check_returncode()
 
     def run_application_tests(self) -> str:
         """Runs the application's tests, and returns the counts from the test runner's summary, such as "3 failed, 78 passed"."""
-        last_lines = self.run_application_command_offline("test").stdout.splitlines()[-6:]
+        last_lines = self.start_or_test_application_without_network("test").stdout.splitlines()[-6:]
         return ", ".join(TEST_COUNT_PATTERN.findall("\n".join(last_lines))) or "no result"
 
     def run_tests_on_built_and_published_wheels(self) -> str:
         """Runs the tests with asaman's wheels and then with published wheels, and returns a table cell that compares the results."""
-        self.install_published_wheels()
+        self.install_missing_packages_with_uv_or_poetry()
         # Sync again, because uv or Poetry might have replaced one of asaman's wheels with the published wheel.
         self.run_and_log_command([str(self.asaman), "sync", "--locked"]).check_returncode()
         built_counts = self.run_application_tests()
@@ -89,7 +89,7 @@ class Application:
         saved_venv = venv.rename(self.project.with_name(f"{self.project.name}.venv"))
         try:
             self.run_and_log_command([str((saved_venv / "bin/python").resolve()), "-m", "venv", "--without-pip", ".venv"]).check_returncode()
-            self.install_published_wheels()
+            self.install_missing_packages_with_uv_or_poetry()
             published_counts = self.run_application_tests()
         finally:
             subprocess.run(["rm", "-rf", venv], check=True)
@@ -98,9 +98,9 @@ class Application:
 
 
 STEPS = {
-    "sync": Application.sync_and_retry_with_suggested_command,
-    "start": Application.check_application_starts,
-    "verify": Application.verify_wheels,
+    "sync": Application.run_asaman_sync_and_follow_its_error_hints,
+    "start": Application.check_that_installed_application_starts,
+    "verify": Application.run_asaman_verify_on_built_wheels,
     "test": Application.run_tests_on_built_and_published_wheels,
 }
 

@@ -46,7 +46,7 @@ for line in sys.stdin:
 """
 
 
-def print_to_original_stdout(line: str) -> None:
+def print_bypassing_stdout_redirection(line: str) -> None:
     print(line, file=sys.__stdout__, flush=True)
 
 
@@ -62,11 +62,11 @@ def install_poetry_pdm_and_pipenv(scratch: Path) -> tuple[Any, Any]:
     return shared, Project(scratch, locktools.tool_environment(shared, shared.directory))
 
 
-def compare_lock_parsing_with_other_installers(scratch: Path, projects: list[Path]) -> None:
+def compare_lock_file_parsing_with_other_installers(scratch: Path, projects: list[Path]) -> None:
     """Prints a table that shows whether asaman selects the same packages from each lock file as uv, Poetry, PDM or Pipenv does."""
     shared, tools = install_poetry_pdm_and_pipenv(scratch)
 
-    def list_packages_selected_by_installer(lock: Path, all_groups: bool) -> set[str] | str:
+    def ask_installer_which_packages_it_would_install(lock: Path, all_groups: bool) -> set[str] | str:
         """Asks uv, Poetry, PDM or Pipenv which packages it would install from `lock`. Returns their pins, or an error message on failure."""
         folder = shutil.copytree(lock.parent, Path(tempfile.mkdtemp(dir=scratch), lock.parent.name))
         command, main_options, all_options, pattern = DRY_RUN_BY_LOCK_FILE[lock.name]
@@ -81,9 +81,9 @@ def compare_lock_parsing_with_other_installers(scratch: Path, projects: list[Pat
 
     locks = [project / name for project in projects for name in DRY_RUN_BY_LOCK_FILE if (project / name).exists()]
     cases = [(lock, all_groups) for lock in locks for all_groups in (False, True)]
-    print_to_original_stdout("| project | lock | groups and extras | tool | asaman | difference |\n" + "| --- " * 6 + "|")
+    print_bypassing_stdout_redirection("| project | lock | groups and extras | tool | asaman | difference |\n" + "| --- " * 6 + "|")
     with ThreadPoolExecutor(3) as pool:
-        tool_selections = pool.map(lambda case: list_packages_selected_by_installer(*case), cases)
+        tool_selections = pool.map(lambda case: ask_installer_which_packages_it_would_install(*case), cases)
         selections = locktools.select_from_locks(shared, tools, [(lock, "--all" if all_groups else "") for lock, all_groups in cases])
         for (lock, all_groups), tool_pins, selection in zip(cases, tool_selections, selections, strict=True):
             asaman_pins = set(selection["packages"])
@@ -95,29 +95,31 @@ def compare_lock_parsing_with_other_installers(scratch: Path, projects: list[Pat
                 count = str(len(tool_pins))
                 difference = " ".join(("+" if pin in asaman_pins else "-") + pin for pin in sorted(asaman_pins ^ tool_pins))
             cells = [lock.parent.name, lock.name, "all" if all_groups else "none", count, str(len(asaman_pins)), difference or "none"]
-            print_to_original_stdout("| " + " | ".join(cells) + " |")
+            print_bypassing_stdout_redirection("| " + " | ".join(cells) + " |")
 
 
-def generate_lock_files(size: int) -> dict[str, str]:
+def generate_synthetic_lock_file_in_each_format(size: int) -> dict[str, str]:
     """Returns the text of a lock file with `size` packages in each supported format, keyed by file name.
 
     Each package lists one sdist. In uv.lock and poetry.lock, package N also depends on package N + 1.
     """
     digest = "ab" * 32
 
-    def format_packages_as_toml(key: str, body: str) -> str:
+    def format_synthetic_packages_as_toml_tables(key: str, body: str) -> str:
         return "".join(f"[[{key}]]\nname='p{i}'\nversion='1'\n" + body.replace("NEXT", f"p{(i + 1) % size}") + "\n" for i in range(size))
 
     files = f"files=[{{file='p-1.tar.gz', hash='sha256:{digest}'}}]"
     pinned = {f"p{i}": {"version": "==1", "hashes": ["sha256:" + digest]} for i in range(size)}
     return {
         "uv.lock": "version=1\n[[package]]\nname='app'\nsource={virtual='.'}\ndependencies=[{name='p0'}]\n"
-        + format_packages_as_toml("package",
-                                  f"source={{registry='x'}}\ndependencies=[{{name='NEXT'}}]\nsdist={{url='p-1.tar.gz', hash='sha256:{digest}'}}"),
-        "pylock.toml": "lock-version='1.0'\n" + format_packages_as_toml("packages", f"sdist={{name='p-1.tar.gz', hashes={{sha256='{digest}'}}}}"),
-        "poetry.lock": "metadata.lock-version='2.0'\n" + format_packages_as_toml("package", files + "\ndependencies.NEXT='^1'"),
+        + format_synthetic_packages_as_toml_tables(
+            "package", f"source={{registry='x'}}\ndependencies=[{{name='NEXT'}}]\nsdist={{url='p-1.tar.gz', hash='sha256:{digest}'}}"
+        ),
+        "pylock.toml": "lock-version='1.0'\n"
+        + format_synthetic_packages_as_toml_tables("packages", f"sdist={{name='p-1.tar.gz', hashes={{sha256='{digest}'}}}}"),
+        "poetry.lock": "metadata.lock-version='2.0'\n" + format_synthetic_packages_as_toml_tables("package", files + "\ndependencies.NEXT='^1'"),
         "pdm.lock": "metadata={lock_version='4.5.0', strategy=['inherit_metadata']}\n"
-        + format_packages_as_toml("package", files + "\ngroups=['default']"),
+        + format_synthetic_packages_as_toml_tables("package", files + "\ngroups=['default']"),
         "Pipfile.lock": json.dumps({"_meta": {"pipfile-spec": 6}, "default": pinned}, indent=4),
     }
 
@@ -126,23 +128,23 @@ def benchmark_reading_large_lock_files(scratch: Path) -> None:
     shared, tools = install_poetry_pdm_and_pipenv(scratch)
     for size in LOCK_SIZES:
         (scratch / str(size)).mkdir()
-        for name, text in {**generate_lock_files(size), "pyproject.toml": "[project]\ndependencies=['p0']"}.items():
+        for name, text in {**generate_synthetic_lock_file_in_each_format(size), "pyproject.toml": "[project]\ndependencies=['p0']"}.items():
             (scratch / str(size) / name).write_text(text)
     # Read the smallest lock file of each format twice. The first read warms up the JVM, and its result is discarded.
-    cases = [(name, size) for name in generate_lock_files(1) for size in (LOCK_SIZES[0], *LOCK_SIZES)]
+    cases = [(name, size) for name in generate_synthetic_lock_file_in_each_format(1) for size in (LOCK_SIZES[0], *LOCK_SIZES)]
     queries = [(scratch / str(size) / name, "") for name, size in cases]
     selections = dict(zip(cases, locktools.select_from_locks(shared, tools, queries), strict=True))
     assert all(len(selection["packages"]) == size for (_, size), selection in selections.items())
-    print_to_original_stdout("| packages | " + " | ".join(f"{size:,}" for size in LOCK_SIZES) + " |\n" + "| --- " * 4 + "|")
-    for name in generate_lock_files(1):
+    print_bypassing_stdout_redirection("| packages | " + " | ".join(f"{size:,}" for size in LOCK_SIZES) + " |\n" + "| --- " * 4 + "|")
+    for name in generate_synthetic_lock_file_in_each_format(1):
         cells = [f"{selections[name, size]['seconds']:.2f} s, {selections[name, size]['bytes'] / 1e6:.0f} MB" for size in LOCK_SIZES]
-        print_to_original_stdout(f"| `{name}` | " + " | ".join(cells) + " |")
+        print_bypassing_stdout_redirection(f"| `{name}` | " + " | ".join(cells) + " |")
 
 
 if __name__ == "__main__":
     # Discard stdout, because the helpers from src/e2e print every command that they run. The result table goes to the original stdout.
     with contextlib.redirect_stdout(io.StringIO()), tempfile.TemporaryDirectory(prefix="asaman-locks-") as temporary:
         if sys.argv[1:]:
-            compare_lock_parsing_with_other_installers(Path(temporary), [Path(name).resolve() for name in sys.argv[1:]])
+            compare_lock_file_parsing_with_other_installers(Path(temporary), [Path(name).resolve() for name in sys.argv[1:]])
         else:
             benchmark_reading_large_lock_files(Path(temporary))

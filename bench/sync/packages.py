@@ -29,7 +29,7 @@ class AsamanRun:
     seconds: float
     output: str
 
-    def parse_suggested_command(self) -> list[str]:
+    def parse_command_suggested_in_asaman_output(self) -> list[str]:
         """Finds the last command that asaman suggested in its output, and returns that command's arguments. Returns [] if asaman suggested none."""
         commands = SUGGESTED_COMMAND_PATTERN.findall(self.output)
         return shlex.split(commands[-1])[1:] if commands else []
@@ -49,7 +49,7 @@ def run_asaman(asaman: Path, project: Path, arguments: list[str], timeout_minute
     return AsamanRun(exit_code, time.monotonic() - start_time, output)
 
 
-def build_and_import_release(asaman: Path, project: Path, release: str, module: str, minutes: float) -> str:
+def build_package_and_check_that_it_imports(asaman: Path, project: Path, release: str, module: str, minutes: float) -> str:
     """Builds one release with `asaman sync`, checks that `module` can be imported, and returns the result as a Markdown table row."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     project.mkdir(parents=True, exist_ok=True)
@@ -57,7 +57,7 @@ def build_and_import_release(asaman: Path, project: Path, release: str, module: 
     subprocess.run(compile_command, cwd=project, input=release, text=True, check=True)
     dependencies = set(re.findall(r"(?m)^([\w-]+)==", (project / "requirements.txt").read_text())) - {release.partition("==")[0]}
     runs = [run_asaman(asaman, project, ["sync", "--python", "3.11", *(f"--only-binary={name}" for name in sorted(dependencies))], minutes)]
-    if retry_arguments := runs[0].parse_suggested_command():
+    if retry_arguments := runs[0].parse_command_suggested_in_asaman_output():
         runs.append(run_asaman(asaman, project, retry_arguments, minutes))
     works = runs[-1].exit_code == 0 and not subprocess.run([project / ".venv/bin/python", "-c", f"import {module}"], check=False).returncode
     outcomes = ["unfinished" if run.exit_code is None else "fails" if run.exit_code else "works" if works else "DOES NOT LOAD" for run in runs]
@@ -77,5 +77,7 @@ if __name__ == "__main__":
         row_file = options.folder.resolve() / pin / "row"
         if re.search(options.only, pin):
             if not row_file.exists():
-                row_file.write_text(build_and_import_release(options.asaman.resolve(), row_file.parent, pin, module_name, options.minutes))
+                row_file.write_text(
+                    build_package_and_check_that_it_imports(options.asaman.resolve(), row_file.parent, pin, module_name, options.minutes)
+                )
             print(row_file.read_text(), flush=True)

@@ -49,7 +49,7 @@ def wait_for_package_index_to_start() -> None:
     raise SystemExit(f"pypi-server does not answer at {INDEX_URL}")
 
 
-def measure_openssl_upgrade_steps(folder: Path, steps: list[str]) -> None:
+def time_each_step_of_upgrading_openssl(folder: Path, steps: list[str]) -> None:
     """Starts a local package index, runs the given steps until one fails, and prints a table of their durations."""
     project, wheelhouse = folder / "project", folder / "wheelhouse"
     project.mkdir(parents=True, exist_ok=True)
@@ -77,4 +77,4 @@ if __name__ == "__main__":
     parser.add_argument("folder", type=Path)
     parser.add_argument("steps", nargs="*", choices=[[], *SCRIPT_BY_STEP], help="repeats some steps in the folder of an earlier run")
     options = parser.parse_args()
-    measure_openssl_upgrade_steps(options.folder.resolve(), options.steps or list(SCRIPT_BY_STEP))
+    time_each_step_of_upgrading_openssl(options.folder.resolve(), options.steps or list(SCRIPT_BY_STEP))

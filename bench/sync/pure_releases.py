@@ -34,7 +34,7 @@ class Release:
     requires_python: SpecifierSet
 
 
-def fetch_pure_python_release(index_url: str, pin: tuple[str, str]) -> Release | None:
+def fetch_package_metadata_if_pure_python(index_url: str, pin: tuple[str, str]) -> Release | None:
     """Fetches a release's hashes and `Requires-Python` from the index. Returns None if it has no sdist, no wheel, or a platform-specific wheel."""
     name, version = canonicalize_name(pin[0]), pin[1]
     request = urllib.request.Request(f"{index_url.rstrip('/')}/{name}/", headers={"Accept": "application/vnd.pypi.simple.v1+json"})
@@ -48,7 +48,9 @@ def fetch_pure_python_release(index_url: str, pin: tuple[str, str]) -> Release |
     return Release(name, version, hashes, SpecifierSet(sdists[0].get("requires-python") or ""))
 
 
-def sync_releases_skipping_failures(asaman: Path, project: Path, releases: set[Release], python: str) -> tuple[set[Release], set[Release]]:
+def run_asaman_sync_dropping_packages_that_fail(
+    asaman: Path, project: Path, releases: set[Release], python: str
+) -> tuple[set[Release], set[Release]]:
     """Runs `asaman sync` on the releases, and retries without the failed ones until the sync succeeds.
 
     Returns two sets: the releases for which asaman had to add a setting to asaman.toml, and the releases that failed.
@@ -69,7 +71,7 @@ def sync_releases_skipping_failures(asaman: Path, project: Path, releases: set[R
     return {release for release in releases - failed if {release.name, f"{release.name}=={release.version}"} & set(package_settings)}, failed
 
 
-def format_release_list(releases: set[Release]) -> str:
+def format_package_names_and_versions(releases: set[Release]) -> str:
     return ", ".join(sorted(f"{release.name} {release.version}" for release in releases))
 
 
@@ -85,13 +87,15 @@ if __name__ == "__main__":
     with ThreadPoolExecutor(8) as pool:
         for file in options.lists:
             pins = re.findall(r"(?m)^([\w.-]+)==([\w.!+]+)", file.read_text())
-            samples[file.stem] = set(filter(None, pool.map(partial(fetch_pure_python_release, options.index), pins)))
+            samples[file.stem] = set(filter(None, pool.map(partial(fetch_package_metadata_if_pure_python, options.index), pins)))
     print("| Python | releases | built | with a setting that the sync found | failed |\n| --- | ---: | ---: | --- | --- |")
     for version in options.python or ["3.14", "3.15"]:
         tried, fixed, failing = set[Release](), set[Release](), set[Release]()
         for sample, candidates in samples.items():
             supported = {release for release in candidates if f"{version}.0" in release.requires_python}
-            outcome = sync_releases_skipping_failures(options.asaman.resolve(), options.folder.resolve() / version / sample, supported, version)
+            outcome = run_asaman_sync_dropping_packages_that_fail(
+                options.asaman.resolve(), options.folder.resolve() / version / sample, supported, version
+            )
             tried, fixed, failing = tried | supported, fixed | outcome[0], failing | outcome[1]
-        print(f"| {version} | {len(tried)} | {len(tried - failing)} | {format_release_list(fixed - failing)} | {format_release_list(failing)} |",
-              flush=True)
+        print(f"| {version} | {len(tried)} | {len(tried - failing)} | {format_package_names_and_versions(fixed - failing)} | "
+              f"{format_package_names_and_versions(failing)} |", flush=True)

@@ -31,12 +31,12 @@ def run_git(repository: Path, *arguments: str) -> bytes:
     return subprocess.check_output(["git", "-C", repository, *arguments])
 
 
-def find_file_in_wheel(repository_path: str, wheel_members: list[str]) -> "str | None":
+def find_wheel_entry_matching_repository_path(repository_path: str, wheel_members: list[str]) -> "str | None":
     """Returns the wheel member that corresponds to a repository path, such as a/b.py for src/a/b.py. If several match, the longest wins."""
     return max((member for member in wheel_members if f"/{repository_path}".endswith(f"/{member}")), key=len, default=None)
 
 
-def is_diff_already_applied(diff: bytes, path: str, content: bytes) -> bool:
+def is_diff_already_applied_to_file(diff: bytes, path: str, content: bytes) -> bool:
     """Returns True if a file's `content` already includes the changes in `diff`, which means that `git apply --reverse` can undo them."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, path)
@@ -59,11 +59,11 @@ def check_wheel_contains_security_fix(repository: Path, commit: str, wheel: Path
     is_fixed: dict[str, bool] = {}
     with zipfile.ZipFile(wheel) as archive:
         for path in run_git(repository, "show", "--format=", "--name-only", commit).decode().splitlines():
-            if name := find_file_in_wheel(path, archive.namelist()):
+            if name := find_wheel_entry_matching_repository_path(path, archive.namelist()):
                 # Some repositories have two copies of a module, such as one for Python 2 and one for Python 3.
                 # The wheel contains only one of them, so the wheel's file counts as fixed if it contains the changes to either copy.
                 diff = run_git(repository, "show", "--format=", "--binary", commit, "--", path)
-                is_fixed[name] = is_fixed.get(name, False) or is_diff_already_applied(diff, path, archive.read(name))
+                is_fixed[name] = is_fixed.get(name, False) or is_diff_already_applied_to_file(diff, path, archive.read(name))
             elif f"\n  {path}\n" in log:
                 skipped.append(path)
             else:
@@ -72,7 +72,7 @@ def check_wheel_contains_security_fix(repository: Path, commit: str, wheel: Path
     return f"{result} | {len(is_fixed)} | {', '.join(skipped)} | {', '.join(not_in_wheel)}"
 
 
-def build_patched_release(name: str, version: str, commit: str, repository: Path, project: Path) -> str:
+def build_package_with_security_patch(name: str, version: str, commit: str, repository: Path, project: Path) -> str:
     """Builds a release with the git commit `commit` applied as a patch. Returns table cells that say whether the wheel contains the fix."""
     project.mkdir(parents=True)
     (project / "fix.patch").write_bytes(run_git(repository, "format-patch", "--stdout", "-1", commit))
@@ -97,5 +97,5 @@ if __name__ == "__main__":
     for line in options.list.read_text().splitlines():
         if not line.startswith("#"):
             package, release, fix, _ = line.split()
-            cells = build_patched_release(package, release, fix, options.repositories / package, options.folder / package)
+            cells = build_package_with_security_patch(package, release, fix, options.repositories / package, options.folder / package)
             print(f"| {package} {release} | {fix[:8]} | {cells} |", flush=True)

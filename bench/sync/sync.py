@@ -50,7 +50,7 @@ class QuietFileHandler(http.server.SimpleHTTPRequestHandler):
         pass
 
 
-def measure_cold_cache_sync(project: Path, command: list[str | Path], _run: int) -> Figures:
+def time_recreating_venv_with_empty_cache(project: Path, command: list[str | Path], _run: int) -> Figures:
     """Deletes the project's .venv, and measures how long `command` takes to recreate it with an empty cache."""
     shutil.rmtree(project / ".venv", ignore_errors=True)
     with tempfile.TemporaryDirectory(dir=project.parent) as cache:
@@ -61,7 +61,7 @@ def measure_command_duration(project: Path, command: list[str | Path], _run: int
     return Figures([(project, command)])
 
 
-def format_subprocess_cpu_time_per_core(asaman_runs: list[Figures], peer_runs: list[Figures]) -> str:
+def format_cpu_time_per_core_of_asaman_subprocesses(asaman_runs: list[Figures], peer_runs: list[Figures]) -> str:
     """Returns a line with the CPU time of asaman's subprocesses per core, and its ratio to the elapsed time of uv or pixi (`peer_runs`).
 
     The CPU time per core estimates how long asaman would take if its own Java process had no overhead.
@@ -71,12 +71,12 @@ def format_subprocess_cpu_time_per_core(asaman_runs: list[Figures], peer_runs: l
     return f"asaman's child processes alone: {spread(lower_bounds)} s, {ratio:.2f} x"
 
 
-def benchmark_cold_and_warm_cache_sync(asaman: Path, project: Path) -> None:
+def benchmark_asaman_sync_with_cold_and_warm_cache(asaman: Path, project: Path) -> None:
     """Compares the speed of `asaman sync` with `uv sync` when caches are empty, and with `asaman --help` when the project is up to date."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     cold = {
-        "uv sync, empty cache": partial(measure_cold_cache_sync, project, [uv, "sync", "--frozen", "--no-dev"]),
-        "asaman sync --locked, committed wheels, empty cache": partial(measure_cold_cache_sync, project, [asaman, "sync", "--locked"]),
+        "uv sync, empty cache": partial(time_recreating_venv_with_empty_cache, project, [uv, "sync", "--frozen", "--no-dev"]),
+        "asaman sync --locked, committed wheels, empty cache": partial(time_recreating_venv_with_empty_cache, project, [asaman, "sync", "--locked"]),
     }
     print(table(in_turn(RUNS_PER_COMMAND, cold), next(iter(cold))))
     measure_command_duration(project, [asaman, "sync"], 0)
@@ -87,16 +87,16 @@ def benchmark_cold_and_warm_cache_sync(asaman: Path, project: Path) -> None:
     print(table(in_turn(RUNS_PER_COMMAND, warm), next(iter(warm))))
 
 
-def benchmark_sync_from_wheel_server(asaman: Path, project: Path) -> None:
+def benchmark_installing_wheels_from_http_server(asaman: Path, project: Path) -> None:
     """Serves the project's built wheels on localhost, and compares `asaman sync --wheels-from` to `uv sync`."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
-    def measure_sync_without_local_wheels(command: list[str | Path], run: int) -> Figures:
+    def delete_wheels_dir_then_time_install_command(command: list[str | Path], run: int) -> Figures:
         shutil.rmtree(project / "wheels", ignore_errors=True)
         os.sync()
-        return measure_cold_cache_sync(project, [*command, "--no-dev", "--no-install-project"], run)
+        return time_recreating_venv_with_empty_cache(project, [*command, "--no-dev", "--no-install-project"], run)
 
-    def measure_minimum_sync_duration(urls: list[str], _run: int) -> Figures:
+    def time_asaman_startup_uv_install_and_hashing(urls: list[str], _run: int) -> Figures:
         """Times three steps: starting asaman, installing the wheels with uv, and hashing the installed files.
 
         The total is a lower bound for `asaman sync --wheels-from`, which must do all three to install the wheels at `urls`.
@@ -115,14 +115,15 @@ def benchmark_sync_from_wheel_server(asaman: Path, project: Path) -> None:
             threading.Thread(target=server.serve_forever, daemon=True).start()
             server_url = f"http://127.0.0.1:{server.server_port}"
             sync_arguments = ["sync", "--locked", "--no-build", f"--wheels-from={server_url}"]
-            tools = {"uv sync, empty cache": partial(measure_sync_without_local_wheels, [uv, "sync", "--frozen"]),
-                     "asaman sync --wheels-from, empty cache": partial(measure_sync_without_local_wheels, [asaman, *sync_arguments]),
-                     "the bare steps": partial(measure_minimum_sync_duration, [f"{server_url}/{name}" for name in os.listdir(served_dir)])}
+            tools = {"uv sync, empty cache": partial(delete_wheels_dir_then_time_install_command, [uv, "sync", "--frozen"]),
+                     "asaman sync --wheels-from, empty cache": partial(delete_wheels_dir_then_time_install_command, [asaman, *sync_arguments]),
+                     "the bare steps": partial(time_asaman_startup_uv_install_and_hashing,
+                                               [f"{server_url}/{name}" for name in os.listdir(served_dir)])}
             print(table(in_turn(RUNS_PER_COMMAND, tools), next(iter(tools))))
             server.shutdown()
 
 
-def format_pixi_manifest(pins: dict[str, str], conda_packages: list[str]) -> str:
+def generate_pixi_toml_for_pinned_packages(pins: dict[str, str], conda_packages: list[str]) -> str:
     """Returns a pixi.toml that makes pixi build the pinned packages from their sdists."""
     return "\n".join([
         '[workspace]\nchannels = ["conda-forge"]\nplatforms = ["linux-64"]\nconda-pypi-map = {}',
@@ -134,7 +135,7 @@ def format_pixi_manifest(pins: dict[str, str], conda_packages: list[str]) -> str
     ])
 
 
-def benchmark_first_sync(asaman: Path, folder: Path) -> None:
+def compare_first_install_time_of_asaman_uv_and_pixi(asaman: Path, folder: Path) -> None:
     """Measures how long asaman, uv and pixi take to build two sets of sdists with empty caches: pure Python packages, and native ones."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
@@ -152,7 +153,7 @@ def benchmark_first_sync(asaman: Path, folder: Path) -> None:
         (project := folder / sample).mkdir(parents=True, exist_ok=True)
         (project / "requirements.txt").write_text("".join(f"{name}=={version}\n" for name, version in pins.items()))
         (project / "pixi").mkdir(exist_ok=True)
-        (project / "pixi/pixi.toml").write_text(format_pixi_manifest(pins, conda_packages))
+        (project / "pixi/pixi.toml").write_text(generate_pixi_toml_for_pinned_packages(pins, conda_packages))
         uv_args = f"pip install --native-tls --no-deps --no-binary {','.join(pins)} -r requirements.txt --python /usr/bin/python3 --target target"
         sync_outputs = ".venv wheels asaman.toml requirements.build.toml verified-requirements.txt"
         figures = in_turn(3, {
@@ -163,10 +164,10 @@ def benchmark_first_sync(asaman: Path, folder: Path) -> None:
             f"{sample}: asaman verify wheels": partial(measure_command_with_empty_cache, project, [asaman, "verify", "wheels"], ""),
         })
         for row in (f"{sample}: uv", f"{sample}: pixi"):
-            print(table(figures, row), format_subprocess_cpu_time_per_core(figures[f"{sample}: asaman sync"], figures[row]), "", sep="\n")
+            print(table(figures, row), format_cpu_time_per_core_of_asaman_subprocesses(figures[f"{sample}: asaman sync"], figures[row]), "", sep="\n")
 
 
-def generate_sdist(folder: Path, name: str) -> str:
+def write_synthetic_sdist(folder: Path, name: str) -> str:
     """Writes an sdist with 30 generated modules into `folder`, and returns a requirements.txt line that pins the sdist by hash."""
     source = folder / f"{name}-1"
     (source / name).mkdir(parents=True)
@@ -180,34 +181,34 @@ def generate_sdist(folder: Path, name: str) -> str:
     return f"{name}==1 --hash=sha256:{hashlib.sha256(sdist.read_bytes()).hexdigest()}\n"
 
 
-def benchmark_sync_of_many_packages(asaman: Path, folder: Path) -> None:
+def benchmark_asaman_sync_with_many_packages(asaman: Path, folder: Path) -> None:
     figures = {}
     for count in (50, 500):
         project = folder / str(count)
         if not project.exists():
-            lines = [generate_sdist(project / "sdists", f"made_up_{count}_{number}") for number in range(count)]
+            lines = [write_synthetic_sdist(project / "sdists", f"made_up_{count}_{number}") for number in range(count)]
             (project / "requirements.txt").write_text("--find-links sdists\n" + "".join(lines))
             figures[f"{count} packages, first run"] = [measure_command_duration(project, [asaman, "sync"], 0)]
-        cold_sync = partial(measure_cold_cache_sync, project, [asaman, "sync", "--locked"])
+        cold_sync = partial(time_recreating_venv_with_empty_cache, project, [asaman, "sync", "--locked"])
         figures |= in_turn(3, {f"{count} packages, committed wheels, empty cache": cold_sync})
         measure_command_duration(project, [asaman, "sync"], 0)
         figures |= in_turn(3, {f"{count} packages, nothing changed": partial(measure_command_duration, project, [asaman, "sync"])})
     print(table(figures))
 
 
-def run_sync_at_each_lock_file_commit(asaman: Path, clone: Path, start_command: str) -> None:
+def run_asaman_sync_at_commits_that_change_lock_file(asaman: Path, clone: Path, start_command: str) -> None:
     """Runs `asaman sync` and `start_command` at each of the last 11 commits that changed the lock file: one initial sync, and then ten updates."""
-    def run_in_git_clone(*command: str | Path) -> subprocess.CompletedProcess[str]:
+    def run_command_in_cloned_repository(*command: str | Path) -> subprocess.CompletedProcess[str]:
         return subprocess.run(command, cwd=clone, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
 
     lock = next(name for name in ("uv.lock", "poetry.lock", "pdm.lock", "Pipfile.lock", "requirements.txt") if (clone / name).exists())
     rows = ["| commit | new releases | built | seconds | exit code | starts |", "| --- | --- | --- | --- | --- | --- |"]
-    for commit in run_in_git_clone("git", "log", "--first-parent", "--format=%h", "-11", "--", lock).stdout.split()[::-1]:
-        run_in_git_clone("git", "checkout", "--force", commit).check_returncode()
+    for commit in run_command_in_cloned_repository("git", "log", "--first-parent", "--format=%h", "-11", "--", lock).stdout.split()[::-1]:
+        run_command_in_cloned_repository("git", "checkout", "--force", commit).check_returncode()
         start_time = time.monotonic()
-        sync_result = run_in_git_clone(asaman, "sync")
+        sync_result = run_command_in_cloned_repository(asaman, "sync")
         seconds = time.monotonic() - start_time
-        start_result = run_in_git_clone("sh", "-c", f". .venv/bin/activate; {start_command}")
+        start_result = run_command_in_cloned_repository("sh", "-c", f". .venv/bin/activate; {start_command}")
         print(f"## {commit}\n{sync_result.stdout}{start_result.stdout[-500:]}", flush=True)
         new_releases = re.findall(r"(?m)^ \+ \S+==", sync_result.stdout.partition("updated .venv")[0])
         # Count wheels only in the summary at the end of asaman's output, because the first line of the output also counts cached wheels.
@@ -229,11 +230,11 @@ if __name__ == "__main__":
     os.environ["UV_PYTHON_DOWNLOADS"] = "never"
     paths = options.asaman.resolve(), options.folder.resolve()
     if options.part == "replay":
-        run_sync_at_each_lock_file_commit(*paths, options.start)
+        run_asaman_sync_at_commits_that_change_lock_file(*paths, options.start)
     else:
         {
-            "first": benchmark_first_sync,
-            "speed": benchmark_cold_and_warm_cache_sync,
-            "share": benchmark_sync_from_wheel_server,
-            "scale": benchmark_sync_of_many_packages,
+            "first": compare_first_install_time_of_asaman_uv_and_pixi,
+            "speed": benchmark_asaman_sync_with_cold_and_warm_cache,
+            "share": benchmark_installing_wheels_from_http_server,
+            "scale": benchmark_asaman_sync_with_many_packages,
         }[options.part](*paths)

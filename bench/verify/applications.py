@@ -20,7 +20,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 Release = tuple[str, str]
 
 
-def verify_applications_and_print_failures(verify_command: list[str | Path], inputs: list[Path], work: Path) -> None:
+def run_verify_on_lock_files_and_print_failures(verify_command: list[str | Path], inputs: list[Path], work: Path) -> None:
     """Verifies each requirements file or lock file in `inputs`, and prints a table of failure counts and the reason for each failure."""
     print("| application | releases | fail | with notes | lines of the report | memory, MB |\n| --- | --- | --- | --- | --- | --- |")
     all_releases: set[Release] = set()
@@ -43,32 +43,32 @@ def verify_applications_and_print_failures(verify_command: list[str | Path], inp
         print(f"{name}=={version}: {summary}")
 
 
-def compare_verification_speed_with_uv_install(asaman: Path, python: str, pins: Path, runs: int, work: Path) -> None:
+def compare_speed_of_asaman_verify_and_uv_install(asaman: Path, python: str, pins: Path, runs: int, work: Path) -> None:
     """Times `asaman verify --quick` and an uncached `uv pip install`, and prints a table that compares them."""
     cache, hashed_pins = work / "cache", work / "hashed.txt"
     subprocess.run(["uv", "pip", "compile", "-q", "--no-deps", "--generate-hashes", "--no-cache", "--python", python, pins, "-o", hashed_pins],
                    check=True)
 
-    def measure_quick_verification(*arguments: str | Path) -> Figures:
+    def time_asaman_verify_with_quick_option(*arguments: str | Path) -> Figures:
         return Figures([[asaman, "verify", "--quick", *arguments, "--python", python, "--cache-dir", cache]],
                        fine=lambda code: code in (0, 1))
 
-    def measure_verification_after_version_change(requirements: Path) -> Figures:
+    def time_asaman_verify_after_one_package_update(requirements: Path) -> Figures:
         shutil.rmtree(cache)
         (work / "before.txt").write_text(re.sub(r"(?m)^requests==.*\n( .*\n)*", "requests==2.31.0\n", requirements.read_text()))
-        return measure_quick_verification(requirements, "--since", work / "before.txt")
+        return time_asaman_verify_with_quick_option(requirements, "--since", work / "before.txt")
 
     uv_install = ["uv", "pip", "install", "--no-deps", "-r", pins, "--python", python, "--target", cache / "target", "--cache-dir", cache / "uv"]
     rows: dict[str, list[Figures]] = defaultdict(list)
     for _ in range(runs):
         rows["uv's first install"].append(Figures([uv_install]))
         shutil.rmtree(cache)
-        rows["empty cache"].append(measure_quick_verification(pins))
-        rows["again"].append(measure_quick_verification(pins))
-        measure_quick_verification(hashed_pins)
-        rows["again, with hashes"].append(measure_quick_verification(hashed_pins))
-        rows["`--since` with one changed pin, empty cache"].append(measure_verification_after_version_change(pins))
-        rows["the same with hashes"].append(measure_verification_after_version_change(hashed_pins))
+        rows["empty cache"].append(time_asaman_verify_with_quick_option(pins))
+        rows["again"].append(time_asaman_verify_with_quick_option(pins))
+        time_asaman_verify_with_quick_option(hashed_pins)
+        rows["again, with hashes"].append(time_asaman_verify_with_quick_option(hashed_pins))
+        rows["`--since` with one changed pin, empty cache"].append(time_asaman_verify_after_one_package_update(pins))
+        rows["the same with hashes"].append(time_asaman_verify_after_one_package_update(hashed_pins))
         shutil.rmtree(cache)
     print(table(rows, floor="uv's first install"))
 
@@ -86,11 +86,11 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
         if options.runs:
-            compare_verification_speed_with_uv_install(options.asaman, options.python, options.inputs[0], options.runs, work)
+            compare_speed_of_asaman_verify_and_uv_install(options.asaman, options.python, options.inputs[0], options.runs, work)
         else:
             cache = options.cache_dir or work / "cache"
             verify_command = [options.asaman, "verify", "--quick", "--python", options.python, "--cache-dir", cache]
-            verify_applications_and_print_failures(verify_command, options.inputs, work)
+            run_verify_on_lock_files_and_print_failures(verify_command, options.inputs, work)
 
 
 if __name__ == "__main__":

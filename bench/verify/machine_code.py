@@ -19,7 +19,7 @@ FUNCTIONS_PER_FILE = 1200
 MAVEN_TARGET = Path(__file__).resolve().parents[2] / "target"
 
 
-def generate_c_source(file_number: int) -> str:
+def generate_c_source_with_many_functions(file_number: int) -> str:
     lines = ["int puts(const char *); static int total; static int f0(int n) { return n; }"]
     for i in range(1, FUNCTIONS_PER_FILE):
         cases = " ".join(f"case {k}: n = n * {i + k} + f{i - 1}(n ^ total); break;" for k in range(7))
@@ -29,7 +29,7 @@ def generate_c_source(file_number: int) -> str:
     return "\n".join(lines)
 
 
-def measure_cpu_time_and_peak_memory(command: list[str], folder: str) -> tuple[float, int]:
+def measure_cpu_time_and_peak_memory_of_command(command: list[str], folder: str) -> tuple[float, int]:
     """Runs `command`, and returns its CPU time in seconds and its peak memory in MB."""
     process = subprocess.Popen(command, cwd=folder)
     _, status, usage = os.wait4(process.pid, 0)
@@ -43,13 +43,15 @@ def main() -> None:
     java = [f"{os.environ['JAVA_HOME']}/bin/java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classpath]
     with tempfile.TemporaryDirectory() as folder:
         for file_number in range(C_FILE_COUNT):
-            Path(folder, f"{file_number}.c").write_text(generate_c_source(file_number))
-        build_seconds, _ = measure_cpu_time_and_peak_memory(["gcc", "-fPIC", "-c", *(f"{number}.c" for number in range(C_FILE_COUNT))], folder)
+            Path(folder, f"{file_number}.c").write_text(generate_c_source_with_many_functions(file_number))
+        build_seconds, _ = measure_cpu_time_and_peak_memory_of_command(
+            ["gcc", "-fPIC", "-c", *(f"{number}.c" for number in range(C_FILE_COUNT))], folder
+        )
         link = ["gcc", "-shared", *(f"{file_number}.o" for file_number in range(C_FILE_COUNT))]
-        build_seconds += measure_cpu_time_and_peak_memory([*link, "-Wl,--emit-relocs", "-o", "rebuilt.so"], folder)[0]
-        measure_cpu_time_and_peak_memory([*link, "-s", "-Wl,-z,ibtplt", "-o", "published.so"], folder)
+        build_seconds += measure_cpu_time_and_peak_memory_of_command([*link, "-Wl,--emit-relocs", "-o", "rebuilt.so"], folder)[0]
+        measure_cpu_time_and_peak_memory_of_command([*link, "-s", "-Wl,-z,ibtplt", "-o", "published.so"], folder)
         main_class = "org.asaman.proof.compare.machinecode.ElfEquivalenceBenchmarkMain"
-        proof_seconds, proof_memory = measure_cpu_time_and_peak_memory([*java, main_class, "published.so", "rebuilt.so"], folder)
+        proof_seconds, proof_memory = measure_cpu_time_and_peak_memory_of_command([*java, main_class, "published.so", "rebuilt.so"], folder)
         size = Path(folder, "published.so").stat().st_size / 10**6
     print(f"{size:.1f} MB: build {build_seconds:.1f} s, proof {proof_seconds:.1f} s ({proof_seconds / build_seconds:.0%}) in {proof_memory} MB")
 

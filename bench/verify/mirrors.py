@@ -24,7 +24,7 @@ from pathlib import Path
 import requests
 
 
-def populate_static_mirror(folder: Path, baseline: Path, cache: Path) -> dict[Path, str]:
+def copy_cached_packages_into_mirror_directory(folder: Path, baseline: Path, cache: Path) -> dict[Path, str]:
     """Copies wheels, sdists and build tools from asaman's cache into `folder`, with one subdirectory per project.
 
     `baseline` is the JSON report that lists the files to copy. Returns a dictionary that maps each copied file to its package's version.
@@ -87,7 +87,7 @@ def run_devpi_mirror(work: Path, versions: dict[Path, str]) -> Iterator[str]:
         yield index_url + "/+simple/"
 
 
-def print_summary_and_return_differing_wheels(report: Path) -> set[str]:
+def summarize_report_and_list_unreproduced_wheels(report: Path) -> set[str]:
     """Prints the count of each result in a JSON report of `asaman verify`, and returns the names of the wheels whose result is `differs`."""
     wheels = json.loads(report.read_text())["wheels"]
     print(report.stem, dict(Counter(wheel["result"] for wheel in wheels)), flush=True)
@@ -103,20 +103,20 @@ def main() -> None:
     parser.add_argument("--only", choices=["folder", "devpi"])
     args = parser.parse_args()
     folder = args.work / "folder"
-    versions = populate_static_mirror(folder, args.baseline, args.cache)
+    versions = copy_cached_packages_into_mirror_directory(folder, args.baseline, args.cache)
     http_server_command = [sys.executable, "-m", "http.server", "--bind", "127.0.0.1", "--directory", folder]
     mirrors = {
         "folder": start_server_on_free_port(http_server_command, args.work / "folder.log"),
         "devpi": run_devpi_mirror(args.work, versions),
     }
-    differing_in_baseline = print_summary_and_return_differing_wheels(args.baseline)
+    differing_in_baseline = summarize_report_and_list_unreproduced_wheels(args.baseline)
     new_differences = []
     for name in [args.only] if args.only else mirrors:
         report = args.work / f"{name}.json"
         with mirrors[name] as index_url:
             options = ["-i", index_url, "--cache-dir", args.cache, "--json", report]
             subprocess.run([args.asaman, "verify", args.requirements, *options], check=False)
-        differing_in_mirror = print_summary_and_return_differing_wheels(report)
+        differing_in_mirror = summarize_report_and_list_unreproduced_wheels(report)
         new_differences += [f"{file} differs through {name}" for file in sorted(differing_in_mirror - differing_in_baseline)]
     sys.exit("\n".join(new_differences) or 0)
 

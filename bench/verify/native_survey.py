@@ -14,7 +14,7 @@ from pathlib import Path
 CHECKOUT = Path(__file__).resolve().parents[2]
 
 
-def format_report_as_table_cells(report: Path) -> list[str]:
+def format_verify_report_as_markdown_cells(report: Path) -> list[str]:
     """Returns the Markdown table cells "result | cause" for each wheel in a JSON report.
 
     Returns an empty list if the report is missing, or if it says that an index or a tool did not respond.
@@ -48,11 +48,11 @@ def main() -> None:
         if not release or release.startswith("#"):
             continue
         report = options.results / f"{release}.json"
-        if not format_report_as_table_cells(report) and time.monotonic() < deadline:
+        if not format_verify_report_as_markdown_cells(report) and time.monotonic() < deadline:
             command = [options.asaman, "verify", release, "--machine-code", "--wheels", "native", "--json", str(report)]
             subprocess.run([*command, *asaman_options], stdout=sys.stderr, check=False)
         name = release.replace("==", " ")
-        cells = format_report_as_table_cells(report)
+        cells = format_verify_report_as_markdown_cells(report)
         for cell in cells:
             print(f"| {name} | {cell} |", flush=True)
         if not cells:

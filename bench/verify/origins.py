@@ -21,7 +21,7 @@ MAX_UNTRACED_WHEELS = 5
 WheelsByHash = dict[str, Any]
 
 
-def read_wheels_from_report(report: Path) -> WheelsByHash:
+def read_wheel_entries_from_verify_report(report: Path) -> WheelsByHash:
     """Returns the wheels in a JSON or HTML report of `asaman verify`, keyed by SHA-256 hash."""
     text = report.read_text(encoding="utf-8")
     if report.suffix == ".html":
@@ -29,7 +29,7 @@ def read_wheels_from_report(report: Path) -> WheelsByHash:
     return {wheel.get("sha256", ""): wheel for wheel in json.loads(text)["wheels"]}
 
 
-def run_quick_verification(asaman: str, wheels: WheelsByHash, options: list[str]) -> WheelsByHash:
+def run_asaman_verify_with_quick_option(asaman: str, wheels: WheelsByHash, options: list[str]) -> WheelsByHash:
     """Runs `asaman verify --quick` on `wheels`, pinned by hash, and returns the wheels in the new report."""
     pins: dict[str, str] = {}
     for digest, wheel in wheels.items():
@@ -42,7 +42,7 @@ def run_quick_verification(asaman: str, wheels: WheelsByHash, options: list[str]
         process = subprocess.run([*command, *options], capture_output=True, text=True, check=False)
         if not report.exists():
             sys.exit(process.stderr)
-        return read_wheels_from_report(report)
+        return read_wheel_entries_from_verify_report(report)
 
 
 def main() -> int:
@@ -50,8 +50,8 @@ def main() -> int:
     parser.add_argument("--asaman", default=str(CHECKOUT / "asaman"))
     parser.add_argument("--report", type=Path, default=CHECKOUT / "docs/reports/survey.json")
     args, options = parser.parse_known_args()
-    rebuild_results = read_wheels_from_report(args.report)
-    quick_results = run_quick_verification(args.asaman, rebuild_results, options)
+    rebuild_results = read_wheel_entries_from_verify_report(args.report)
+    quick_results = run_asaman_verify_with_quick_option(args.asaman, rebuild_results, options)
     accepted = untraced = changed = missed = 0
     for digest, wheel in rebuild_results.items():
         contents = quick_results.get(digest, {}).get("contents") or {"result": "unknown"}

@@ -33,7 +33,9 @@ WARM_CACHE_ROW = "`--quick`, nothing changed"
 ONE_UPDATE_ROW = "`--quick`, one package updated"
 
 
-def write_release_to_local_index(index: Path, name: str, sources: dict[str, bytes], unexplained_file_chunks: Iterable[bytes] = ()) -> str:
+def write_sdist_and_wheel_to_local_package_index(
+    index: Path, name: str, sources: dict[str, bytes], unexplained_file_chunks: Iterable[bytes] = ()
+) -> str:
     """Writes an sdist and a wheel into the package index in the directory `index`, and returns a requirements line with their hashes.
 
     If `unexplained_file_chunks` is given, the wheel contains one extra file with those bytes. That file is not in the sdist.
@@ -70,7 +72,7 @@ def write_release_to_local_index(index: Path, name: str, sources: dict[str, byte
     return f"{name}==1.0" + "".join(f" --hash=sha256:{digest}" for digest in hashes.values()) + "\n"
 
 
-def run_verification_and_list_wheels(command: list[str | Path]) -> list[dict[str, Any]]:
+def run_asaman_verify_and_list_checked_wheels(command: list[str | Path]) -> list[dict[str, Any]]:
     """Runs an `asaman verify --quick` command, and returns the wheels in its JSON report.
 
     Exits if asaman did not compare every wheel with its sdist, because the timing of an incomplete run would be misleading.
@@ -82,7 +84,7 @@ def run_verification_and_list_wheels(command: list[str | Path]) -> list[dict[str
     return wheels
 
 
-def find_download_urls(index_url: str, wheels: list[dict[str, Any]], requirements: str) -> set[str]:
+def find_download_urls_of_wheels_and_sdists(index_url: str, wheels: list[dict[str, Any]], requirements: str) -> set[str]:
     """Returns the download URLs of `wheels` and of their sdists. An sdist is included if its hash occurs in the text `requirements`."""
     wheel_filenames, urls = {wheel["filename"] for wheel in wheels}, set()
     for project in {wheel["name"] for wheel in wheels}:
@@ -93,7 +95,7 @@ def find_download_urls(index_url: str, wheels: list[dict[str, Any]], requirement
     return urls
 
 
-def measure_curl_download(urls: set[str]) -> float:
+def time_downloading_urls_with_curl(urls: set[str]) -> float:
     """Downloads `urls` with curl, and returns the elapsed seconds. curl reuses connections as asaman does, so the comparison is fair."""
     with tempfile.TemporaryDirectory() as folder:
         start = time.monotonic()
@@ -102,7 +104,7 @@ def measure_curl_download(urls: set[str]) -> float:
         return time.monotonic() - start
 
 
-def measure_verification_of_web_app(options: argparse.Namespace, work: Path, rows: dict[str, list[Figures]]) -> list[float]:
+def time_asaman_verify_on_web_app_requirements(options: argparse.Namespace, work: Path, rows: dict[str, list[Figures]]) -> list[float]:
     """Times `asaman verify --quick` on web-app.txt, and appends the measurements to `rows`.
 
     The measurement is repeated `options.runs` times. If --index-url is set, each repetition also downloads the verified wheels and sdists
@@ -118,31 +120,35 @@ def measure_verification_of_web_app(options: argparse.Namespace, work: Path, row
         # Exit code 1 is expected, because two wheels in web-app.txt contain files that are not in their sdists.
         rows[COLD_CACHE_ROW].append(Figures([[*quick_command, cache, requirements]], fine=1))
         rows[WARM_CACHE_ROW].append(Figures([[*quick_command, cache, requirements]], fine=1))
-        run_verification_and_list_wheels([*quick_command, cache_before_update, requirements_before_update])
+        run_asaman_verify_and_list_checked_wheels([*quick_command, cache_before_update, requirements_before_update])
         rows[ONE_UPDATE_ROW].append(Figures([[*quick_command, cache_before_update, requirements]], fine=1))
-        wheels = run_verification_and_list_wheels([*quick_command, cache, requirements])
+        wheels = run_asaman_verify_and_list_checked_wheels([*quick_command, cache, requirements])
         if options.index_url:
-            download_seconds.append(measure_curl_download(find_download_urls(options.index_url, wheels, WEB_APP_REQUIREMENTS.read_text())))
+            download_seconds.append(
+                time_downloading_urls_with_curl(find_download_urls_of_wheels_and_sdists(options.index_url, wheels, WEB_APP_REQUIREMENTS.read_text()))
+            )
     return download_seconds
 
 
-def measure_verification_of_large_inputs(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> None:
+def time_verifying_many_packages_and_one_huge_wheel(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> None:
     """Times `asaman verify --quick` on 500 generated packages and on a wheel of 1 GB, and appends the measurements to `rows`."""
     index, many_packages, huge_package = work / "index", work / "many.txt", work / "huge.txt"
     modules = {"__init__.py": b""} | {f"module_{number}.py": b"value = %d\n" % number * 100 for number in range(199)}
     many_packages.write_text("".join(
-        write_release_to_local_index(index, f"p{n}", {f"p{n}/{path}": code for path, code in modules.items()}) for n in range(500)
+        write_sdist_and_wheel_to_local_package_index(index, f"p{n}", {f"p{n}/{path}": code for path, code in modules.items()}) for n in range(500)
     ))
-    huge_package.write_text(write_release_to_local_index(index, "huge", {"huge/__init__.py": b""}, [random.Random(1).randbytes(MEGABYTE)] * 1000))
+    huge_package.write_text(
+        write_sdist_and_wheel_to_local_package_index(index, "huge", {"huge/__init__.py": b""}, [random.Random(1).randbytes(MEGABYTE)] * 1000)
+    )
     quick_command: list[str | Path] = [asaman, "verify", "--quick", "--index-url", index.as_uri(), "--cache-dir", work / "large"]
     rows["500 generated packages of 200 files, empty cache"].append(Figures([[*quick_command, many_packages]]))
     rows["the same, nothing changed"].append(Figures([[*quick_command, many_packages]]))
     rows["the same, as JSON"].append(Figures([[*quick_command, many_packages, "--format", "json"]]))
     rows["a generated wheel with an unexplained file of 1 GB"].append(Figures([[*quick_command, huge_package]], fine=1))
-    run_verification_and_list_wheels([*quick_command, huge_package])
+    run_asaman_verify_and_list_checked_wheels([*quick_command, huge_package])
 
 
-def format_results_as_markdown(rows: dict[str, list[Figures]], download_seconds: list[float]) -> str:
+def format_benchmark_results_as_markdown(rows: dict[str, list[Figures]], download_seconds: list[float]) -> str:
     lines = [
         "## Verification without a build\n",
         f"Written by `bench/verify/quick.py` on {PROCESSORS} processors, for the 48 packages of `web-app.txt`. Times are medians, with their range.",
@@ -166,9 +172,9 @@ def main() -> None:
     subprocess.run([options.asaman, "--version"], check=True)
     rows: dict[str, list[Figures]] = defaultdict(list)
     with tempfile.TemporaryDirectory() as work:
-        download_seconds = measure_verification_of_web_app(options, Path(work), rows)
-        measure_verification_of_large_inputs(options.asaman, Path(work), rows)
-    text = format_results_as_markdown(rows, download_seconds)
+        download_seconds = time_asaman_verify_on_web_app_requirements(options, Path(work), rows)
+        time_verifying_many_packages_and_one_huge_wheel(options.asaman, Path(work), rows)
+    text = format_benchmark_results_as_markdown(rows, download_seconds)
     print(text)
     if failed := [name for name, runs in rows.items() if any(run.failed for run in runs)]:
         sys.exit(f"unexpected exit code: {failed}")

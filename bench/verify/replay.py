@@ -18,7 +18,7 @@ def run_git(folder: Path, *arguments: str) -> str:
     return subprocess.run(command, capture_output=True, text=True, check=True).stdout
 
 
-def verify_each_lock_file_commit(repository: Path, commit_count: int, verify_command: list[str], work: Path) -> list[int]:
+def run_verify_at_commits_that_change_lock_file(repository: Path, commit_count: int, verify_command: list[str], work: Path) -> list[int]:
     """Verifies the last `commit_count` changes to the repository's lock file, and returns asaman's exit code for each change.
 
     The function first accepts all problems in the oldest version of the lock file, so that a change fails only if it adds a new problem.
@@ -60,7 +60,7 @@ def main() -> None:
     results = {}
     for repository in options.repositories:
         with tempfile.TemporaryDirectory() as work:
-            results[repository] = verify_each_lock_file_commit(repository, options.commits, verify_command, Path(work))
+            results[repository] = run_verify_at_commits_that_change_lock_file(repository, options.commits, verify_command, Path(work))
     for repository, exit_codes in results.items():
         unchecked = len(exit_codes) - exit_codes.count(0) - exit_codes.count(1)
         print(f"{repository}: {len(exit_codes)} commits, {exit_codes.count(1)} fail, {unchecked} could not be checked")

@@ -8,19 +8,19 @@ import tempfile
 from pathlib import Path
 
 from bench.measure import EPOCH, PROCESSORS, RESULTS, Figures, write_section
-from bench.verify.quick import CHECKOUT, write_release_to_local_index
+from bench.verify.quick import CHECKOUT, write_sdist_and_wheel_to_local_package_index
 
 REPOSITORY_FILE_COUNTS = (1_000, 10_000, 100_000)
 
 
-def create_monorepo(folder: Path, file_count: int) -> None:
+def create_synthetic_git_monorepo(folder: Path, file_count: int) -> None:
     """Creates a git repository with `file_count` files, and publishes 200 of them as the package `demo` in a local index.
 
     Also writes a pyproject.toml that tells asaman to compare `demo` with this repository.
     """
     sources = {f"demo/module_{number}.py": b"value = %d\n" % number for number in range(199)}
     folder.mkdir()
-    (folder / "requirements.txt").write_text(write_release_to_local_index(folder / "index", "demo", sources))
+    (folder / "requirements.txt").write_text(write_sdist_and_wheel_to_local_package_index(folder / "index", "demo", sources))
     (folder / "pyproject.toml").write_text(f'[tool.asaman.verify.repositories]\ndemo = "{folder / "repository"}"\n')
     files = {f"libs/demo/{path}": code for path, code in sources.items()}
     files["libs/demo/setup.py"] = b"import setuptools\nsetuptools.setup()\n"
@@ -32,13 +32,13 @@ def create_monorepo(folder: Path, file_count: int) -> None:
     subprocess.run(["git", "-C", folder / "repository", "fast-import", "--quiet"], input=fast_import_script, check=True)
 
 
-def measure_verification_of_large_repositories(asaman: Path, work: Path) -> list[str]:
+def time_verifying_package_against_large_git_repos(asaman: Path, work: Path) -> list[str]:
     """Measures the speed and memory use of `asaman verify --repository` on ever larger git repositories. Returns a Markdown table's lines."""
     lines = ["The test release has 200 files, in a subfolder that asaman has to find. Memory is that of the largest process.\n",
              "| files in the repository | empty cache, s | MB | cached, s | MB |\n| --- | --- | --- | --- | --- |"]
     for file_count in REPOSITORY_FILE_COUNTS:
         folder = work / str(file_count)
-        create_monorepo(folder, file_count)
+        create_synthetic_git_monorepo(folder, file_count)
         command = [asaman, "verify", "--quick", "--repository", "--index-url", (folder / "index").as_uri(),
                    "--cache-dir", folder / "cache", folder / "requirements.txt"]
         cold, warm = Figures([command]), Figures([command])
@@ -48,7 +48,7 @@ def measure_verification_of_large_repositories(asaman: Path, work: Path) -> list
     return lines
 
 
-def measure_overhead_of_repository_option(asaman: Path, work: Path, releases: list[str]) -> list[str]:
+def report_time_added_by_comparing_with_git_source(asaman: Path, work: Path, releases: list[str]) -> list[str]:
     """Measures how much time `--repository` adds to `asaman verify --quick`, and returns the lines of a Markdown table.
 
     The table compares verifying all `releases` in one command with verifying each release in a separate command.
@@ -56,15 +56,15 @@ def measure_overhead_of_repository_option(asaman: Path, work: Path, releases: li
     quick_command: list[str | Path] = [asaman, "verify", "--quick", "-q", "--cache-dir", work / "cache"]
     subprocess.run([*quick_command, "--repository", *releases], check=True)
 
-    def measure_seconds_added_by_repository_option(pins: list[str]) -> tuple[float, float]:
+    def measure_extra_seconds_to_compare_with_git_source(pins: list[str]) -> tuple[float, float]:
         """Returns the wall-clock seconds and the CPU seconds that `--repository` adds per release."""
         baseline, with_repository = Figures([[*quick_command, *pins]]), Figures([[*quick_command, "--repository", *pins]])
         if baseline.failed or with_repository.failed:
             sys.exit(f"not verified: {pins}")
         return (with_repository.wall - baseline.wall) / len(pins), (with_repository.cpu - baseline.cpu) / len(pins)
 
-    rows = {"all in one run, mean": [measure_seconds_added_by_repository_option(releases) for _ in range(3)],
-            "a run for each, median": [measure_seconds_added_by_repository_option([release]) for release in releases]}
+    rows = {"all in one run, mean": [measure_extra_seconds_to_compare_with_git_source(releases) for _ in range(3)],
+            "a run for each, median": [measure_extra_seconds_to_compare_with_git_source([release]) for release in releases]}
     return [f"\nThe next table shows the time that `--repository` adds with a warm cache, for {', '.join(releases)}.",
             "The published figures use local copies of the repositories, so they include no network time.\n",
             "| added per release | wall, s | CPU, s |\n| --- | --- | --- |",
@@ -82,9 +82,9 @@ def main() -> None:
     subprocess.run([options.asaman, "--version"], check=True)
     lines = ["## Comparison with the repository\n", f"Written by `bench/verify/repository.py` on {PROCESSORS} processors.\n"]
     with tempfile.TemporaryDirectory() as work:
-        lines += measure_verification_of_large_repositories(options.asaman, Path(work))
+        lines += time_verifying_package_against_large_git_repos(options.asaman, Path(work))
         if options.releases:
-            lines += measure_overhead_of_repository_option(options.asaman, Path(work), options.releases)
+            lines += report_time_added_by_comparing_with_git_source(options.asaman, Path(work), options.releases)
     text = "\n".join(lines) + "\n"
     print(text)
     write_section(options.output, text)

@@ -26,21 +26,29 @@ class RepositoryCheckOutcome:
     sha256: str
 
 
-def create_offline_git_environment(copies: Path, work: Path) -> dict[str, str]:
+def create_env_that_redirects_git_to_local_clones(copies: Path, work: Path) -> dict[str, str]:
     """Returns environment variables that redirect git's HTTPS URLs to the local directory `copies`, so that git contacts no remote host."""
     config = work / "gitconfig"
     config.write_text(f'[url "{copies.resolve().as_uri()}/"]\ninsteadOf = https://\n[uploadpack]\nallowFilter = true\n')
     return {**os.environ, "GIT_CONFIG_GLOBAL": str(config.resolve()), "GIT_ALLOW_PROTOCOL": "file"}
 
 
-def verify_releases_against_repositories(options: argparse.Namespace, run_name: str, arguments: list[str]) -> dict[str, RepositoryCheckOutcome]:
+def verify_packages_against_their_git_repositories(
+    options: argparse.Namespace, run_name: str, arguments: list[str]
+) -> dict[str, RepositoryCheckOutcome]:
     """Runs `asaman verify --repository` with `arguments`, and returns the outcome for each release, keyed by NAME==VERSION."""
     report = options.work / f"{run_name}.json"
     report.unlink(missing_ok=True)
     command = [options.asaman, "verify", "--repository", "--cache-dir", options.work / "cache", "--json", report]
     start = time.monotonic()
     with (options.work / f"{run_name}.log").open("w") as log:
-        subprocess.run([*command, *arguments], env=create_offline_git_environment(options.copies, options.work), stdout=log, stderr=log, check=False)
+        subprocess.run(
+            [*command, *arguments],
+            env=create_env_that_redirects_git_to_local_clones(options.copies, options.work),
+            stdout=log,
+            stderr=log,
+            check=False,
+        )
     if not report.exists():
         raise SystemExit(f"asaman wrote no report; see {log.name}")
     print(f"{run_name}: {time.monotonic() - start:.0f} s")
@@ -53,7 +61,7 @@ def verify_releases_against_repositories(options: argparse.Namespace, run_name: 
     return outcomes
 
 
-def print_verification_results(outcomes: dict[str, RepositoryCheckOutcome]) -> None:
+def print_result_counts_and_unverified_packages(outcomes: dict[str, RepositoryCheckOutcome]) -> None:
     for result, count in Counter(outcome.result for outcome in outcomes.values()).most_common():
         print(f"{result}: {count} of {len(outcomes)} ({count / len(outcomes):.1%})")
     for pin, outcome in sorted(outcomes.items()):
@@ -71,8 +79,8 @@ def main() -> None:
     parser.add_argument("--skip", nargs="*", default=["lxml"], metavar="NAME", help="do not build these large packages")
     options = parser.parse_args()
     options.work.mkdir(parents=True, exist_ok=True)
-    outcomes = verify_releases_against_repositories(options, "quick", ["--quick", "-r", str(options.releases)])
-    print_verification_results(outcomes)
+    outcomes = verify_packages_against_their_git_repositories(options, "quick", ["--quick", "-r", str(options.releases)])
+    print_result_counts_and_unverified_packages(outcomes)
     pins_to_build = [pin for pin, outcome in outcomes.items() if outcome.needs_build and pin.split("==")[0] not in options.skip]
     if pins_to_build and options.build_index:
         # Create a package index that has no wheels, so that asaman only rebuilds each sdist from its git commit and compiles nothing.
@@ -83,7 +91,7 @@ def main() -> None:
             shutil.copyfile(options.work / "cache/cas" / file.sha256[:2] / file.sha256, folder / file.filename)
             (folder / "index.html").write_text(f'<a href="{file.filename}#sha256={file.sha256}">{file.filename}</a>')
         arguments = ["--index-url", index.as_uri(), "--with-index", options.build_index, *pins_to_build]
-        print_verification_results(outcomes | verify_releases_against_repositories(options, "full", arguments))
+        print_result_counts_and_unverified_packages(outcomes | verify_packages_against_their_git_repositories(options, "full", arguments))
 
 
 if __name__ == "__main__":

@@ -35,7 +35,7 @@ JDK_INSTALL_COMMANDS = {
 }
 
 
-def copy_maven_project(checkout: Path, destination: Path) -> None:
+def copy_asaman_java_sources_and_maven_config(checkout: Path, destination: Path) -> None:
     """Copies asaman's Java sources and Maven configuration to `destination`, so that Maven does not write into the checkout."""
     for name in ("src/main", ".mvn"):
         shutil.copytree(checkout / name, destination / name, ignore=shutil.ignore_patterns("__pycache__"))
@@ -101,7 +101,7 @@ def select_jdk_and_maven_cache_dir() -> Path:
 
 
 @contextlib.contextmanager
-def add_directory_to_cache_atomically(name: str) -> Iterator[Path]:
+def add_directory_to_download_cache_atomically(name: str) -> Iterator[Path]:
     """Adds the directory `name` to the download cache atomically.
 
     This context manager yields a temporary directory, and the caller creates `name` inside it. On exit, `name` moves into the cache.
@@ -137,7 +137,7 @@ class JavaBuildTools:
         java_home = java.find_java_home("javac")
         if java_home:
             return java_home
-        pins = downloads.JDK_ARCHIVES_BY_PLATFORM.get(downloads.detect_platform())
+        pins = downloads.JDK_ARCHIVES_BY_PLATFORM.get(downloads.detect_os_and_cpu_architecture())
         if not pins:
             hints = (Hint("to install one, run as root", command) for manager, command in JDK_INSTALL_COMMANDS.items() if shutil.which(manager))
             raise CannotStart(
@@ -149,8 +149,8 @@ class JavaBuildTools:
         is_zip = pins[0].source == downloads.AZUL_CDN
         name = ("openjdk-" if is_zip else "") + Path(pins[0].path).stem
         self.report_progress(f"found no JDK {java.OLDEST} or later, downloading one into {select_jdk_and_maven_cache_dir()} (over 100 MB)")
-        with add_directory_to_cache_atomically(name) as staging:
-            for file in [downloads.download_pinned_file(pin, staging, self.report_progress) for pin in pins]:
+        with add_directory_to_download_cache_atomically(name) as staging:
+            for file in [downloads.download_file_and_verify_sha256(pin, staging, self.report_progress) for pin in pins]:
                 if is_zip:
                     downloads.unpack_zipped_jdk(file, staging / name / "lib/jvm")
                 else:
@@ -169,8 +169,8 @@ class JavaBuildTools:
         scripts = [Path(directory, name, "bin", "mvn.cmd" if os.name == "nt" else "mvn") for directory in java.list_jdk_and_maven_cache_dirs()]
         if not any(map(os.path.isfile, scripts)):
             self.report_progress(f"found no Maven, downloading it into {select_jdk_and_maven_cache_dir()} (9 MB)")
-            with add_directory_to_cache_atomically(name) as staging:
-                with downloads.download_pinned_file(downloads.MAVEN_ARCHIVE, staging, self.report_progress).open("rb") as archive:
+            with add_directory_to_download_cache_atomically(name) as staging:
+                with downloads.download_file_and_verify_sha256(downloads.MAVEN_ARCHIVE, staging, self.report_progress).open("rb") as archive:
                     downloads.unpack_tar(archive, staging)
         return str(next(filter(os.path.isfile, scripts), scripts[0]))
 
@@ -179,7 +179,7 @@ class JavaBuildTools:
         with tempfile.TemporaryDirectory(prefix="asaman-maven-") as config_directory:
             # Pass the system's and the user's CA certificates to Maven if asaman downloaded the JDK, or if the user configured a CA bundle.
             is_downloaded_jdk = java_home.startswith(tuple(java.list_jdk_and_maven_cache_dirs()))
-            if (is_downloaded_jdk or downloads.list_user_ca_bundles()) and "trustStore" not in os.environ.get("MAVEN_OPTS", ""):
+            if (is_downloaded_jdk or downloads.list_ca_bundles_from_environment_variables()) and "trustStore" not in os.environ.get("MAVEN_OPTS", ""):
                 store = Path(config_directory, "trust.jks")
                 store.write_bytes(downloads.create_java_trust_store())
                 command += [f"-Djavax.net.ssl.trustStore={store}", f"-Djavax.net.ssl.trustStorePassword={downloads.TRUST_STORE_PASSWORD}"]

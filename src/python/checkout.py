@@ -23,7 +23,7 @@ from asaman import java, launcher  # noqa: E402
 from asaman.messages import Hint  # noqa: E402
 
 
-def read_installed_tool_paths() -> "tuple[str, str, str] | None":
+def read_paths_of_asaman_jars_uv_and_java() -> "tuple[str, str, str] | None":
     """Reads .tools/current and returns three paths: asaman's jar directory, uv, and the Java home. Returns None if a required file is missing."""
     try:
         with open(CURRENT_SETUP_FILE, "rb") as file:
@@ -35,7 +35,7 @@ def read_installed_tool_paths() -> "tuple[str, str, str] | None":
     return (app_directory, uv, java_home) if is_complete else None
 
 
-def is_path_modified_after(path: str, timestamp_ns: int) -> bool:
+def was_path_modified_after_timestamp(path: str, timestamp_ns: int) -> bool:
     """Returns true if the path, or anything below it, was modified after the timestamp."""
     if os.stat(path).st_mtime_ns > timestamp_ns:
         return True
@@ -52,24 +52,24 @@ def is_path_modified_after(path: str, timestamp_ns: int) -> bool:
 def is_asaman_build_up_to_date(java_home: str) -> bool:
     setup_time_ns = os.stat(CURRENT_SETUP_FILE).st_mtime_ns
     paths = [os.path.join(java_home, "release"), *(os.path.join(CHECKOUT, name) for name in BUILD_INPUT_PATHS)]
-    return java.is_supported_java(java_home) and not any(is_path_modified_after(path, setup_time_ns) for path in paths)
+    return java.is_supported_java(java_home) and not any(was_path_modified_after_timestamp(path, setup_time_ns) for path in paths)
 
 
 def main(program: str, *arguments: str) -> None:
     with launcher.StartupErrorHandler(program):
-        setup = read_installed_tool_paths()
+        setup = read_paths_of_asaman_jars_uv_and_java()
         if not setup or not is_asaman_build_up_to_date(setup[2]):
             import first_start
 
-            first_start.build_asaman_in_checkout(CHECKOUT, program)
-            setup = read_installed_tool_paths()
+            first_start.build_asaman_in_git_checkout(CHECKOUT, program)
+            setup = read_paths_of_asaman_jars_uv_and_java()
         if not setup:
             raise launcher.CannotStart(f"the build of asaman in {TOOLS_DIRECTORY} is incomplete", Hint("remove that directory and try again"))
         app_directory, uv, java_home = setup
         java_home = java_home if java.is_supported_java(java_home) else java.find_java_home() or ""
         if not java_home:
             raise launcher.CannotStart(launcher.NO_JAVA_MESSAGE, launcher.INSTALL_JAVA_HINT)
-        launcher.exec_jvm(launcher.create_validated_jvm_command(program, list(arguments), java_home, app_directory, uv))
+        launcher.exec_jvm(launcher.build_java_command_and_check_that_jvm_starts(program, list(arguments), java_home, app_directory, uv))
 
 
 main(*sys.argv[1:])

@@ -39,7 +39,7 @@ MAVEN_CENTRAL = DownloadSource("Maven Central", "https://repo.maven.apache.org/m
 AZUL_CDN = DownloadSource("Azul", "https://cdn.azul.com/zulu/bin", "ASAMAN_AZUL_MIRROR")
 ZULU_JDK = "zulu25.32.21-ca-jdk25.0.2"
 
-# This table lists the downloads for each platform: a JDK and any shared libraries that it needs. The keys come from detect_platform().
+# This table lists the downloads for each platform: a JDK and any shared libraries that it needs. The keys come from detect_os_and_cpu_architecture().
 JDK_ARCHIVES_BY_PLATFORM = {
     "linux-x86_64": [
         PinnedFile(CONDA_FORGE, "linux-64/openjdk-25.0.2-h1602c4f_26.conda", "703aa71462f1b7b8804e1ba6f2663073c47808c693e8a912eb0ce3191ebe90fb"),
@@ -68,7 +68,7 @@ SYSTEM_CA_BUNDLES = ("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/c
 TRUST_STORE_PASSWORD = "changeit"  # This is Java's default password. The trust store contains only public certificates.
 
 
-def detect_platform() -> str:
+def detect_os_and_cpu_architecture() -> str:
     """Returns a platform name such as linux-x86_64, linux-x86_64-musl or macosx-arm64.
 
     On macOS, this function asks for the actual CPU type, because sysconfig can return a name such as macosx-11.0-universal2.
@@ -79,7 +79,7 @@ def detect_platform() -> str:
     return name + "-musl" if name.startswith("linux") and platform.libc_ver()[0] != "glibc" else name
 
 
-def list_user_ca_bundles() -> list[str]:
+def list_ca_bundles_from_environment_variables() -> list[str]:
     return [os.environ[name] for name in CA_BUNDLE_VARIABLES if os.environ.get(name)]
 
 
@@ -88,7 +88,7 @@ def create_ssl_context() -> ssl.SSLContext:
     context = ssl.create_default_context()
     # Turn off strict X.509 checks, as pip does, because the CA certificates of common proxies fail them.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    for path in dict.fromkeys([*filter(os.path.isfile, SYSTEM_CA_BUNDLES), *list_user_ca_bundles()]):
+    for path in dict.fromkeys([*filter(os.path.isfile, SYSTEM_CA_BUNDLES), *list_ca_bundles_from_environment_variables()]):
         try:
             # Load a directory's certificates one by one, because `capath` loads them lazily, and they could then not be exported for Maven.
             for file in filter(Path.is_file, Path(path).glob("*.[0-9]")) if os.path.isdir(path) else [path]:
@@ -140,7 +140,7 @@ def create_maven_settings_xml() -> str | None:
     return f"<settings><proxies>{proxies}</proxies><mirrors>{mirror}</mirrors></settings>" if proxies or mirror else None
 
 
-def download_pinned_file(pin: PinnedFile, directory: Path, report_progress: Callable[[str], None]) -> Path:
+def download_file_and_verify_sha256(pin: PinnedFile, directory: Path, report_progress: Callable[[str], None]) -> Path:
     """Downloads a file into `directory`, checks its SHA-256, and returns its path. Never prints the URL, which might contain a password."""
     file, mirror_variable = directory / pin.path.rpartition("/")[2], pin.source.mirror_variable
     mirror = os.environ.get(mirror_variable)

@@ -48,7 +48,7 @@ class CheckoutSetup:
     def report_progress(self, message: str) -> None:
         print(f"{self.program}: {message}", file=sys.stderr, flush=True)
 
-    def read_previous_jar_dir_and_java_home(self) -> tuple[str, str]:
+    def read_jar_dir_and_java_home_of_last_build(self) -> tuple[str, str]:
         """Reads .tools/current and returns the name of asaman's jar directory and the Java home. Returns empty strings before the first build."""
         try:
             app, _, java_home = os.fsdecode((self.tools_directory / "current").read_bytes()).splitlines()
@@ -57,23 +57,23 @@ class CheckoutSetup:
         return app, java_home
 
     def update_asaman_and_uv_if_outdated(self) -> None:
-        previous_app, previous_java_home = self.read_previous_jar_dir_and_java_home()
+        previous_app, previous_java_home = self.read_jar_dir_and_java_home_of_last_build()
         java_home = previous_java_home
         (self.staging / "current").touch()
         start_time_ns = (self.staging / "current").stat().st_mtime_ns
-        build_tools.copy_maven_project(self.checkout, self.staging / "source")
+        build_tools.copy_asaman_java_sources_and_maven_config(self.checkout, self.staging / "source")
         app = self.tools_directory / ("app-" + hash_files_matching_glob(self.staging / "source", "**/*"))
         uv = self.tools_directory / ("uv-" + hash_files_matching_glob(self.checkout / "tools/pins", "uv.txt"))
         if not app.is_dir():
             java_home = java_home if java.is_supported_java(java_home, "javac") else self.build_tools.jdk()
             self.build_asaman_with_maven(java_home, app)
         if not uv.is_dir():
-            self.install_pinned_uv(uv)
+            self.install_pinned_version_of_uv(uv)
         if not java.is_supported_java(java_home):
             java_home = java.find_java_home() or self.build_tools.jdk()
-        archive = Path(launcher.get_class_data_sharing_archive_path(str(app)))
+        archive = Path(launcher.get_jvm_class_data_sharing_archive_path(str(app)))
         if java_home != previous_java_home or not archive.exists() or Path(java_home, "release").stat().st_mtime > archive.stat().st_mtime:
-            self.create_class_data_sharing_archive(java_home, app, uv / "uv")
+            self.create_jvm_class_data_sharing_archive(java_home, app, uv / "uv")
 
         (self.staging / "current").write_bytes(os.fsencode(f"{app.name}\n{uv.name}\n{java_home}\n"))
         os.utime(self.staging / "current", ns=(start_time_ns, start_time_ns))
@@ -93,7 +93,7 @@ class CheckoutSetup:
         build_tools.copy_asaman_jar_and_libraries(source / "target/asaman.jar", source / "target/lib", self.staging / "app")
         (self.staging / "app").rename(app)
 
-    def install_pinned_uv(self, uv: Path) -> None:
+    def install_pinned_version_of_uv(self, uv: Path) -> None:
         self.report_progress("downloading uv for the first run")
         log = self.tools_directory / "uv.log"
         result = build_tools.install_pinned_requirements("uv.txt", self.staging / "uv")
@@ -102,7 +102,7 @@ class CheckoutSetup:
             raise create_error_with_log_excerpt(log, "failed to download uv, which asaman needs", build_tools.PIP_FAILURE_HINT)
         (self.staging / "uv/bin").rename(uv)
 
-    def create_class_data_sharing_archive(self, java_home: str, app: Path, uv: Path) -> None:
+    def create_jvm_class_data_sharing_archive(self, java_home: str, app: Path, uv: Path) -> None:
         """Creates a class data sharing (CDS) archive, which makes the JVM start faster. Ignores failures, because asaman also runs without one."""
         staging = self.staging
         for old_archive in app.glob("*.jsa"):
@@ -117,18 +117,18 @@ class CheckoutSetup:
             run_java(["-Xshare:off", "-XX:DumpLoadedClassList=1.list"], "--help")
             # Record which classes `asaman verify` loads. The command fails because of --no-index, but it loads many of the usual classes first.
             run_java(["-XX:DumpLoadedClassList=2.list"], "verify", "--quick", "--no-index", "--cache-dir", "cache", "--format", "json", "sample.txt")
-            run_java([], "3.list", str(app / "asaman.jar"), *launcher.list_jars(str(app / "lib")), main=build_tools.CLASS_LIST)
+            run_java([], "3.list", str(app / "asaman.jar"), *launcher.list_jars_in_directory(str(app / "lib")), main=build_tools.CLASS_LIST)
             # Merge the lists of Java classes. Remove the numeric class IDs, because each ID is valid only within its own list.
             lines = [line.partition(" id: ")[0] for class_list in sorted(staging.glob("*.list")) for line in class_list.read_text().splitlines()]
             (staging / "archived").write_text("\n".join(dict.fromkeys(lines)) + "\n")
             if run_java(["-Xshare:dump", "-XX:SharedClassListFile=archived", "-XX:SharedArchiveFile=classes.jsa"]) == 0:
-                (staging / "classes.jsa").rename(launcher.get_class_data_sharing_archive_path(str(app)))
+                (staging / "classes.jsa").rename(launcher.get_jvm_class_data_sharing_archive_path(str(app)))
 
 
-def build_asaman_in_checkout(checkout: str, program: str) -> None:
+def build_asaman_in_git_checkout(checkout: str, program: str) -> None:
     setup = CheckoutSetup(Path(checkout), program)
     if not os.access(checkout, os.W_OK) or (setup.tools_directory.is_dir() and not os.access(setup.tools_directory, os.W_OK)):
-        if not os.access(setup.tools_directory / setup.read_previous_jar_dir_and_java_home()[0] / "asaman.jar", os.R_OK):
+        if not os.access(setup.tools_directory / setup.read_jar_dir_and_java_home_of_last_build()[0] / "asaman.jar", os.R_OK):
             raise CannotStart(
                 "cannot build asaman for its first run",
                 Hint(f"run `{program}` once as a user who can write to that directory"),

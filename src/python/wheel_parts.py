@@ -43,7 +43,7 @@ TOOLS = build_tools.JavaBuildTools(report_progress)
 def collect(checkout: Path, directory: Path) -> None:
     """Runs Maven to download the library jars and to generate Java sources and a CycloneDX SBOM. Puts the results into `directory/java`."""
     maven_target, java_inputs = directory / "source/target", directory / "java"
-    build_tools.copy_maven_project(checkout, maven_target.parent)
+    build_tools.copy_asaman_java_sources_and_maven_config(checkout, maven_target.parent)
     if TOOLS.run_maven(TOOLS.jdk(), maven_target.parent, build_tools.QUIET_MAVEN_OPTIONS + MAVEN_GOALS_AND_OPTIONS, sys.stderr.fileno()) != 0:
         raise CannotStart("failed to build asaman from source", build_tools.MAVEN_FAILURE_HINT, cause="Maven failed (see its output above)")
     build_tools.verify_java_library_hashes(checkout, maven_target / "lib")

@@ -18,12 +18,12 @@ run_venv_python() {
 }
 
 # Downloads an asaman wheel from pip's find-links locations, such as PIP_FIND_LINKS. $1 is a version specifier.
-download_wheel_from_find_links() {
+download_asaman_wheel_from_pip_find_links() {
   run_venv_python -m pip download --quiet --no-index --no-deps --only-binary :all: -d "$download_directory" "asaman$1" 2> /dev/null
 }
 
 # Succeeds if the asaman version in this checkout's pom.xml matches the version specifier $1.
-is_checkout_version_allowed_by_specifier() {
+does_checked_out_asaman_match_version_specifier() {
   run_venv_python - "$1" "$checkout/pom.xml" << 'PYTHON'
 import sys
 from xml.etree import ElementTree
@@ -38,7 +38,7 @@ PYTHON
 # Succeeds if this job should cache the compiled asaman in the GitHub Actions cache.
 # By default, a job that might publish wheels does not use the cache, because another job could have tampered with it.
 # A pull request from a fork does not use the cache either. Its author could poison the cache with one commit, and hide that commit from reviewers.
-should_use_actions_cache() {
+should_use_github_actions_cache() {
   case ${CACHE:-auto} in
     true) ;;
     auto) [ "$MODE" = verify ] && [ "${GITHUB_REF_TYPE-}" != tag ] && [ "${FORK-}" = false ] ;;
@@ -54,12 +54,12 @@ has_maven_and_jdk() {
 
 # Installs asaman as symlinks to this checkout's launcher scripts, which compile asaman on their first run.
 # If asaman is not compiled yet and caching is on, this function also writes a cache key and a cache path to $GITHUB_OUTPUT.
-install_symlinks_to_checkout() {
+install_asaman_as_symlinks_to_git_checkout() {
   rm -rf "$install_directory"
   mkdir -p "$install_directory/bin"
   ln -s "$checkout/asaman" "$checkout/asaman-generate" "$install_directory/bin"
   [ ! -e "$checkout/.tools/current" ] || return 0
-  if should_use_actions_cache; then
+  if should_use_github_actions_cache; then
     hash_command=(sha256sum)
     command -v sha256sum > /dev/null || hash_command=(shasum -a 256)
     sources_hash=$(cd "$checkout" && find pom.xml .mvn src/main src/python tools -type f ! -name '*.pyc' \
@@ -81,10 +81,10 @@ if [ -n "${WHEEL-}" ]; then
     || exit_with_error 'the input "wheel" must be an address that ends with .whl#sha256=HASH'
   run_venv_python -m pip install --quiet "asaman @ $WHEEL"
 elif { [ -n "$VERSION" ] || { [ "$MODE" != verify ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! has_maven_and_jdk; }; }; } \
-  && download_wheel_from_find_links "${VERSION:->=1}"; then
+  && download_asaman_wheel_from_pip_find_links "${VERSION:->=1}"; then
   run_venv_python -m pip install --quiet "$download_directory"/*.whl
-elif [ -z "$VERSION" ] || is_checkout_version_allowed_by_specifier "$VERSION"; then
-  install_symlinks_to_checkout
+elif [ -z "$VERSION" ] || does_checked_out_asaman_match_version_specifier "$VERSION"; then
+  install_asaman_as_symlinks_to_git_checkout
 else
   exit_with_error 'neither PIP_FIND_LINKS nor this action has the asaman that the input "version" asks for; it is never taken from an index'
 fi

@@ -72,7 +72,7 @@ def run_command_in_pseudo_terminal(command: str, project: Path, environment: dic
     return output
 
 
-def record_demo_terminal_output(program: Path) -> bytes:
+def record_terminal_output_of_readme_example(program: Path) -> bytes:
     """Runs the README's example commands in a new project, and returns their terminal output, separated by empty lines."""
     with tempfile.TemporaryDirectory() as temporary:
         project, bin_directory = Path(temporary, "demo"), Path(temporary, "bin")
@@ -130,7 +130,7 @@ def main() -> None:
     parser.add_argument("program", metavar="PROGRAM", nargs="?", default=str(CHECKOUT / "asaman"))
     name = parser.parse_args().program
     program = Path(shutil.which(name) or sys.exit(f"terminal_picture: cannot run {name}")).absolute()
-    lines = parse_terminal_output_into_styled_lines(record_demo_terminal_output(program))
+    lines = parse_terminal_output_into_styled_lines(record_terminal_output_of_readme_example(program))
     text = "\n".join("".join(span.text for span in spans) for spans in lines)
     for directory in (Path(tempfile.gettempdir()), Path.home(), program.parent):
         if f"{directory}/" in text:

@@ -201,7 +201,7 @@ def uv_binary_in_checkout_copy(workspace):
     checkout_copy.run(f'cd "$CHECKOUT"; cp -a --parents asaman pom.xml .mvn src/main src/python tools {built_files} {checkout_copy}')
     # The JVM's startup cache (*.jsa) has a file name that depends on the checkout's path. Rename that file for the new path.
     # Otherwise the launcher would spend time regenerating it.
-    print_archive_path = "import sys; from asaman import launcher; print(launcher.get_class_data_sharing_archive_path(sys.argv[1]), end='')"
+    print_archive_path = "import sys; from asaman import launcher; print(launcher.get_jvm_class_data_sharing_archive_path(sys.argv[1]), end='')"
     archive = checkout_copy.find_one(".tools/app-*/*.jsa")
     archive.rename(checkout_copy.at("src/python").run(["python3", "-c", print_archive_path, archive.parent]))
     return checkout_copy.find_one(".tools/uv-*/uv")

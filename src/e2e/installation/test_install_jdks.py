@@ -55,8 +55,8 @@ def test_downloaded_jdk_is_unpacked_only_if_its_hash_matches(build_tools, monkey
     with pytest.raises(build_tools.CannotStart, match="has the SHA-256"):
         build_tools.JavaBuildTools(print).jdk()
 
-    (pin,) = downloads.JDK_ARCHIVES_BY_PLATFORM[downloads.detect_platform()]
-    monkeypatch.setitem(downloads.JDK_ARCHIVES_BY_PLATFORM, downloads.detect_platform(), [pin._replace(sha256=sha256(archive_path))])
+    (pin,) = downloads.JDK_ARCHIVES_BY_PLATFORM[downloads.detect_os_and_cpu_architecture()]
+    monkeypatch.setitem(downloads.JDK_ARCHIVES_BY_PLATFORM, downloads.detect_os_and_cpu_architecture(), [pin._replace(sha256=sha256(archive_path))])
     java_home = Path(build_tools.JavaBuildTools(print).jdk())
     assert os.access(java_home / "lib/jspawnhelper", os.X_OK)
     assert (java_home / "legal/link").samefile(java_home / "release")

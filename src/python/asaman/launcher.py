@@ -101,11 +101,11 @@ def create_jvm_environment() -> dict[str, str]:
     return variables
 
 
-def list_jars(directory: str) -> list[str]:
+def list_jars_in_directory(directory: str) -> list[str]:
     return [os.path.join(directory, name) for name in sorted(os.listdir(directory)) if name.endswith(".jar")]
 
 
-def get_class_data_sharing_archive_path(app_directory: str) -> str:
+def get_jvm_class_data_sharing_archive_path(app_directory: str) -> str:
     """Returns the path of the class data sharing (CDS) archive for the jars in `app_directory`.
 
     An archive records the paths of the jars, and sealed jars fail to load if those paths are outdated.
@@ -114,7 +114,7 @@ def get_class_data_sharing_archive_path(app_directory: str) -> str:
     return os.path.join(app_directory, f"classes-{binascii.crc32(os.fsencode(os.path.realpath(app_directory))):08x}.jsa")
 
 
-def select_jit_options(arguments: tuple[str, ...]) -> list[str]:
+def select_jvm_jit_options_for_subcommand(arguments: tuple[str, ...]) -> list[str]:
     if "--quick" in arguments:
         return QUICK_VERIFY_JIT_OPTIONS
     options_by_command = {"build": BUILD_JIT_OPTIONS, "lock": BUILD_JIT_OPTIONS, "sync": BUILD_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS}
@@ -128,21 +128,26 @@ def jvm(java_home: str, app_directory: str | None, *options: str, arguments: tup
     `app_directory` contains asaman's jars. If it is None, asaman is a module of the Java runtime in `java_home`.
     """
     is_server = arguments[:1] == ("serve",)
-    command_line = [java.tool(java_home), *FAST_STARTUP_JVM_OPTIONS, *([] if is_server else select_jit_options(arguments)), *COMMON_JVM_OPTIONS]
+    command_line = [
+        java.tool(java_home),
+        *FAST_STARTUP_JVM_OPTIONS,
+        *([] if is_server else select_jvm_jit_options_for_subcommand(arguments)),
+        *COMMON_JVM_OPTIONS,
+    ]
     if app_directory is None:
         return [*command_line, "--enable-native-access=" + MODULE, *options, "-m", f"{MODULE}/{main}"]
     reject_path_containing_classpath_separator(app_directory)
-    class_path = [os.path.join(app_directory, "asaman.jar"), *list_jars(os.path.join(app_directory, "lib"))]
+    class_path = [os.path.join(app_directory, "asaman.jar"), *list_jars_in_directory(os.path.join(app_directory, "lib"))]
     if is_server:
         # Load the web server's libraries only for `asaman serve`, because they would make every other command start 10% slower.
-        class_path += list_jars(os.path.join(app_directory, "server"))
-    archive = get_class_data_sharing_archive_path(app_directory)
+        class_path += list_jars_in_directory(os.path.join(app_directory, "server"))
+    archive = get_jvm_class_data_sharing_archive_path(app_directory)
     if os.path.exists(archive):
         command_line.append("-XX:SharedArchiveFile=" + archive)
     return [*command_line, "--enable-native-access=ALL-UNNAMED", *options, "-cp", os.pathsep.join(class_path), main]
 
 
-def create_validated_jvm_command(program: str, arguments: list[str], java_home: str, app_directory: str | None, uv: str) -> list[str]:
+def build_java_command_and_check_that_jvm_starts(program: str, arguments: list[str], java_home: str, app_directory: str | None, uv: str) -> list[str]:
     """Returns asaman's full command line, after checking with `java --dry-run` that the JVM can start.
 
     The check is needed because a JVM that fails to start exits with 1, which is also asaman's exit code for a failed verification.
@@ -151,7 +156,7 @@ def create_validated_jvm_command(program: str, arguments: list[str], java_home: 
     if os.name == "nt":
         from asaman import windows
 
-        properties, arguments = properties + windows.JVM_OPTIONS, windows.expand_wildcards_and_percent_encode(arguments)
+        properties, arguments = properties + windows.JVM_OPTIONS, windows.expand_globs_and_percent_encode_cli_arguments(arguments)
     command_line = jvm(java_home, app_directory, *properties, arguments=tuple(arguments))
     options = ["-Xlog:all=warning::none" if option == "-Xlog:disable" else option for option in command_line[1:]]
     dry_run_command = [command_line[0], "--dry-run", "-XX:ErrorFile=" + os.devnull, *options]
@@ -168,7 +173,7 @@ def create_validated_jvm_command(program: str, arguments: list[str], java_home: 
     return command_line + arguments
 
 
-def find_bundled_java_home() -> str:
+def find_java_home_bundled_in_wheel() -> str:
     """Returns the home directory of the Java runtime that is bundled in asaman's wheel.
 
     Installers put the runtime in PREFIX/lib/asaman. The depth of site-packages below PREFIX varies, so this searches each parent directory.
@@ -211,8 +216,10 @@ def command(*arguments: str, program: str = "asaman") -> tuple[list[str], dict[s
     app_directory = os.path.join(PACKAGE_DIRECTORY, "program")
     if os.path.isdir(app_directory):
         java_home = find_installed_java_home()
-        return create_validated_jvm_command(program, list(arguments), java_home, app_directory, find_uv_executable()), create_jvm_environment()
-    return create_validated_jvm_command(program, list(arguments), find_bundled_java_home(), None, find_uv_executable()), create_jvm_environment()
+        return (build_java_command_and_check_that_jvm_starts(program, list(arguments), java_home, app_directory, find_uv_executable()),
+                create_jvm_environment())
+    return (build_java_command_and_check_that_jvm_starts(program, list(arguments), find_java_home_bundled_in_wheel(), None, find_uv_executable()),
+            create_jvm_environment())
 
 
 def exec_jvm(command_line: list[str]) -> None:

@@ -21,7 +21,7 @@ JVM_OPTIONS = [
 ]
 
 
-def expand_wildcards_and_percent_encode(arguments: list[str]) -> list[str]:
+def expand_globs_and_percent_encode_cli_arguments(arguments: list[str]) -> list[str]:
     """Expands wildcards as a Unix shell would, and then percent-encodes each argument as ASCII.
 
     Without the encoding, Java would lose every character that is missing from the Windows code page.

@@ -82,7 +82,7 @@ def drop_privileges(build_uid: int, build_dir: str, readable_paths: list[str]) -
 def count_threads_of_current_user() -> int:
     """Counts the threads that this user is already running. The kernel counts all of them toward the build's process limit."""
     count = 0
-    for pid in kernel.list_pids():
+    for pid in kernel.list_pids_of_all_processes():
         try:
             task_dir_stat = os.stat(f"/proc/{pid}/task")
             count += task_dir_stat.st_nlink - 2 if task_dir_stat.st_uid == os.getuid() else 0
@@ -91,7 +91,7 @@ def count_threads_of_current_user() -> int:
     return count
 
 
-def exec_sandboxed_build(request: SandboxRequest, landlock_version: int, socket_to_supervisor: _socket.socket) -> None:
+def enter_sandbox_and_exec_build_command(request: SandboxRequest, landlock_version: int, socket_to_supervisor: _socket.socket) -> None:
     """Applies the sandbox's restrictions to this process, and then replaces the process with the build command."""
     os.setsid()
     os.chdir(request.build_dir)
@@ -104,17 +104,17 @@ def exec_sandboxed_build(request: SandboxRequest, landlock_version: int, socket_
     os.close(SHARED_SECCOMP_FILTER_FD)
     if request.rootfs:
         import emulated_root  # Import this module now, because Landlock is about to block access to its file.
-    restrictions.restrict_file_access(landlock_version, request.build_dir, request.readable_paths)
+    restrictions.restrict_file_access_with_landlock(landlock_version, request.build_dir, request.readable_paths)
     emulated_syscalls = restrictions.EMULATED_SYSCALLS + (["sched_getaffinity"] if request.cpu_count > 1 else [])
-    listener_fd = restrictions.restrict_syscalls(shared_filter, request.has_network, emulated_syscalls, is_traced=bool(request.rootfs))
+    listener_fd = restrictions.restrict_syscalls_with_seccomp(shared_filter, request.has_network, emulated_syscalls, is_traced=bool(request.rootfs))
     socket_to_supervisor.sendmsg([b"."], [(_socket.SOL_SOCKET, _socket.SCM_RIGHTS, struct.pack("i", listener_fd))])
     if request.rootfs:
         os.close(listener_fd)
         socket_to_supervisor.close()
-        emulated_root.enter_emulated_rootfs(request.build_dir, request.uid_in_rootfs)
+        emulated_root.emulate_chroot_with_ptrace(request.build_dir, request.uid_in_rootfs)
         # Apply Landlock a second time, so that the build cannot tamper with the process that emulates its root file system.
         # The paths in this call refer to the emulated file system.
-        restrictions.restrict_file_access(
+        restrictions.restrict_file_access_with_landlock(
             landlock_version, "/tmp", ["/", "/usr", "/../programs", *(path for path in request.readable_paths if path.startswith("/proc/"))]
         )
         os.chdir(request.cwd_in_rootfs)
@@ -138,7 +138,7 @@ def raise_unless_file_not_found(error: OSError) -> None:
         raise error
 
 
-def exceeds_disk_quota(build_dir: str, max_bytes: int) -> bool:
+def does_build_exceed_disk_quota(build_dir: str, max_bytes: int) -> bool:
     """Returns True if the build's files use more than `max_bytes`, including deleted files that the build still has open.
 
     Also returns True if a file cannot be measured, so that a build cannot evade the quota by hiding files.
@@ -146,7 +146,7 @@ def exceeds_disk_quota(build_dir: str, max_bytes: int) -> bool:
     try:
         files = [(os.path.join(parent, name), False)
                  for parent, subdirs, names in os.walk(build_dir, onerror=raise_unless_file_not_found) for name in subdirs + names]
-        for pid in filter(kernel.is_descendant_process, kernel.list_pids()):
+        for pid in filter(kernel.is_descendant_of_current_process, kernel.list_pids_of_all_processes()):
             files += [(os.path.join(parent, name), True) for parent, _, names in os.walk(f"/proc/{pid}/fd") for name in names]
         size_by_inode = {}
         for path, is_open in files:
@@ -161,7 +161,9 @@ def exceeds_disk_quota(build_dir: str, max_bytes: int) -> bool:
         return True
 
 
-def supervise_build(build_pid: int, keeper_pidfd: int, supervisor: Supervisor, max_bytes: int, initial_disk_usage: int) -> int:
+def handle_syscalls_and_watch_disk_until_build_exits(
+    build_pid: int, keeper_pidfd: int, supervisor: Supervisor, max_bytes: int, initial_disk_usage: int
+) -> int:
     """Answers the build's intercepted system calls and monitors its disk usage until the build exits. Returns the build's exit code.
 
     Returns 1 at once if this process's parent, the cleanup process from keeper.py, dies.
@@ -180,8 +182,9 @@ def supervise_build(build_pid: int, keeper_pidfd: int, supervisor: Supervisor, m
             if exited_pid == build_pid:
                 return keeper.wait_status_to_exit_code(status)
         if time.monotonic() > next_disk_check:
-            # `exceeds_disk_quota` is slow. Call it only if the used space on the whole disk has grown by more than the build's quota.
-            if measure_used_disk_space(supervisor.build_dir) - initial_disk_usage > max_bytes and exceeds_disk_quota(supervisor.build_dir, max_bytes):
+            # `does_build_exceed_disk_quota` is slow. Call it only if the used space on the whole disk has grown by more than the build's quota.
+            if (measure_used_disk_space(supervisor.build_dir) - initial_disk_usage > max_bytes
+                    and does_build_exceed_disk_quota(supervisor.build_dir, max_bytes)):
                 sys.exit(f"asaman: the build's files take more than {max_bytes >> 20} MiB")
             # Abort on a full disk, because the build might ignore a failed write and continue without that file.
             if is_disk_full(supervisor.build_dir):
@@ -195,14 +198,14 @@ def run_build_in_sandbox(request: SandboxRequest) -> int:
     landlock_version = min(restrictions.detect_landlock_version(), request.max_landlock_version)
     if landlock_version < restrictions.MIN_LANDLOCK_VERSION:
         sys.exit("landlock: " + ("version 1 cannot rename files; it takes Linux 5.19" if landlock_version else "this kernel or container has none"))
-    keeper_pidfd, build_dir = keeper.fork_supervisor_process(request.build_uid), request.build_dir
+    keeper_pidfd, build_dir = keeper.fork_and_leave_parent_to_clean_up_after_build(request.build_uid), request.build_dir
     drop_privileges(request.build_uid, build_dir, request.readable_paths)
     initial_disk_usage = measure_used_disk_space(build_dir)
     socket_to_build, socket_to_supervisor = _socket.socketpair()
     build_pid = os.fork()
     if build_pid == 0:
         try:
-            exec_sandboxed_build(request, landlock_version, socket_to_supervisor)
+            enter_sandbox_and_exec_build_command(request, landlock_version, socket_to_supervisor)
         except BaseException as error:
             print(f"landlock: {error}", file=sys.stderr, flush=True)
         os._exit(127)
@@ -211,10 +214,10 @@ def run_build_in_sandbox(request: SandboxRequest) -> int:
         view = FileSystemView(build_dir, request.readable_paths, request.traversable_paths)
         for _, _, packed_fd in socket_to_build.recvmsg(1, _socket.CMSG_SPACE(4))[1]:
             supervisor = Supervisor(struct.unpack("i", packed_fd)[0], build_dir, request.rootfs, request.host_name, request.cpu_count, view)
-            return supervise_build(build_pid, keeper_pidfd, supervisor, request.max_bytes, initial_disk_usage)
+            return handle_syscalls_and_watch_disk_until_build_exits(build_pid, keeper_pidfd, supervisor, request.max_bytes, initial_disk_usage)
         return 1
     finally:
-        keeper.kill_all_descendants()
+        keeper.kill_all_descendant_processes()
 
 
 def run(request_path: str) -> None:

@@ -79,7 +79,7 @@ class TracedThreadMemory:
         ctypes.memmove(self.buffer, content, min(len(content), len(self.buffer)))
         self.copy_to_or_from_traced_process_memory(kernel.libc.process_vm_writev, thread_id, address, len(content))
 
-    def read_string_from_traced_memory(self, thread_id: int, address: int) -> bytes:
+    def read_c_string_from_traced_process(self, thread_id: int, address: int) -> bytes:
         """Reads a NUL-terminated string one memory page at a time, because the page after the string might not be mapped."""
         string = b""
         while address and len(string) <= MAX_PATH_LENGTH:
@@ -89,7 +89,7 @@ class TracedThreadMemory:
             address = address + size if len(chunk) == size else 0
         return string
 
-    def push_onto_traced_process_stack(self, thread_id: int, stack_top: int, content: bytes) -> int:
+    def push_bytes_onto_stack_of_traced_process(self, thread_id: int, stack_top: int, content: bytes) -> int:
         """Writes `content` to the thread's stack just below the address `stack_top`, and returns the address of the content."""
         address = (stack_top - len(content)) & ~15
         try:
@@ -131,7 +131,7 @@ class RootfsPathTranslator:
                 return path[len(prefix):] or b"/"
         return path
 
-    def resolve_executable(self, thread_id: int, path: bytes) -> tuple[bytes, list[bytes]]:
+    def resolve_executable_following_shebangs(self, thread_id: int, path: bytes) -> tuple[bytes, list[bytes]]:
         """Returns the host file to execute for `path`, and the arguments that replace argv[0].
 
         For a script with a `#!` line, the file is the script's interpreter. For a binary, the argument list is empty.
@@ -148,11 +148,11 @@ class RootfsPathTranslator:
                 first_page = file.read(PAGE_SIZE)
             shebang = first_page[2:256].partition(b"\n")[0].strip().split(None, 1)
             if not first_page.startswith(b"#!") or not shebang:
-                return self.get_executable_patched_to_use_rootfs_loader(executable, first_page), argv_prefix
+                return self.get_executable_copy_using_sandbox_dynamic_linker(executable, first_page), argv_prefix
             argv_prefix, path = [*shebang, path, *argv_prefix[1:]], shebang[0]
         raise OSError(errno.ELOOP, "too many scripts")
 
-    def get_executable_patched_to_use_rootfs_loader(self, executable: bytes, first_page: bytes) -> bytes:
+    def get_executable_copy_using_sandbox_dynamic_linker(self, executable: bytes, first_page: bytes) -> bytes:
         """Returns a cached copy of `executable` that uses the emulated root's dynamic loader (ld.so). Returns a static executable unchanged.
 
         The copy must contain the loader's real path on the host, because the kernel opens the loader without a system call that ptrace could rewrite.
@@ -165,10 +165,12 @@ class RootfsPathTranslator:
         file_stat = os.stat(executable)
         cache_key = (executable, file_stat.st_ino, file_stat.st_ctime_ns, file_stat.st_size)
         if cache_key not in self.patched_copies:
-            self.patched_copies[cache_key] = self.copy_executable_and_patch_its_loader_path(executable, *struct.unpack_from("Q16xH", first_page, 32))
+            self.patched_copies[cache_key] = self.copy_executable_and_patch_dynamic_linker_path(
+                executable, *struct.unpack_from("Q16xH", first_page, 32)
+            )
         return self.patched_copies[cache_key]
 
-    def copy_executable_and_patch_its_loader_path(self, executable: bytes, header_table_offset: int, header_count: int) -> bytes:
+    def copy_executable_and_patch_dynamic_linker_path(self, executable: bytes, header_table_offset: int, header_count: int) -> bytes:
         with open(executable, "rb") as original_file:
             content = bytearray(original_file.read())
         for header_offset in range(header_table_offset, min(header_table_offset + 56 * header_count, len(content) - 55), 56):
@@ -204,36 +206,36 @@ class SyscallTracer:
                 ptrace(PTRACE_GETREGS, thread_id, 0, registers_address)
                 try:
                     if event != PTRACE_EVENT_SECCOMP:
-                        self.rewrite_syscall_result(thread_id, *self.pending_syscalls.pop(thread_id))
-                    elif self.rewrite_syscall_arguments(thread_id):
+                        self.translate_paths_and_owners_in_syscall_result(thread_id, *self.pending_syscalls.pop(thread_id))
+                    elif self.translate_syscall_arguments_to_host_paths(thread_id):
                         resume_request = PTRACE_SYSCALL
                 except OSError as error:
-                    self.override_syscall_result(-(error.errno or errno.EFAULT))
+                    self.force_current_syscall_to_return_value(-(error.errno or errno.EFAULT))
                 except (ValueError, struct.error):
-                    self.override_syscall_result(-errno.ENOEXEC)
+                    self.force_current_syscall_to_return_value(-errno.ENOEXEC)
                 ptrace(PTRACE_SETREGS, thread_id, 0, registers_address)
             else:
                 self.pending_syscalls.pop(thread_id, None)  # The thread has exited, or has replaced its program with `execve`.
             ptrace(resume_request, thread_id, 0, 0 if event or signal == SYSCALL_STOP_SIGNAL else signal)
 
-    def override_syscall_result(self, result: int) -> None:
+    def force_current_syscall_to_return_value(self, result: int) -> None:
         """Makes the current system call return `result`. If the call has not run yet, the kernel skips it."""
         self.registers[SYSCALL_NUMBER_REGISTER], self.registers[RESULT_REGISTER] = -1, result
 
-    def rewrite_syscall_arguments(self, thread_id: int) -> bool:
+    def translate_syscall_arguments_to_host_paths(self, thread_id: int) -> bool:
         """Translates the path arguments of a system call that is about to run. Returns True if the call's result also needs rewriting."""
         registers, memory = self.registers, self.memory
         number, arguments = registers[SYSCALL_NUMBER_REGISTER], [registers[index] for index in ARGUMENT_REGISTERS]
         if number in GET_UID_OR_GID_SYSCALLS:
-            self.override_syscall_result(self.emulated_uid)
+            self.force_current_syscall_to_return_value(self.emulated_uid)
             return False
         stack_top, new_arguments = registers[STACK_POINTER_REGISTER] - STACK_RED_ZONE_SIZE, {}
         for index in PATH_ARGUMENT_INDEXES.get(number, ()):
-            path = memory.read_string_from_traced_memory(thread_id, arguments[index])
+            path = memory.read_c_string_from_traced_process(thread_id, arguments[index])
             if (host_path := self.translator.sandbox_path_to_host_path(path)) != path:
-                stack_top = new_arguments[index] = memory.push_onto_traced_process_stack(thread_id, stack_top, host_path + b"\0")
+                stack_top = new_arguments[index] = memory.push_bytes_onto_stack_of_traced_process(thread_id, stack_top, host_path + b"\0")
         if number == SYS_EXECVE:
-            new_arguments = self.translate_execve_arguments(thread_id, stack_top, *arguments[:2])
+            new_arguments = self.translate_execve_arguments_to_host_paths(thread_id, stack_top, *arguments[:2])
         for index, value in new_arguments.items():
             registers[ARGUMENT_REGISTERS[index]] = value
         if new_arguments or number not in PATH_ARGUMENT_INDEXES or number in STAT_OWNER_LOCATIONS or number in (SYS_READLINK, SYS_READLINKAT):
@@ -241,19 +243,23 @@ class SyscallTracer:
             return True
         return False
 
-    def translate_execve_arguments(self, thread_id: int, stack_top: int, path_address: int, argv_address: int) -> dict[int, int]:
+    def translate_execve_arguments_to_host_paths(self, thread_id: int, stack_top: int, path_address: int, argv_address: int) -> dict[int, int]:
         """Writes the translated path and argv of an `execve` call to the thread's stack. Returns their addresses, keyed by argument index."""
-        executable, argv_prefix = self.translator.resolve_executable(thread_id, self.memory.read_string_from_traced_memory(thread_id, path_address))
-        new_arguments = {0: (stack_top := self.memory.push_onto_traced_process_stack(thread_id, stack_top, executable + b"\0"))}
+        executable, argv_prefix = self.translator.resolve_executable_following_shebangs(
+            thread_id, self.memory.read_c_string_from_traced_process(thread_id, path_address)
+        )
+        new_arguments = {0: (stack_top := self.memory.push_bytes_onto_stack_of_traced_process(thread_id, stack_top, executable + b"\0"))}
         if argv_prefix:
-            pointers = [stack_top := self.memory.push_onto_traced_process_stack(thread_id, stack_top, argument + b"\0") for argument in argv_prefix]
+            pointers = [
+                stack_top := self.memory.push_bytes_onto_stack_of_traced_process(thread_id, stack_top, argument + b"\0") for argument in argv_prefix
+            ]
             while pointers[-1]:
                 argv_address += 8
                 pointers += struct.unpack("q", self.memory.read_traced_process_memory(thread_id, argv_address, 8))
-            new_arguments[1] = self.memory.push_onto_traced_process_stack(thread_id, stack_top, struct.pack(f"{len(pointers)}q", *pointers))
+            new_arguments[1] = self.memory.push_bytes_onto_stack_of_traced_process(thread_id, stack_top, struct.pack(f"{len(pointers)}q", *pointers))
         return new_arguments
 
-    def rewrite_syscall_result(self, thread_id: int, number: int, arguments: list[int]) -> None:
+    def translate_paths_and_owners_in_syscall_result(self, thread_id: int, number: int, arguments: list[int]) -> None:
         """Translates the paths and file owners that a finished system call returns, and sorts directory listings."""
         # Restore the original arguments, because programs expect a system call to preserve its argument registers.
         for index in range(4):
@@ -267,31 +273,35 @@ class SyscallTracer:
                 self.memory.write_traced_process_memory(thread_id, arguments[index] + offset, struct.pack("II", self.emulated_uid, self.emulated_uid))
         elif number == SYS_GETDENTS64:
             self.memory.write_traced_process_memory(
-                thread_id, arguments[1], sort_directory_entries(self.memory.read_traced_process_memory(thread_id, arguments[1], result))
+                thread_id,
+                arguments[1],
+                sort_directory_entries_by_name_descending(self.memory.read_traced_process_memory(thread_id, arguments[1], result)),
             )
         elif number in (SYS_GETCWD, SYS_READLINK, SYS_READLINKAT):
             buffer_index = (SYS_GETCWD, SYS_READLINK, SYS_READLINKAT).index(number)
             path = self.memory.read_traced_process_memory(thread_id, arguments[buffer_index], result).rstrip(b"\0")
             if number != SYS_GETCWD and result == arguments[buffer_index + 1]:
-                path = self.read_full_symlink_target(thread_id, arguments[0] if number == SYS_READLINKAT else AT_FDCWD, arguments[buffer_index - 1])
+                path = self.read_untruncated_symlink_target(
+                    thread_id, arguments[0] if number == SYS_READLINKAT else AT_FDCWD, arguments[buffer_index - 1]
+                )
             path = (self.translator.host_path_to_sandbox_path(path) + b"\0" * (number == SYS_GETCWD))[:arguments[buffer_index + 1]]
             self.memory.write_traced_process_memory(thread_id, arguments[buffer_index], path.ljust(result, b"\0"))
             self.registers[RESULT_REGISTER] = len(path)
 
-    def read_full_symlink_target(self, thread_id: int, dir_fd: int, path_address: int) -> bytes:
+    def read_untruncated_symlink_target(self, thread_id: int, dir_fd: int, path_address: int) -> bytes:
         """Reads a symlink's target again, because the build's own `readlink` call might have truncated it.
 
         The real target might not fit the build's buffer, because it can start with the host directory that the build sees as `/`.
         """
         dir_fd = ctypes.c_int32(dir_fd).value
         base_dir = b"/proc/%d/%s" % (thread_id, b"cwd" if dir_fd == AT_FDCWD else b"fd/%d" % dir_fd)
-        path = self.translator.sandbox_path_to_host_path(self.memory.read_string_from_traced_memory(thread_id, path_address)).replace(
+        path = self.translator.sandbox_path_to_host_path(self.memory.read_c_string_from_traced_process(thread_id, path_address)).replace(
             b"/proc/self/", b"/proc/%d/" % thread_id
         )
         return os.readlink(os.path.join(base_dir, path))
 
 
-def sort_directory_entries(listing: bytes) -> bytes:
+def sort_directory_entries_by_name_descending(listing: bytes) -> bytes:
     """Sorts a directory listing from the system call `getdents64` by name, in descending order.
 
     asaman's bubblewrap sandbox lists source files in that order, and a different order could change the built wheel.
@@ -304,7 +314,7 @@ def sort_directory_entries(listing: bytes) -> bytes:
     return b"".join(sorted(entries, key=lambda entry: entry[19:].partition(b"\0")[0], reverse=True))
 
 
-def enter_emulated_rootfs(build_dir: str, emulated_uid: int) -> None:
+def emulate_chroot_with_ptrace(build_dir: str, emulated_uid: int) -> None:
     """Starts a tracer process that makes `build_dir/root` appear as `/` to this process and its future children."""
     build_pid = os.getpid()
     kernel.prctl(PR_SET_DUMPABLE, 1)
@@ -337,8 +347,8 @@ def enter_emulated_rootfs(build_dir: str, emulated_uid: int) -> None:
         raise OSError("hermetic builds need ptrace, which this machine forbids")
     traced_syscalls = (*PATH_ARGUMENT_INDEXES, *GET_UID_OR_GID_SYSCALLS, SYS_FSTAT, SYS_EXECVE, SYS_GETCWD, SYS_GETDENTS64)
     blocked_syscalls = (SYS_EXECVEAT, kernel.SYSCALL_NUMBERS["ptrace"])
-    rules = [restrictions.encode_bpf_return_if_match(number, SECCOMP_RET_TRACE) for number in traced_syscalls]
-    rules += [restrictions.encode_bpf_return_if_match(number, restrictions.RETURN_ERRNO | errno.ENOSYS) for number in blocked_syscalls]
+    rules = [restrictions.encode_bpf_to_compare_and_return(number, SECCOMP_RET_TRACE) for number in traced_syscalls]
+    rules += [restrictions.encode_bpf_to_compare_and_return(number, restrictions.RETURN_ERRNO | errno.ENOSYS) for number in blocked_syscalls]
     restrictions.install_seccomp_filter(
         restrictions.encode_bpf_instruction(restrictions.BPF_LOAD, 0)
         + b"".join(rules)

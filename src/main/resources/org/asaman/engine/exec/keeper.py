@@ -28,10 +28,10 @@ def list_child_pids() -> list[int]:
         with open(f"/proc/self/task/{os.getpid()}/children") as children_file:
             return [int(field) for field in children_file.read().split()]
     except FileNotFoundError:  # Some kernels do not list a process's children in /proc.
-        return [pid for pid in kernel.list_pids() if kernel.read_parent_pid(pid) == os.getpid()]
+        return [pid for pid in kernel.list_pids_of_all_processes() if kernel.read_parent_pid(pid) == os.getpid()]
 
 
-def kill_all_descendants() -> None:
+def kill_all_descendant_processes() -> None:
     """Kills this process's children until none are left. That reaches all descendants, because this process adopts orphaned ones."""
     while True:
         child_pids = list_child_pids()
@@ -44,7 +44,7 @@ def kill_all_descendants() -> None:
             return
 
 
-def wait_for_supervisor_and_clean_up(supervisor_pid: int, asaman_pidfd: int, build_uid: int) -> int:
+def wait_for_child_then_kill_leftover_build_processes(supervisor_pid: int, asaman_pidfd: int, build_uid: int) -> int:
     """Waits until the process that supervises the build exits, asaman dies, or SIGTERM arrives.
 
     Then kills the build, deletes stale build directories, and returns an exit code.
@@ -53,19 +53,19 @@ def wait_for_supervisor_and_clean_up(supervisor_pid: int, asaman_pidfd: int, bui
     while not exited_pid and (signal_number := signal.sigwait(AWAITED_SIGNALS)) == signal.SIGCHLD:
         exited_pid, status = os.waitpid(supervisor_pid, os.WNOHANG)
     try:
-        kill_all_descendants()
+        kill_all_descendant_processes()
     except PermissionError:  # Without the capability CAP_KILL, root must switch to the build's user to kill that user's processes.
         os.seteuid(build_uid)
-        kill_all_descendants()
+        kill_all_descendant_processes()
         os.seteuid(0)
     if ASAMAN_DEATH_SIGNAL in (signal_number, *signal.sigpending()):
         # Wait for asaman's last thread to exit, because asaman locks its build directories until then, and locked directories are not removed.
         select.select([asaman_pidfd], [], [], 2)
-    leftovers.remove_stale_build_dirs()
+    leftovers.remove_abandoned_build_dirs_from_tmp()
     return wait_status_to_exit_code(status) if exited_pid else 128 + int(signal_number)
 
 
-def fork_supervisor_process(build_uid: int) -> int:
+def fork_and_leave_parent_to_clean_up_after_build(build_uid: int) -> int:
     """Forks this process. The child becomes the build's supervisor. The parent becomes the "keeper", which cleans up and never returns.
 
     In the child, returns a file descriptor that becomes readable when the keeper exits.
@@ -76,7 +76,7 @@ def fork_supervisor_process(build_uid: int) -> int:
     kernel.prctl(PR_SET_PDEATHSIG, ASAMAN_DEATH_SIGNAL)
     kernel.prctl(PR_SET_CHILD_SUBREAPER, 1)
     if supervisor_pid := os.fork():
-        os._exit(wait_for_supervisor_and_clean_up(supervisor_pid, asaman_pidfd, build_uid))
+        os._exit(wait_for_child_then_kill_leftover_build_processes(supervisor_pid, asaman_pidfd, build_uid))
     os.close(asaman_pidfd)
     signal.pthread_sigmask(signal.SIG_SETMASK, original_signal_mask)
     kernel.prctl(PR_SET_CHILD_SUBREAPER, 1)

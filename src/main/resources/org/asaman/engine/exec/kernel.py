@@ -50,7 +50,7 @@ def prctl(option: int, first_argument: int, second_argument: int = 0) -> None:
     syscall("prctl", option, first_argument, second_argument, 0, 0)
 
 
-def list_pids() -> list[int]:
+def list_pids_of_all_processes() -> list[int]:
     return [int(name) for name in os.listdir("/proc") if name.isdigit()]
 
 
@@ -63,7 +63,7 @@ def read_parent_pid(pid: int) -> int:
         return 0
 
 
-def is_descendant_process(pid: int) -> bool:
+def is_descendant_of_current_process(pid: int) -> bool:
     """Returns True if the process `pid` is a direct or indirect child of the current process."""
     while pid > 1:
         pid = read_parent_pid(pid)

@@ -9,7 +9,7 @@ FORCE_REMOVE_SCRIPT = 'exec 2> /dev/null; PATH=/usr/bin:/bin; rm -rf "$0" || { c
 BUILD_PARENT_DIR_MODE = 0o711
 
 
-def remove_build_dir_unless_locked(lock_name: str) -> None:
+def remove_build_dir_unless_in_use(lock_name: str) -> None:
     try:
         with open(lock_name, "r+b") as lock_file:
             os.lockf(lock_file.fileno(), os.F_TLOCK, 0)
@@ -20,7 +20,7 @@ def remove_build_dir_unless_locked(lock_name: str) -> None:
         pass  # Another asaman process is using the directory, or has just removed it.
 
 
-def remove_unlocked_build_dirs(parent_dir: str) -> None:
+def remove_unused_build_dirs_under_parent(parent_dir: str) -> None:
     try:
         parent_fd = os.open(parent_dir, os.O_DIRECTORY | os.O_NOFOLLOW)
         os.fchdir(parent_fd)  # Use the descriptor instead of the path, because another user could replace that path in /tmp at any time.
@@ -29,14 +29,14 @@ def remove_unlocked_build_dirs(parent_dir: str) -> None:
         if parent_stat.st_uid == os.getuid() and parent_stat.st_mode & 0o777 == BUILD_PARENT_DIR_MODE:
             for name in os.listdir():
                 if name.endswith(".lock"):
-                    remove_build_dir_unless_locked(name)
+                    remove_build_dir_unless_in_use(name)
             os.rmdir(parent_dir)
     except OSError:
         pass  # The directory is missing, is still in use, or belongs to another user.
 
 
-def remove_stale_build_dirs() -> None:
-    remove_unlocked_build_dirs("/tmp/pip-wheel-build")
+def remove_abandoned_build_dirs_from_tmp() -> None:
+    remove_unused_build_dirs_under_parent("/tmp/pip-wheel-build")
     for name in os.listdir("/tmp") if os.access("/tmp", os.R_OK) else []:
         if name.startswith("asaman-box-"):
-            remove_unlocked_build_dirs("/tmp/" + name)
+            remove_unused_build_dirs_under_parent("/tmp/" + name)

@@ -65,13 +65,13 @@ def list_world_readable_files(path: str) -> list[str]:
     return [file for name in os.listdir(path) for file in list_world_readable_files(os.path.join(path, name))] if stat.S_ISDIR(mode) else [path]
 
 
-def restrict_file_access(landlock_version: int, writable_dir: str, readable_paths: list[str]) -> None:
+def restrict_file_access_with_landlock(landlock_version: int, writable_dir: str, readable_paths: list[str]) -> None:
     """Uses Landlock to limit this process and its future children to the given paths and a few devices, such as /dev/null."""
     handled_rights = (1 << {2: 14, 3: 15, 4: 15}.get(landlock_version, 16)) - 1
     scopes = 3 if landlock_version >= 6 else 0  # Since version 6, Landlock can also confine signals and abstract Unix sockets to the sandbox.
     ruleset_fd = syscall("landlock_create_ruleset", struct.pack("QQQ", handled_rights, 0, scopes), 24, 0)
 
-    def grant_access_to_path(path: str, rights: int) -> None:
+    def add_landlock_rule_allowing_path(path: str, rights: int) -> None:
         if os.path.exists(path):
             fd = os.open(path, os.O_PATH)
             syscall("landlock_add_rule", ruleset_fd, 1,
@@ -80,14 +80,14 @@ def restrict_file_access(landlock_version: int, writable_dir: str, readable_path
 
     for path in readable_paths:
         if path.startswith("/etc/") and os.path.isdir(path):
-            grant_access_to_path(path, FS_READ_DIR)
+            add_landlock_rule_allowing_path(path, FS_READ_DIR)
             for file in list_world_readable_files(path + "/"):
-                grant_access_to_path(file, FS_READ_FILE)
+                add_landlock_rule_allowing_path(file, FS_READ_FILE)
         else:
-            grant_access_to_path(path, FS_READ_FILE | FS_READ_DIR | FS_EXECUTE)
+            add_landlock_rule_allowing_path(path, FS_READ_FILE | FS_READ_DIR | FS_EXECUTE)
     for path in ALLOWED_DEVICES:
-        grant_access_to_path(path, FS_READ_FILE | FS_WRITE_FILE | FS_TRUNCATE)
-    grant_access_to_path(writable_dir, ~(FS_MAKE_CHAR | FS_MAKE_BLOCK))
+        add_landlock_rule_allowing_path(path, FS_READ_FILE | FS_WRITE_FILE | FS_TRUNCATE)
+    add_landlock_rule_allowing_path(writable_dir, ~(FS_MAKE_CHAR | FS_MAKE_BLOCK))
     syscall("landlock_restrict_self", ruleset_fd, 0)
 
 
@@ -95,17 +95,17 @@ def encode_bpf_instruction(opcode: int, operand: int, skip_if_true: int = 0, ski
     return struct.pack("HBBI", opcode, skip_if_true, skip_if_false, operand)
 
 
-def encode_bpf_return_if_match(value: int, action: int, comparison: int = BPF_IF_EQUAL) -> bytes:
+def encode_bpf_to_compare_and_return(value: int, action: int, comparison: int = BPF_IF_EQUAL) -> bytes:
     """Returns seccomp filter code that compares the BPF accumulator with `value`. On a match, the filter returns `action`."""
     return encode_bpf_instruction(comparison, value, 0, 1) + encode_bpf_instruction(BPF_RETURN, action)
 
 
-def encode_bpf_argument_load(index: int, mask: int = 0xFFFFFFFF) -> bytes:
+def encode_bpf_to_load_syscall_argument(index: int, mask: int = 0xFFFFFFFF) -> bytes:
     """Returns seccomp filter code that loads the low 32 bits of a system call's argument, and applies `mask` to them."""
     return encode_bpf_instruction(BPF_LOAD, 16 + 8 * index) + encode_bpf_instruction(BPF_AND, mask)
 
 
-def encode_syscall_rule(name: str, *checks: bytes, default: int) -> bytes:
+def encode_seccomp_rule_for_syscall(name: str, *checks: bytes, default: int) -> bytes:
     """Returns seccomp filter code for the system call `name`, or no code if this architecture lacks that call.
 
     The code runs `checks` in order. If none of them returns an action, the filter returns the action `default`.
@@ -117,12 +117,12 @@ def encode_syscall_rule(name: str, *checks: bytes, default: int) -> bytes:
 def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_traced: bool) -> bytes:
     """Returns the seccomp filter that blocks or intercepts the system calls that Landlock cannot restrict.
 
-    This filter does not check a system call's CPU architecture, because `restrict_syscalls` also installs a second filter that does.
+    This filter does not check a system call's CPU architecture, because `restrict_syscalls_with_seccomp` also installs a second filter that does.
     """
     deny = RETURN_ERRNO | errno.EPERM
     # Deny the `open` modes that bypass Landlock. Landlock does not check a file that is opened for neither reading nor writing.
     # Before version 3, Landlock also lets O_TRUNC empty a file that is opened only for reading.
-    open_mode_checks = [encode_bpf_return_if_match(mode, deny)
+    open_mode_checks = [encode_bpf_to_compare_and_return(mode, deny)
                         for mode in (OPEN_WITHOUT_READ_OR_WRITE, OPEN_WITHOUT_READ_OR_WRITE | os.O_TRUNC, os.O_RDONLY | os.O_TRUNC)]
     open_mode_mask = OPEN_WITHOUT_READ_OR_WRITE | os.O_TRUNC
     # Send each path lookup to supervisor.py, which hides the host's files from the build.
@@ -130,40 +130,80 @@ def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_t
     lookup_action = ALLOW_SYSCALL if is_traced else ASK_SUPERVISOR
     rules = [
         # Block fchmodat2 and all newer system calls, because nobody has reviewed whether they are safe in this sandbox.
-        encode_bpf_return_if_match(SYSCALL_NUMBERS["fchmodat2"], RETURN_ERRNO | errno.ENOSYS, BPF_IF_AT_LEAST),
-        encode_syscall_rule("openat", encode_bpf_argument_load(2, open_mode_mask), *open_mode_checks, default=lookup_action),
-        encode_syscall_rule("open", encode_bpf_argument_load(1, open_mode_mask), *open_mode_checks, default=lookup_action),
+        encode_bpf_to_compare_and_return(SYSCALL_NUMBERS["fchmodat2"], RETURN_ERRNO | errno.ENOSYS, BPF_IF_AT_LEAST),
+        encode_seccomp_rule_for_syscall("openat", encode_bpf_to_load_syscall_argument(2, open_mode_mask), *open_mode_checks, default=lookup_action),
+        encode_seccomp_rule_for_syscall("open", encode_bpf_to_load_syscall_argument(1, open_mode_mask), *open_mode_checks, default=lookup_action),
         # Allow `newfstatat` with the flag AT_EMPTY_PATH, because glibc uses that call to implement `fstat`, which has no path to check.
-        encode_syscall_rule("newfstatat", encode_bpf_argument_load(3), encode_bpf_return_if_match(AT_EMPTY_PATH, ALLOW_SYSCALL),
-                            default=lookup_action),
-        *(encode_syscall_rule(name, default=lookup_action) for name in PATH_LOOKUP_SYSCALLS),
-        encode_syscall_rule("rt_sigaction", encode_bpf_argument_load(0), encode_bpf_return_if_match(SIGCHLD, ASK_SUPERVISOR), default=ALLOW_SYSCALL),
-        *(encode_syscall_rule(name, default=RETURN_ERRNO | errno.ENOSYS) for name in BLOCKED_SYSCALLS if not (is_traced and name == "ptrace")),
-        *(encode_syscall_rule(name, default=RETURN_ERRNO | errno.EOPNOTSUPP) for name in UNSUPPORTED_SYSCALLS),
-        *(encode_syscall_rule(name, default=RETURN_ERRNO) for name in IGNORED_SYSCALLS),
-        *(encode_syscall_rule(name, default=ASK_SUPERVISOR) for name in emulated_syscalls),
-        *(encode_syscall_rule(name, encode_bpf_argument_load(0), encode_bpf_return_if_match(0, ALLOW_SYSCALL), default=ASK_SUPERVISOR)
-          for name in PROCESS_TARGETING_SYSCALLS),
-        encode_syscall_rule("setpriority", encode_bpf_argument_load(0), encode_bpf_return_if_match(0xFFFFFFFF, deny, BPF_IF_ANY_BIT),
-                            encode_bpf_argument_load(1), encode_bpf_return_if_match(0, ALLOW_SYSCALL), default=deny),
-        encode_syscall_rule("socket", encode_bpf_argument_load(0),
-                            *(encode_bpf_return_if_match(family, ALLOW_SYSCALL) for family in (AF_INET, AF_INET6, AF_NETLINK) if has_network),
-                            default=deny),
-        encode_syscall_rule("bind", default=ALLOW_SYSCALL if has_network else deny),
+        encode_seccomp_rule_for_syscall(
+            "newfstatat",
+            encode_bpf_to_load_syscall_argument(3),
+            encode_bpf_to_compare_and_return(AT_EMPTY_PATH, ALLOW_SYSCALL),
+            default=lookup_action,
+        ),
+        *(encode_seccomp_rule_for_syscall(name, default=lookup_action) for name in PATH_LOOKUP_SYSCALLS),
+        encode_seccomp_rule_for_syscall(
+            "rt_sigaction", encode_bpf_to_load_syscall_argument(0), encode_bpf_to_compare_and_return(SIGCHLD, ASK_SUPERVISOR), default=ALLOW_SYSCALL
+        ),
+        *(
+            encode_seccomp_rule_for_syscall(name, default=RETURN_ERRNO | errno.ENOSYS)
+            for name in BLOCKED_SYSCALLS
+            if not (is_traced and name == "ptrace")
+        ),
+        *(encode_seccomp_rule_for_syscall(name, default=RETURN_ERRNO | errno.EOPNOTSUPP) for name in UNSUPPORTED_SYSCALLS),
+        *(encode_seccomp_rule_for_syscall(name, default=RETURN_ERRNO) for name in IGNORED_SYSCALLS),
+        *(encode_seccomp_rule_for_syscall(name, default=ASK_SUPERVISOR) for name in emulated_syscalls),
+        *(
+            encode_seccomp_rule_for_syscall(
+                name, encode_bpf_to_load_syscall_argument(0), encode_bpf_to_compare_and_return(0, ALLOW_SYSCALL), default=ASK_SUPERVISOR
+            )
+            for name in PROCESS_TARGETING_SYSCALLS
+        ),
+        encode_seccomp_rule_for_syscall(
+            "setpriority",
+            encode_bpf_to_load_syscall_argument(0),
+            encode_bpf_to_compare_and_return(0xFFFFFFFF, deny, BPF_IF_ANY_BIT),
+            encode_bpf_to_load_syscall_argument(1),
+            encode_bpf_to_compare_and_return(0, ALLOW_SYSCALL),
+            default=deny,
+        ),
+        encode_seccomp_rule_for_syscall(
+            "socket",
+            encode_bpf_to_load_syscall_argument(0),
+            *(encode_bpf_to_compare_and_return(family, ALLOW_SYSCALL) for family in (AF_INET, AF_INET6, AF_NETLINK) if has_network),
+            default=deny,
+        ),
+        encode_seccomp_rule_for_syscall("bind", default=ALLOW_SYSCALL if has_network else deny),
         # Deny datagram socket pairs, because a datagram socket can send to any named Unix socket on the host.
-        encode_syscall_rule("socketpair", encode_bpf_argument_load(1, 15),
-                            encode_bpf_return_if_match(SOCK_STREAM, ALLOW_SYSCALL), encode_bpf_return_if_match(SOCK_SEQPACKET, ALLOW_SYSCALL),
-                            default=deny),
-        encode_syscall_rule("fcntl", encode_bpf_argument_load(1),
-                            *(encode_bpf_return_if_match(command, deny) for command in (F_SETOWN, F_SETOWN_EX, F_SETLEASE)), default=ALLOW_SYSCALL),
+        encode_seccomp_rule_for_syscall(
+            "socketpair",
+            encode_bpf_to_load_syscall_argument(1, 15),
+            encode_bpf_to_compare_and_return(SOCK_STREAM, ALLOW_SYSCALL),
+            encode_bpf_to_compare_and_return(SOCK_SEQPACKET, ALLOW_SYSCALL),
+            default=deny,
+        ),
+        encode_seccomp_rule_for_syscall(
+            "fcntl",
+            encode_bpf_to_load_syscall_argument(1),
+            *(encode_bpf_to_compare_and_return(command, deny) for command in (F_SETOWN, F_SETOWN_EX, F_SETLEASE)),
+            default=ALLOW_SYSCALL,
+        ),
         # Allow only the ioctl requests for terminals and pipes, because other requests can change the flags of a file that is open read-only.
-        encode_syscall_rule("ioctl", encode_bpf_argument_load(1),
-                            encode_bpf_return_if_match(TIOCSTI, deny), encode_bpf_return_if_match(TIOCLINUX, deny),
-                            encode_bpf_argument_load(1, 0xFF00), encode_bpf_return_if_match(0x5400, ALLOW_SYSCALL),
-                            default=RETURN_ERRNO | errno.ENOTTY),
+        encode_seccomp_rule_for_syscall(
+            "ioctl",
+            encode_bpf_to_load_syscall_argument(1),
+            encode_bpf_to_compare_and_return(TIOCSTI, deny),
+            encode_bpf_to_compare_and_return(TIOCLINUX, deny),
+            encode_bpf_to_load_syscall_argument(1, 0xFF00),
+            encode_bpf_to_compare_and_return(0x5400, ALLOW_SYSCALL),
+            default=RETURN_ERRNO | errno.ENOTTY,
+        ),
         # Stop the build from creating a seccomp listener, because the build could use one to approve its own intercepted system calls.
-        encode_syscall_rule("seccomp", encode_bpf_argument_load(1),
-                            encode_bpf_return_if_match(SECCOMP_FILTER_FLAG_NEW_LISTENER, deny, BPF_IF_ANY_BIT), default=ALLOW_SYSCALL),
+        encode_seccomp_rule_for_syscall(
+            "seccomp",
+            encode_bpf_to_load_syscall_argument(1),
+            encode_bpf_to_compare_and_return(SECCOMP_FILTER_FLAG_NEW_LISTENER, deny, BPF_IF_ANY_BIT),
+            default=ALLOW_SYSCALL,
+        ),
     ]
     return encode_bpf_instruction(BPF_LOAD, 0) + b"".join(rules) + encode_bpf_instruction(BPF_RETURN, ALLOW_SYSCALL)
 
@@ -173,7 +213,7 @@ def install_seccomp_filter(program: bytes, flags: int = 0) -> int:
     return syscall("seccomp", 1, flags | SECCOMP_FILTER_FLAG_SPEC_ALLOW, struct.pack("HP", len(program) // 8, ctypes.addressof(buffer)))
 
 
-def restrict_syscalls(shared_filter: bytes, has_network: bool, emulated_syscalls: list[str], is_traced: bool) -> int:
+def restrict_syscalls_with_seccomp(shared_filter: bytes, has_network: bool, emulated_syscalls: list[str], is_traced: bool) -> int:
     """Installs the sandbox's seccomp filters. Returns the file descriptor from which supervisor.py reads the intercepted system calls."""
     install_seccomp_filter(shared_filter)
     return install_seccomp_filter(

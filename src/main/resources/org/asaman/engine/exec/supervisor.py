@@ -11,7 +11,16 @@ import fcntl
 import os
 import struct
 
-from kernel import AT_EMPTY_PATH, AT_FDCWD, AT_SYMLINK_NOFOLLOW, SYSCALL_NUMBERS, is_descendant_process, list_pids, syscall, to_signed_int32
+from kernel import (
+    AT_EMPTY_PATH,
+    AT_FDCWD,
+    AT_SYMLINK_NOFOLLOW,
+    SYSCALL_NUMBERS,
+    is_descendant_of_current_process,
+    list_pids_of_all_processes,
+    syscall,
+    to_signed_int32,
+)
 from view import PATH_LOOKUP_SYSCALLS, FileSystemView
 
 SECCOMP_IOCTL_NOTIF_RECV, SECCOMP_IOCTL_NOTIF_SEND = 0xC0502100, 0xC0182101
@@ -37,14 +46,14 @@ class CallingThread:
             # Check that the thread is still waiting, because the kernel might have reused an exited thread's ID for an unrelated process.
             syscall("ioctl", listener_fd, SECCOMP_IOCTL_NOTIF_ID_VALID, struct.pack("Q", request_id))
         except OSError:
-            self.close_file_descriptors()
+            self.close_files_opened_for_syscall()
             raise
 
-    def close_file_descriptors(self) -> None:
+    def close_files_opened_for_syscall(self) -> None:
         for fd in self.open_fds:
             os.close(fd)
 
-    def open_file_in_build_dir(self, dir_fd: int, path_address: int, follow_symlinks: bool = True) -> int:
+    def open_file_only_if_inside_build_dir(self, dir_fd: int, path_address: int, follow_symlinks: bool = True) -> int:
         """Opens the file that a system call's arguments refer to. Raises OSError if that file is outside the build directory."""
         proc_dir = f"/proc/{self.thread_id}/"
         path = os.fsdecode(os.pread(self.memory_fd, 4096, path_address).partition(b"\0")[0]) if path_address else ""
@@ -65,7 +74,7 @@ class Supervisor:
     """Answers the build's system calls that the seccomp filter intercepts.
 
     A method that is named after a system call, such as `chmod`, performs that call on the build's behalf.
-    Do not rename those methods, because `handle_syscall` looks them up by name.
+    Do not rename those methods, because `reject_allow_or_emulate_syscall` looks them up by name.
     """
 
     def __init__(self, listener_fd: int, build_dir: str, rootfs: str, host_name: str, cpu_count: int, view: FileSystemView) -> None:
@@ -84,20 +93,20 @@ class Supervisor:
             fcntl.ioctl(self.listener_fd, SECCOMP_IOCTL_NOTIF_RECV, notification)
             request_id, thread_id, _, syscall_number, _, _, *arguments = struct.unpack("QIIiIQ6Q", notification)
             try:
-                response = self.handle_syscall(request_id, thread_id, SYSCALL_NAMES[syscall_number], arguments)
+                response = self.reject_allow_or_emulate_syscall(request_id, thread_id, SYSCALL_NAMES[syscall_number], arguments)
             except (OSError, OverflowError) as error:
                 response = (0, -(getattr(error, "errno", None) or errno.EFAULT), 0)
             fcntl.ioctl(self.listener_fd, SECCOMP_IOCTL_NOTIF_SEND, struct.pack("QqiI", request_id, *response))
         except (FileNotFoundError, InterruptedError):
             pass  # The calling thread has exited, or it was interrupted and will repeat the system call.
 
-    def handle_syscall(self, request_id: int, thread_id: int, name: str, arguments: list[int]) -> tuple[int, int, int]:
+    def reject_allow_or_emulate_syscall(self, request_id: int, thread_id: int, name: str, arguments: list[int]) -> tuple[int, int, int]:
         """Rejects, allows or emulates a system call. Returns the seccomp response as (return value, negated errno, flags)."""
         if name in PATH_LOOKUP_SYSCALLS:
             return ((0, -errno.ENOENT, 0) if self.view.should_hide_path_from_build(thread_id, name, arguments)
                     else (0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE))
         if name == "rt_sigaction":
-            self.add_restart_flag_to_signal_handler(request_id, thread_id, arguments[1])
+            self.set_sa_restart_flag_on_sigchld_handler(request_id, thread_id, arguments[1])
             return 0, 0, SECCOMP_USER_NOTIF_FLAG_CONTINUE
         if not hasattr(self, name):
             raise_unless_pid_belongs_to_build(to_signed_int32(arguments[0]))
@@ -106,9 +115,9 @@ class Supervisor:
         try:
             return getattr(self, name)(caller, *arguments) or 0, 0, 0
         finally:
-            caller.close_file_descriptors()
+            caller.close_files_opened_for_syscall()
 
-    def add_restart_flag_to_signal_handler(self, request_id: int, thread_id: int, sigaction_address: int) -> None:
+    def set_sa_restart_flag_on_sigchld_handler(self, request_id: int, thread_id: int, sigaction_address: int) -> None:
         """Adds the flag SA_RESTART to the build's new SIGCHLD handler, so that the kernel retries interrupted system calls.
 
         Without the flag, a signal could make `stat` fail with EINTR while this process is checking the call. Shells do not expect `stat` to do that.
@@ -119,12 +128,12 @@ class Supervisor:
                 handler, flags = struct.unpack("QQ", os.pread(caller.memory_fd, 16, sigaction_address))
                 os.pwrite(caller.memory_fd, struct.pack("QQ", handler, flags | SA_RESTART), sigaction_address)
             finally:
-                caller.close_file_descriptors()
+                caller.close_files_opened_for_syscall()
         except (OSError, struct.error):
             pass  # This `rt_sigaction` call does not install a handler.
 
     def fchmodat(self, caller: CallingThread, dir_fd: int, path_address: int, mode: int, *_: int) -> None:
-        os.chmod(f"/proc/self/fd/{caller.open_file_in_build_dir(dir_fd, path_address)}", mode & 0o1777)
+        os.chmod(f"/proc/self/fd/{caller.open_file_only_if_inside_build_dir(dir_fd, path_address)}", mode & 0o1777)
 
     def chmod(self, caller: CallingThread, path_address: int, mode: int, *_: int) -> None:
         self.fchmodat(caller, AT_FDCWD, path_address, mode)
@@ -134,14 +143,14 @@ class Supervisor:
 
     def utimensat(self, caller: CallingThread, dir_fd: int, path_address: int, times_address: int, flags: int, *_: int) -> None:
         timestamps = os.pread(caller.memory_fd, 32, times_address).ljust(32, b"\0") if times_address else None
-        syscall("utimensat", caller.open_file_in_build_dir(dir_fd, path_address, follow_symlinks=not flags & AT_SYMLINK_NOFOLLOW),
+        syscall("utimensat", caller.open_file_only_if_inside_build_dir(dir_fd, path_address, follow_symlinks=not flags & AT_SYMLINK_NOFOLLOW),
                 b"", timestamps, AT_EMPTY_PATH)
 
     def futimesat(self, caller: CallingThread, dir_fd: int, path_address: int, times_address: int, *_: int) -> None:
         """Sets a file's timestamps. Older glibc releases use `futimesat`, `utimes` and `utime` instead of `utimensat`."""
         fields = struct.unpack("4q", os.pread(caller.memory_fd, 32, times_address).ljust(32, b"\0")) if times_address else ()
         timestamps = struct.pack("4q", fields[0], fields[1] % 10**6 * 1000, fields[2], fields[3] % 10**6 * 1000) if fields else None
-        syscall("utimensat", caller.open_file_in_build_dir(dir_fd, path_address), b"", timestamps, AT_EMPTY_PATH)
+        syscall("utimensat", caller.open_file_only_if_inside_build_dir(dir_fd, path_address), b"", timestamps, AT_EMPTY_PATH)
 
     def utimes(self, caller: CallingThread, path_address: int, times_address: int, *_: int) -> None:
         self.futimesat(caller, AT_FDCWD, path_address, times_address)
@@ -149,10 +158,10 @@ class Supervisor:
     def utime(self, caller: CallingThread, path_address: int, times_address: int, *_: int) -> None:
         timestamps = (struct.pack("8s8x8s8x", os.pread(caller.memory_fd, 8, times_address), os.pread(caller.memory_fd, 8, times_address + 8))
                       if times_address else None)
-        syscall("utimensat", caller.open_file_in_build_dir(AT_FDCWD, path_address), b"", timestamps, AT_EMPTY_PATH)
+        syscall("utimensat", caller.open_file_only_if_inside_build_dir(AT_FDCWD, path_address), b"", timestamps, AT_EMPTY_PATH)
 
     def truncate(self, caller: CallingThread, path_address: int, length: int, *_: int) -> None:
-        os.truncate(f"/proc/self/fd/{caller.open_file_in_build_dir(AT_FDCWD, path_address)}", length)
+        os.truncate(f"/proc/self/fd/{caller.open_file_only_if_inside_build_dir(AT_FDCWD, path_address)}", length)
 
     def uname(self, caller: CallingThread, result_address: int, *_: int) -> None:
         """Reports the real system information to the build, but with the sandbox's host name."""
@@ -172,12 +181,16 @@ def raise_unless_pid_belongs_to_build(target_pid: int) -> None:
 
     A group belongs to the build if any member does, because the build runs in its own session and outside processes cannot join its groups.
     """
-    member_pids = [target_pid] if target_pid > 0 else [pid for pid in list_pids() if target_pid < -1 and get_process_group(pid) == -target_pid]
-    if not any(map(is_descendant_process, member_pids)):
+    member_pids = (
+        [target_pid]
+        if target_pid > 0
+        else [pid for pid in list_pids_of_all_processes() if target_pid < -1 and get_process_group_id(pid) == -target_pid]
+    )
+    if not any(map(is_descendant_of_current_process, member_pids)):
         raise OSError(errno.ESRCH, "not the build's process")
 
 
-def get_process_group(pid: int) -> int:
+def get_process_group_id(pid: int) -> int:
     try:
         return os.getpgid(pid)
     except OSError:

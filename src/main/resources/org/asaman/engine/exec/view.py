@@ -44,7 +44,7 @@ class FileSystemView:
         self.symlink_cache: dict[bytes, bytes] = {}
         self.visible_prefixes = tuple(os.fsencode(os.path.realpath(path)) + b"/" for path in (build_dir, *readable_paths))
         destinations = [*KERNEL_PROVIDED_DIRS, *map(os.fsencode, (build_dir, "/tmp", *readable_paths, *traversable_paths))]
-        self.visible_paths = {visited_path for path in destinations for visited_path, _ in self.list_path_resolution_steps(path, True)}
+        self.visible_paths = {visited_path for path in destinations for visited_path, _ in self.list_paths_visited_while_resolving_path(path, True)}
 
     def read_symlink_target(self, path: bytes) -> bytes:
         """Returns the symlink's target, or b"" if `path` is not a symlink.
@@ -61,7 +61,7 @@ class FileSystemView:
                 self.symlink_cache[path] = target
         return target
 
-    def list_path_resolution_steps(self, path: bytes, follow_last_symlink: bool) -> list[tuple[bytes, bool]]:
+    def list_paths_visited_while_resolving_path(self, path: bytes, follow_last_symlink: bool) -> list[tuple[bytes, bool]]:
         """Lists the paths that the kernel visits to resolve the absolute `path`. Each item is (visited path, whether it is the last component)."""
         pending_names, directory, symlink_count = path.rstrip(b"/").split(b"/")[::-1], b"", 0
         visited_paths = []
@@ -89,7 +89,9 @@ class FileSystemView:
         flags, is_open_call = arguments[flags_index] if flags_index else 0, syscall_name.startswith("open")
         follow_symlink = syscall_name not in SYSCALLS_NOT_FOLLOWING_SYMLINKS and not flags & (os.O_NOFOLLOW if is_open_call else AT_SYMLINK_NOFOLLOW)
         dir_fd = to_signed_int32(arguments[path_index - 1]) if path_index and syscall_name not in ("rename", "link", "symlink") else AT_FDCWD
-        for path, is_last in self.list_path_resolution_steps(read_absolute_path_argument(thread_id, dir_fd, arguments[path_index]), follow_symlink):
+        for path, is_last in self.list_paths_visited_while_resolving_path(
+            read_syscall_argument_as_absolute_path(thread_id, dir_fd, arguments[path_index]), follow_symlink
+        ):
             if path not in self.visible_paths and not path.startswith(self.visible_prefixes):
                 creates_file = is_last and (syscall_name in FILE_CREATING_SYSCALLS or (is_open_call and flags & os.O_CREAT))
                 if creates_file and path.startswith(b"/tmp/") and not path.startswith(JVM_STATISTICS_DIR_PREFIX):
@@ -98,7 +100,7 @@ class FileSystemView:
         return False
 
 
-def read_absolute_path_argument(thread_id: int, dir_fd: int, path_address: int) -> bytes:
+def read_syscall_argument_as_absolute_path(thread_id: int, dir_fd: int, path_address: int) -> bytes:
     """Reads a system call's path argument from the calling thread's memory, and makes the path absolute.
 
     Returns b"" if the path is empty or unreadable. The system call then goes to the kernel unchanged.

@@ -46,7 +46,7 @@ class ChannelView:
     cutoff: datetime | None
     pinned_records: list[Any]
 
-    def is_published_by_cutoff_date(self, record: Any) -> bool:
+    def was_package_published_by_exclude_newer_date(self, record: Any) -> bool:
         publish_time = self.cutoff and (record.indexed_timestamp or record.timestamp)
         return not publish_time or bool(publish_time <= self.cutoff)
 
@@ -58,27 +58,27 @@ def get_conda_index_client() -> Any:
 
 
 @functools.cache
-def parse_package_name(requirement: str) -> str:
+def get_requirement_name(requirement: str) -> str:
     return re.split(r"[^\w.+-]", requirement)[0]
 
 
-def group_arguments_by_prefix(arguments: list[str], *prefixes: str) -> list[list[str]]:
+def group_strings_by_prefix(arguments: list[str], *prefixes: str) -> list[list[str]]:
     """Returns one list for each prefix. The list contains the arguments that start with that prefix, with the prefix removed."""
     return [[argument.removeprefix(prefix) for argument in arguments if argument.startswith(prefix)] for prefix in prefixes]
 
 
-def depends_on_python(record: Any) -> bool:
-    return any(parse_package_name(dependency) == "python" for dependency in record.depends)
+def does_conda_package_depend_on_python(record: Any) -> bool:
+    return any(get_requirement_name(dependency) == "python" for dependency in record.depends)
 
 
-def format_package_download_info(record: Any) -> str:
+def format_conda_package_path_size_and_hash(record: Any) -> str:
     return f"{record.subdir}/{record.file_name} {record.size} sha256:{(record.sha256 or b'').hex()}"
 
 
 async def fetch_package_records(channel: ChannelView, *specs: str) -> list[Any]:
     """Returns the conda index record of each package build that matches one of the requirements in `specs`."""
     record_lists = await get_conda_index_client().query([CHANNEL_URL], [channel.platform, "noarch"], list(specs), recursive=False) if specs else []
-    return [record for records in record_lists for record in records if channel.is_published_by_cutoff_date(record)]
+    return [record for records in record_lists for record in records if channel.was_package_published_by_exclude_newer_date(record)]
 
 
 async def list_package_versions(channel: ChannelView, names: list[str]) -> set[str]:
@@ -89,7 +89,7 @@ async def list_dependencies_among_packages(channel: ChannelView, names: list[str
     """Returns a line "A B" whenever some build of the conda package A depends on B, and both are in `names`."""
     dependency_cache = dependency_cache_by_platform.setdefault(channel.platform, {})
     for record in await fetch_package_records(channel, *(name for name in names if name not in dependency_cache)):
-        dependency_cache.setdefault(record.name.normalized, set()).update(map(parse_package_name, record.depends))
+        dependency_cache.setdefault(record.name.normalized, set()).update(map(get_requirement_name, record.depends))
     return {f"{name} {dependency}" for name in names for dependency in dependency_cache.get(name, ()) if dependency in names}
 
 
@@ -101,7 +101,7 @@ async def find_native_dependencies(channel: ChannelView, name_and_version: list[
     name = name_and_version[0]
     base_name = name.removesuffix("-binary")
     for conda_name in (name, name.replace("-", "_"), name.replace("-", "."), base_name, f"python-{base_name}", f"{base_name}-python"):
-        records = sorted(filter(depends_on_python, await fetch_package_records(channel, conda_name)),
+        records = sorted(filter(does_conda_package_depend_on_python, await fetch_package_records(channel, conda_name)),
                          key=lambda record: (record.version, record.build_number))
         if compiled_records := [record for record in records if record.subdir != "noarch"]:
             break
@@ -114,7 +114,7 @@ async def find_native_dependencies(channel: ChannelView, name_and_version: list[
     dependency_names = {spec.split()[0] for spec in dependencies}
     dependency_records = await fetch_package_records(channel, *dependency_names)
     native_names = ({record.name.normalized for record in dependency_records}
-                    - {record.name.normalized for record in dependency_records if depends_on_python(record)})
+                    - {record.name.normalized for record in dependency_records if does_conda_package_depend_on_python(record)})
     return {spec for spec in dependencies if spec.split()[0] in native_names}
 
 
@@ -142,7 +142,7 @@ async def run_conda_solver(channel: ChannelView, specs: list[str], constraints: 
 
 
 async def resolve_requirements(channel: ChannelView, specs: list[str]) -> set[str]:
-    return set(map(format_package_download_info, (await run_conda_solver(channel, specs)).values()))
+    return set(map(format_conda_package_path_size_and_hash, (await run_conda_solver(channel, specs)).values()))
 
 
 async def select_packages_for_build(channel: ChannelView, arguments: list[str]) -> set[str]:
@@ -150,7 +150,7 @@ async def select_packages_for_build(channel: ChannelView, arguments: list[str]) 
 
     The Java class `CondaRequirement` documents the prefixes of the arguments, and `CondaSolverResult` documents the returned lines.
     """
-    shared_specs, tool_specs, configured_specs, detected_specs, constraints, guesses = group_arguments_by_prefix(
+    shared_specs, tool_specs, configured_specs, detected_specs, constraints, guesses = group_strings_by_prefix(
         arguments, "shared ", "tool ", "named ", "found ", "bound ", "guessed "
     )
     specs: list[str] = []
@@ -172,18 +172,24 @@ async def select_packages_for_build(channel: ChannelView, arguments: list[str]) 
             raise PackageWithdrawnError(", ".join(spec for spec in shared_specs if "==" in spec))
         specs += [*tool_specs, *configured_specs]
         solution = await run_conda_solver(channel, specs)
-        output_lines |= {f"dropped {name}" for name in dict.fromkeys(map(parse_package_name, detected_specs)) if not await try_add_requirements(name)}
+        output_lines |= {
+            f"dropped {name}" for name in dict.fromkeys(map(get_requirement_name, detected_specs)) if not await try_add_requirements(name)
+        }
         output_lines |= {f"relaxed {spec}" for spec in detected_specs
-                         if spec not in specs and parse_package_name(spec) in specs and not await try_add_requirements(spec)}
+                         if spec not in specs and get_requirement_name(spec) in specs and not await try_add_requirements(spec)}
     for alternatives in guesses:
         for name in alternatives.split("|"):
             candidates = await fetch_package_records(channel, name)
-            if candidates and not depends_on_python(max(candidates, key=lambda record: record.version)) and await try_add_requirements(name):
+            if (
+                candidates
+                and not does_conda_package_depend_on_python(max(candidates, key=lambda record: record.version))
+                and await try_add_requirements(name)
+            ):
                 detected_specs.append(name)
                 break
     for constraint in constraints:
         await try_add_requirements(constraint)
-    libraries = [name for name in dict.fromkeys(map(parse_package_name, configured_specs + detected_specs)) if name in solution]
+    libraries = [name for name in dict.fromkeys(map(get_requirement_name, configured_specs + detected_specs)) if name in solution]
     for name in libraries:
         if await fetch_package_records(channel, f"{name}-devel") and not await try_add_requirements(f"{name}-devel =={solution[name].version}"):
             await try_add_requirements(f"{name}-devel {solution[name].version.segments()[0][0]}.*")
@@ -191,9 +197,9 @@ async def select_packages_for_build(channel: ChannelView, arguments: list[str]) 
         if not constraint:  # No requirement excludes the newest version, so try it in place of the older one that the conda solver chose.
             await try_add_requirements(f"{name} =={newest_version}")
     output_lines |= {"behind " + ";".join(fields) for fields in await find_outdated_libraries(channel, libraries, specs, solution)}
-    if "avoid icu" in arguments and "icu" not in map(parse_package_name, configured_specs):
+    if "avoid icu" in arguments and "icu" not in map(get_requirement_name, configured_specs):
         solution = {name: await prefer_build_without_icu(channel, record) for name, record in solution.items()}
-    return output_lines | {f"package {format_package_download_info(record)}" for record in solution.values()}
+    return output_lines | {f"package {format_conda_package_path_size_and_hash(record)}" for record in solution.values()}
 
 
 async def prefer_build_without_icu(channel: ChannelView, record: Any) -> Any:
@@ -201,7 +207,7 @@ async def prefer_build_without_icu(channel: ChannelView, record: Any) -> Any:
 
     Both builds have the same ABI, so the headers of one also work with the other.
     """
-    other_dependencies = {spec for spec in record.depends if parse_package_name(spec) != "icu"}
+    other_dependencies = {spec for spec in record.depends if get_requirement_name(spec) != "icu"}
     if len(other_dependencies) == len(set(record.depends)):
         return record
     variants = [variant for variant in await fetch_package_records(channel, record.name.normalized)
@@ -209,8 +215,8 @@ async def prefer_build_without_icu(channel: ChannelView, record: Any) -> Any:
     return max(variants, key=lambda variant: variant.build_number, default=record)
 
 
-def is_built_without_icu_library(record: Any) -> bool:
-    return "icu" in map(parse_package_name, record.constrains)
+def is_package_built_without_icu_unicode_library(record: Any) -> bool:
+    return "icu" in map(get_requirement_name, record.constrains)
 
 
 async def find_outdated_libraries(channel: ChannelView, libraries: list[str], specs: list[str], solution: dict[str, Any]) -> list[tuple[str, ...]]:
@@ -222,37 +228,40 @@ async def find_outdated_libraries(channel: ChannelView, libraries: list[str], sp
     while pending_names:
         if (name := pending_names.pop()) in solution and name not in names and not UNBUNDLED_PACKAGE_PATTERN.fullmatch(name):
             names.add(name)
-            pending_names += map(parse_package_name, solution[name].depends)
+            pending_names += map(get_requirement_name, solution[name].depends)
     outdated_libraries: list[tuple[str, ...]] = []
     for name in sorted(names):
         newest_record = max([*await fetch_package_records(channel, name), solution[name]], key=lambda record: record.version)
         major, minor = solution[name].version.as_major_minor() or (sys.maxsize, 0)
         if (newest_record.version.as_major_minor() or (0, 0)) >= (major, minor + 2):
-            outdated_libraries.append((name, str(newest_record.version), *find_conflicting_requirement(newest_record, specs, solution)))
+            outdated_libraries.append(
+                (name, str(newest_record.version), *find_requirement_that_excludes_package_version(newest_record, specs, solution))
+            )
     return outdated_libraries
 
 
-def requirement_excludes_package(spec: str, record: Any) -> bool:
-    return parse_package_name(spec) == record.name.normalized and not rattler.MatchSpec(spec, strict=False).matches(record)
+def does_requirement_exclude_package_version(spec: str, record: Any) -> bool:
+    return get_requirement_name(spec) == record.name.normalized and not rattler.MatchSpec(spec, strict=False).matches(record)
 
 
-def find_conflicting_requirement(record: Any, specs: list[str], solution: dict[str, Any]) -> tuple[str, str]:
+def find_requirement_that_excludes_package_version(record: Any, specs: list[str], solution: dict[str, Any]) -> tuple[str, str]:
     """Finds a requirement that excludes the conda package `record`. Returns (name of the package that declares it, requirement).
 
     The name is empty if the requirement comes from `specs`. Both strings are empty if no requirement excludes the record.
     """
     names = sorted(solution, key=lambda name: (not PYTHON_OR_COMPILER_PATTERN.fullmatch(name), name))
     requirements = [("", spec) for spec in specs] + [(name, spec) for name in names for spec in (*solution[name].depends, *solution[name].constrains)]
-    return next((requirement for requirement in requirements if requirement_excludes_package(requirement[1], record)), ("", ""))
+    return next((requirement for requirement in requirements if does_requirement_exclude_package_version(requirement[1], record)), ("", ""))
 
 
-def format_as_pinned_requirement(record: Any) -> str:
+def format_conda_package_as_pinned_requirement(record: Any) -> str:
     """Returns a requirement that pins a conda package's version and build string.
 
-    Some libraries have two builds, one with the Unicode library ICU and one without. For the build without ICU, the requirement pins
-    only the version, because another package might need the build with ICU.
+    Some libraries have two builds, one with the Unicode library ICU and one without. The build without ICU forbids installing ICU,
+    so pinning that build would block the upgrade of any package that needs ICU. For that build, the requirement therefore pins only
+    the version, which lets the conda solver switch to the build with ICU.
     """
-    return f"{record.name.normalized} =={record.version}" + ("" if is_built_without_icu_library(record) else f" {record.build}")
+    return f"{record.name.normalized} =={record.version}" + ("" if is_package_built_without_icu_unicode_library(record) else f" {record.build}")
 
 
 async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[str], specs: list[str], solution: dict[str, Any]) -> dict[str, Any]:
@@ -264,7 +273,7 @@ async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[
     toolchain_records = {other_name: record for other_name, record in locked_records.items() if PYTHON_OR_COMPILER_PATTERN.fullmatch(other_name)}
     current_build = solution[name].version, solution[name].build_number
     newer_records = [record for record in await fetch_package_records(channel, name) if (record.version, record.build_number) > current_build]
-    newer_records = [record for record in newer_records if not any(find_conflicting_requirement(record, specs, toolchain_records))]
+    newer_records = [record for record in newer_records if not any(find_requirement_that_excludes_package_version(record, specs, toolchain_records))]
     locked_channel = ChannelView(channel.platform, channel.cutoff, [record for other_name, record in solution.items() if other_name != name])
     # Do not require the pinned platform-independent (noarch) packages, because this platform might not need them.
     # When asaman cross-compiles, it pins the packages of both the build platform and the target platform.
@@ -275,12 +284,14 @@ async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[
         for unchanged_records in [locked_records] if is_same_version else [locked_records, toolchain_records]:
             with contextlib.suppress(rattler_exceptions.SolverError):
                 return solution | await run_conda_solver(
-                    locked_channel, [*specs, *required_names, upgrade_spec], list(map(format_as_pinned_requirement, unchanged_records.values()))
+                    locked_channel,
+                    [*specs, *required_names, upgrade_spec],
+                    list(map(format_conda_package_as_pinned_requirement, unchanged_records.values())),
                 )
     return solution
 
 
-def create_placeholder_for_removed_package(channel: ChannelView, pin: str) -> Any:
+def create_stub_record_for_delisted_conda_package(channel: ChannelView, pin: str) -> Any:
     """Creates a placeholder index record for a pinned package that the conda channel no longer lists.
 
     The record has no dependencies, because they are unknown. Its build number comes from the end of the pin's build string.
@@ -297,45 +308,54 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
 
     Returns lines that list the changed packages and the packages that are still outdated. The Java class `CondaSolverResult` parses them.
     """
-    pins, constraints, names_to_upgrade, names_to_check = group_arguments_by_prefix(arguments, "pin ", "bound ", "move ", "check ")
+    pins, constraints, names_to_upgrade, names_to_check = group_strings_by_prefix(arguments, "pin ", "bound ", "move ", "check ")
     old_solution = {record.name.normalized: record for record in (*await fetch_package_records(channel, *pins), *channel.pinned_records)}
-    withdrawn_pins = {parse_package_name(pin): pin for pin in pins if parse_package_name(pin) not in old_solution}
+    withdrawn_pins = {get_requirement_name(pin): pin for pin in pins if get_requirement_name(pin) not in old_solution}
     if withdrawn_toolchain_pins := [pin for name, pin in withdrawn_pins.items()
                                     if PYTHON_OR_COMPILER_PATTERN.fullmatch(name) and name not in names_to_upgrade + names_to_check]:
         raise PackageWithdrawnError(", ".join(withdrawn_toolchain_pins))
-    old_solution |= {name: create_placeholder_for_removed_package(channel, pin)
+    old_solution |= {name: create_stub_record_for_delisted_conda_package(channel, pin)
                      for name, pin in withdrawn_pins.items() if name in names_to_upgrade + names_to_check}
     # Ignore any constraint that the current pins already violate, and do not add any dependency that the current pins already omit.
-    specs = [spec for spec in constraints if spec.startswith("__")
-             or (parse_package_name(spec) in old_solution and not requirement_excludes_package(spec, old_solution[parse_package_name(spec)]))]
-    omitted_names = {parse_package_name(spec) for record in old_solution.values() for spec in record.depends} - set(map(parse_package_name, pins))
+    specs = [
+        spec
+        for spec in constraints
+        if spec.startswith("__")
+        or (
+            get_requirement_name(spec) in old_solution
+            and not does_requirement_exclude_package_version(spec, old_solution[get_requirement_name(spec)])
+        )
+    ]
+    omitted_names = {get_requirement_name(spec) for record in old_solution.values() for spec in record.depends} - set(map(get_requirement_name, pins))
     solution = old_solution
     for index, name in enumerate(names_to_upgrade):
         solution = await upgrade_package(channel, name, names_to_upgrade[index:], specs, solution)
     for name, record in solution.items():
-        if name in old_solution and is_built_without_icu_library(old_solution[name]):
-            is_compatible = not any(requirement_excludes_package(spec, other) for spec in old_solution[name].depends for other in solution.values())
+        if name in old_solution and is_package_built_without_icu_unicode_library(old_solution[name]):
+            is_compatible = not any(
+                does_requirement_exclude_package_version(spec, other) for spec in old_solution[name].depends for other in solution.values()
+            )
             keep_old_build = is_compatible and record.version == old_solution[name].version and name not in names_to_upgrade
             solution[name] = old_solution[name] if keep_old_build else await prefer_build_without_icu(channel, record)
-    changed_packages = ({format_package_download_info(record) for name, record in solution.items() if name not in omitted_names}
-                        - set(map(format_package_download_info, old_solution.values())))
+    changed_packages = ({format_conda_package_path_size_and_hash(record) for name, record in solution.items() if name not in omitted_names}
+                        - set(map(format_conda_package_path_size_and_hash, old_solution.values())))
     output_lines = {f"package {package}" for package in changed_packages}
     output_lines |= {f"withdrawn {name}" for name in names_to_upgrade
-                     if name in withdrawn_pins and format_package_download_info(solution[name]) not in changed_packages}
+                     if name in withdrawn_pins and format_conda_package_path_size_and_hash(solution[name]) not in changed_packages}
     toolchain_records = {name: record for name, record in solution.items() if PYTHON_OR_COMPILER_PATTERN.fullmatch(name)}
     for name in names_to_upgrade + names_to_check:
         newer_records = [record for record in await fetch_package_records(ChannelView(channel.platform, None, []), name)
                          if record.version > solution[name].version]
         # Find the compatible versions that are newer than the `exclude-newer` date. They are more useful to report than incompatible versions,
         # because the user can get them by changing that date.
-        records_after_cutoff = [record for record in newer_records if not channel.is_published_by_cutoff_date(record)
-                                and not any(find_conflicting_requirement(record, specs, toolchain_records))]
+        records_after_cutoff = [record for record in newer_records if not channel.was_package_published_by_exclude_newer_date(record)
+                                and not any(find_requirement_that_excludes_package_version(record, specs, toolchain_records))]
         if newer_records:
             newest_record = max(records_after_cutoff or newer_records, key=lambda record: record.version)
             output_lines.add("behind " + ";".join((
                 name,
                 str(newest_record.version),
-                *find_conflicting_requirement(newest_record, specs, toolchain_records if records_after_cutoff else solution),
+                *find_requirement_that_excludes_package_version(newest_record, specs, toolchain_records if records_after_cutoff else solution),
             )))
             output_lines |= {f"too-new {name}"} if records_after_cutoff else set()
     return output_lines
@@ -343,7 +363,7 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
 
 async def find_unsatisfied_constraints(_: ChannelView, arguments: list[str]) -> set[str]:
     """Returns the version constraints that no pinned package satisfies. Works offline, because each pin includes its version and build."""
-    pins, constraints = group_arguments_by_prefix(arguments, "pin ", "bound ")
+    pins, constraints = group_strings_by_prefix(arguments, "pin ", "bound ")
     records = [rattler.PackageRecord(name, version.removeprefix("=="), rattler.BuildString(build), 0, "noarch")
                for name, version, build in map(str.split, pins)]
     return {spec for spec in constraints if not any(map(rattler.MatchSpec(spec, strict=False).matches, records))}
@@ -364,10 +384,10 @@ async def handle_conda_request(task: str, items: list[str]) -> set[str]:
         return set()
     if task == "address":
         return {rattler.Channel(*items).base_url}
-    cutoffs, pins, platforms = group_arguments_by_prefix(items, "@before ", "@pinned ", "@platform ")
+    cutoffs, pins, platforms = group_strings_by_prefix(items, "@before ", "@pinned ", "@platform ")
     channel = ChannelView(platforms[0] if platforms else sys.argv[2], datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, [])
     for record in await fetch_package_records(ChannelView(channel.platform, None, []), *pins):
-        if not channel.is_published_by_cutoff_date(record):
+        if not channel.was_package_published_by_exclude_newer_date(record):
             # Clear this pinned package's timestamps, so that the conda solver does not reject it as newer than the `exclude-newer` date.
             record.timestamp = record.indexed_timestamp = None
             channel.pinned_records.append(record)

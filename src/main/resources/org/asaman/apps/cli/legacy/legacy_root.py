@@ -38,7 +38,7 @@ def read_deb_metadata(deb: Path) -> dict[str, Any]:
     return {"name": name, "version": version, "architecture": architecture, "filename": deb.name, **compute_file_hash_and_size(deb)}
 
 
-def replace_or_append_suffix(path: Path, old_suffix: str, new_suffix: str) -> Path:
+def replace_or_append_file_extension(path: Path, old_suffix: str, new_suffix: str) -> Path:
     return path.with_name((path.stem if path.suffix == old_suffix else path.name) + new_suffix)
 
 
@@ -65,7 +65,7 @@ def create_local_apt_repository(suite: str, debs_dir: Path, packages: list[dict[
     return f"deb [trusted=yes] copy://{repository_dir} ./\n"
 
 
-def run_mmdebstrap(suite: str, package_names: list[str], apt_sources: str, source_date_epoch: int, work_dir: Path) -> None:
+def create_debian_rootfs_with_mmdebstrap(suite: str, package_names: list[str], apt_sources: str, source_date_epoch: int, work_dir: Path) -> None:
     """Creates the root file system as `work_dir/root.tar`, and saves the installed .deb files in `work_dir/debs`."""
     (work_dir / "debs").mkdir()
     # As root, run mmdebstrap in its own mount namespace, so that its mounts disappear when it exits.
@@ -94,7 +94,9 @@ def main(suite: str, output: str, extra_packages: str, minimal: str, debs_dir: s
         sys.exit("error: mmdebstrap not found (install it with `apt-get install mmdebstrap`)")
     os.umask(0o022)
     tar_path = Path(output).absolute()
-    saved_manifest = json.loads(replace_or_append_suffix(Path(debs_dir).absolute(), ".debs", ".packages.json").read_text()) if debs_dir else {}
+    saved_manifest = (
+        json.loads(replace_or_append_file_extension(Path(debs_dir).absolute(), ".debs", ".packages.json").read_text()) if debs_dir else {}
+    )
     if debs_dir and saved_manifest["suite"] != suite:
         raise ValueError(f"{debs_dir} is for {saved_manifest['suite']}")
     source_date_epoch = int(epoch_option or saved_manifest.get("source-date-epoch", DEFAULT_SOURCE_DATE_EPOCH))
@@ -103,12 +105,22 @@ def main(suite: str, output: str, extra_packages: str, minimal: str, debs_dir: s
         if debs_dir:
             os.chmod(repository_dir, 0o755)  # Make the directory readable by all users, because apt reads it as an unprivileged user.
             package_names = [package["name"] for package in saved_manifest["packages"]]
-            run_mmdebstrap(suite, package_names, create_local_apt_repository(suite, Path(debs_dir), saved_manifest["packages"], Path(repository_dir)),
-                           source_date_epoch, work_dir)
+            create_debian_rootfs_with_mmdebstrap(
+                suite,
+                package_names,
+                create_local_apt_repository(suite, Path(debs_dir), saved_manifest["packages"], Path(repository_dir)),
+                source_date_epoch,
+                work_dir,
+            )
         else:
             rust_packages = "cargo-web rustc-web" if suite == "bookworm" else "cargo rustc"
-            run_mmdebstrap(suite, (extra_packages if minimal else f"{extra_packages} {DEFAULT_PACKAGES} {rust_packages}").split(),
-                           read_host_apt_sources(suite), source_date_epoch, work_dir)
+            create_debian_rootfs_with_mmdebstrap(
+                suite,
+                (extra_packages if minimal else f"{extra_packages} {DEFAULT_PACKAGES} {rust_packages}").split(),
+                read_host_apt_sources(suite),
+                source_date_epoch,
+                work_dir,
+            )
         manifest = {
             "schema": "asaman/root/1",
             "distribution": "debian",
@@ -120,12 +132,12 @@ def main(suite: str, output: str, extra_packages: str, minimal: str, debs_dir: s
         }
         (work_dir / "root.tar").replace(tar_path)
         if not debs_dir:
-            output_debs_dir = replace_or_append_suffix(tar_path, ".tar", ".debs")
+            output_debs_dir = replace_or_append_file_extension(tar_path, ".tar", ".debs")
             if output_debs_dir.exists():
                 output_debs_dir.rename(work_dir / "earlier")
             (work_dir / "debs").rename(output_debs_dir)
             (work_dir / "list").write_text(json.dumps(manifest, indent=2) + "\n")
-            (work_dir / "list").replace(replace_or_append_suffix(tar_path, ".tar", ".packages.json"))
+            (work_dir / "list").replace(replace_or_append_file_extension(tar_path, ".tar", ".packages.json"))
     print(f"{output}: {len(manifest['packages'])} packages, {manifest['size'] / 1e6:.1f} MB, sha256 {manifest['sha256']}")
     if debs_dir and source_date_epoch == saved_manifest["source-date-epoch"] and manifest["sha256"] != saved_manifest["sha256"]:
         sys.exit(f"warning: these packages produced sha256 {saved_manifest['sha256']} before\n  cause: mmdebstrap, apt or asaman has changed")
