@@ -160,15 +160,12 @@ final class ServerPackageCatalog {
     // Drop files with `%` in their name, because clients decode such names differently. Unless the
     // policy is WARN, also drop the PEP 658 metadata hashes, so that installers read the metadata
     // from the verified wheel itself.
-    return new IndexProjectPage(
-        upstreamPage.name(),
-        upstreamPage.location(),
+    return upstreamPage.withFiles(
         upstreamPage.files().stream()
             .filter(file -> !file.filename().contains("%"))
             .map(file ->
                 policy == UnverifiedWheelServingPolicy.WARN ? file : file.withoutMetadataHash())
-            .toList(),
-        upstreamPage.status());
+            .toList());
   }
 
   private ProjectListing buildListing(IndexProjectPage upstreamPage) {
@@ -185,13 +182,7 @@ final class ServerPackageCatalog {
                     .map(wheel -> wheel.addHashIfMissing(file))
                     .orElse(file))
             .toList();
-    IndexProjectPage project =
-        withLocallyBuiltWheels(
-            new IndexProjectPage(
-                upstreamPage.name(),
-                upstreamPage.location(),
-                filesWithHashes,
-                upstreamPage.status()));
+    IndexProjectPage project = withLocallyBuiltWheels(upstreamPage.withFiles(filesWithHashes));
     return new ProjectListing(
         project,
         wheelsBySha256,
@@ -212,8 +203,7 @@ final class ServerPackageCatalog {
               _ -> allFiles.stream().noneMatch(file -> file.filename().equals(wheel.filename())))
           .ifPresent(sdist -> allFiles.add(wheel.toDistributionFile(sdist)));
     }
-    return new IndexProjectPage(
-        upstreamPage.name(), upstreamPage.location(), allFiles, upstreamPage.status());
+    return upstreamPage.withFiles(allFiles);
   }
 
   private void enqueueNewestRelease(IndexProjectPage project) {
@@ -287,8 +277,7 @@ final class ServerPackageCatalog {
                     wheel.isSdist()
                         && file.version(name).equals(Optional.of(Version.parse(wheel.version()))))
                 .findFirst()
-            : file.sha256()
-                .flatMap(sha256 -> Optional.ofNullable(listing.wheelsBySha256().get(sha256)));
+            : file.sha256().map(listing.wheelsBySha256()::get);
     existingRow
         .filter(wheel -> !wheel.isRequested())
         .ifPresent(wheel ->

@@ -105,9 +105,9 @@ record StatusPageHandler(
 
   private void sendHomePage(ServerRequest request, ServerResponse response) {
     ServerHomePageModel requestedModel =
-        buildHomePageModel(ServerBaseUrl.of(request), database.createRequestedWheelQueries());
+        buildHomePageModel(request, /* selectsRequestedWheels= */ true);
     ServerHomePageModel verifiedInAdvanceModel =
-        buildHomePageModel(ServerBaseUrl.of(request), database.createUnrequestedWheelQueries());
+        buildHomePageModel(request, /* selectsRequestedWheels= */ false);
     sendPage(
         response,
         out ->
@@ -115,11 +115,12 @@ record StatusPageHandler(
   }
 
   private ServerHomePageModel buildHomePageModel(
-      ServerBaseUrl baseUrl, HomePageDatabaseQueries queries) {
+      ServerRequest request, boolean selectsRequestedWheels) {
+    HomePageDatabaseQueries queries = new HomePageDatabaseQueries(database, selectsRequestedWheels);
     List<WheelVerificationRow> flaggedWheels =
         queries.findNonMatching().stream().filter(this::shouldFlag).toList();
     return new ServerHomePageModel(
-        baseUrl.simpleIndexUrl(),
+        ServerBaseUrl.of(request).simpleIndexUrl(),
         queries.countByResult(),
         database.countPending(),
         database.computeDailyTotals(TREND_DAYS),

@@ -36,9 +36,7 @@ record UnverifiedWheelAndSdistFinder(
         String reason =
             file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL)
                 ? describeSdistFailure(file.version(name), wheelsBySha256.values())
-                : describeWheelFailure(
-                    file.sha256()
-                        .flatMap(sha256 -> Optional.ofNullable(wheelsBySha256.get(sha256))));
+                : describeWheelFailure(file.sha256().map(wheelsBySha256::get));
         file.version(name)
             .ifPresent(version ->
                 reasonsByVersion.merge(

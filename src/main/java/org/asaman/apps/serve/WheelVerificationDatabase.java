@@ -550,14 +550,6 @@ where state = 'done' and report not like '%"not-proven"%'
         (row, _) -> resultMapper.readReport(row));
   }
 
-  HomePageDatabaseQueries createRequestedWheelQueries() {
-    return new HomePageDatabaseQueries(this, true);
-  }
-
-  HomePageDatabaseQueries createUnrequestedWheelQueries() {
-    return new HomePageDatabaseQueries(this, false);
-  }
-
   GitRepositoryCheckResultStore repositoryResultStore() {
     return new GitRepositoryCheckResultStore(writer);
   }

@@ -25,6 +25,11 @@ public record IndexProjectPage(
     return new IndexProjectPage(name, "in " + index, files, status, Optional.of(index));
   }
 
+  /// Returns a page of the same project that lists other files, and that no index has served.
+  public IndexProjectPage withFiles(List<DistributionFile> newFiles) {
+    return new IndexProjectPage(name, location, newFiles, status);
+  }
+
   /// A project status marker (PEP 792), such as `archived` or `quarantined`, with its reason.
   public record Status(String marker, String reason) {}
 }

@@ -92,7 +92,7 @@ final class GitRepositoryCheckResultStoreTest {
       assertThat(findRejectionReasons(database, true))
           .containsExactly("repository-differs: the commit is on no branch of the repository");
       assertThat(findRejectionReasons(database, false)).isEmpty();
-      assertThat(database.createRequestedWheelQueries().findNonMatching()).hasSize(1);
+      assertThat(new HomePageDatabaseQueries(database, true).findNonMatching()).hasSize(1);
       assertThat(
               ProjectVerificationStatus.of("tool", database.findByProject("tool"))
                   .newestReleaseMatches())
@@ -107,7 +107,7 @@ final class GitRepositoryCheckResultStoreTest {
       database.repositoryResultStore().queueUnchecked();
       assertThat(database.countPending()).isZero();
       assertThat(findRejectionReasons(database, true)).isEmpty();
-      assertThat(database.createRequestedWheelQueries().findNonMatching()).isEmpty();
+      assertThat(new HomePageDatabaseQueries(database, true).findNonMatching()).isEmpty();
 
       database.repositoryResultStore().scheduleRetry(database.findByProject("tool").getFirst());
       assertThat(database.countPending()).isOne();

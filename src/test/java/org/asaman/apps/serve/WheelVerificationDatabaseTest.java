@@ -287,12 +287,12 @@ abstract class WheelVerificationDatabaseTest {
         "",
         false,
         "{}");
-    assertThat(database.createRequestedWheelQueries().countByResult())
+    assertThat(new HomePageDatabaseQueries(database, true).countByResult())
         .isEqualTo(Map.of(WheelMatchLevel.UNKNOWN, 1L));
-    assertThat(database.createRequestedWheelQueries().findNonMatching())
+    assertThat(new HomePageDatabaseQueries(database, true).findNonMatching())
         .map(WheelVerificationRow::quickCheckFailed)
         .containsExactly(true);
-    assertThat(database.createUnrequestedWheelQueries().findRecentlyFinished(9))
+    assertThat(new HomePageDatabaseQueries(database, false).findRecentlyFinished(9))
         .map(WheelVerificationRow::version)
         .containsExactly("1.2");
   }
