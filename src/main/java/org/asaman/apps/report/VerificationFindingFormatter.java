@@ -44,16 +44,18 @@ final class VerificationFindingFormatter {
         .toList();
   }
 
+  static boolean isHighRisk(VerificationFinding finding) {
+    return finding.executionRisk() == FileExecutionRisk.STARTUP
+        || (finding.executionRisk() == FileExecutionRisk.CODE && finding.isModifiedFile());
+  }
+
   /// Groups findings of the same type and directory, so that a report can show one example for each
   /// group. High-risk findings, such as modified code, are never grouped.
   static List<List<VerificationFinding>> groupByDirectory(List<VerificationFinding> findings) {
     return WheelsWithSameFindings.groupBy(
             findings.stream(),
             finding ->
-                finding.executionRisk() == FileExecutionRisk.STARTUP
-                        || finding.type() == FindingType.NEW_IN_UPDATE
-                        || (finding.isModifiedFile()
-                            && finding.executionRisk() == FileExecutionRisk.CODE)
+                isHighRisk(finding) || finding.type() == FindingType.NEW_IN_UPDATE
                     ? finding
                     : List.of(
                         finding.type(),

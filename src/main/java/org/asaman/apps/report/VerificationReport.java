@@ -229,10 +229,6 @@ public record VerificationReport(
         findings);
   }
 
-  boolean passes() {
-    return run.passes();
-  }
-
   VerificationScope coverage() {
     return run.coverage();
   }

@@ -148,7 +148,7 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
     int shownCount = 0;
     while (shownCount < findingGroups.size()
         && shownCount
-            < (isHighRisk(findingGroups.get(shownCount).getFirst())
+            < (VerificationFindingFormatter.isHighRisk(findingGroups.get(shownCount).getFirst())
                 ? MAX_HIGH_RISK_FILES
                 : MAX_LOW_RISK_FILES)) {
       List<VerificationFinding> similarFindings = findingGroups.get(shownCount);
@@ -160,7 +160,9 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
         VerificationFindingFormatter.formatPreview(
                 firstFinding,
                 group.diffLabels(),
-                shownCount == 0 || isHighRisk(firstFinding) ? MAX_PREVIEW_LINES : 1)
+                shownCount == 0 || VerificationFindingFormatter.isHighRisk(firstFinding)
+                    ? MAX_PREVIEW_LINES
+                    : 1)
             .forEach(previewLine -> printVerbatim(INDENT + INDENT + previewLine));
       }
       shownCount++;
@@ -178,11 +180,6 @@ public record VerificationReportTextPrinter(TextReportSink output, boolean quiet
     if (!omittedFindings.isEmpty()) {
       printProse(INDENT + VerificationFindingFormatter.formatOmittedFiles(omittedFindings));
     }
-  }
-
-  private static boolean isHighRisk(VerificationFinding finding) {
-    return finding.executionRisk() == FileExecutionRisk.STARTUP
-        || (finding.executionRisk() == FileExecutionRisk.CODE && finding.isModifiedFile());
   }
 
   private void printDetail(
