@@ -32,32 +32,29 @@ public final class LegacyVersionParserDebugTool {
   public String handleQuery(String query) {
     ObjectNode response = jsonMapper.createObjectNode();
     try {
-      response.set("ok", evaluateQuery(jsonMapper.readTree(query)));
+      response.set("ok", jsonMapper.valueToTree(evaluateQuery(jsonMapper.readTree(query))));
     } catch (IllegalArgumentException | JacksonException e) {
       response.put("error", String.valueOf(e.getMessage()));
     }
     return jsonMapper.writeValueAsString(response);
   }
 
-  private JsonNode evaluateQuery(JsonNode query) {
+  private Object evaluateQuery(JsonNode query) {
     return switch (requireStringField(query, "op")) {
-      case "version" ->
-          jsonMapper.valueToTree(Version.parse(requireStringField(query, "v")).toString());
+      case "version" -> Version.parse(requireStringField(query, "v")).toString();
       case "compare" ->
-          jsonMapper.valueToTree(
-              compareVersions(requireStringField(query, "a"), requireStringField(query, "b")));
+          compareVersions(requireStringField(query, "a"), requireStringField(query, "b"));
       case "match" ->
-          jsonMapper.valueToTree(
-              VersionSpecifierSet.parse(requireStringField(query, "spec"))
-                  .contains(requireStringField(query, "v")));
-      case "pick" -> jsonMapper.valueToTree(selectNewestVersion(query).orElse(null));
+          VersionSpecifierSet.parse(requireStringField(query, "spec"))
+              .contains(requireStringField(query, "v"));
+      case "pick" -> selectNewestVersion(query);
       case "spec" -> {
         VersionSpecifierSet.parse(requireStringField(query, "s"));
-        yield jsonMapper.valueToTree(true);
+        yield true;
       }
-      case "marker" -> jsonMapper.valueToTree(evaluateMarker(query));
+      case "marker" -> evaluateMarker(query);
       case "requirement" -> serializeRequirement(Requirement.parse(requireStringField(query, "r")));
-      case "name" -> jsonMapper.valueToTree(ProjectName.normalize(requireStringField(query, "n")));
+      case "name" -> ProjectName.normalize(requireStringField(query, "n"));
       case "wheel" -> serializeWheelName(WheelName.parse(requireStringField(query, "f")));
       default -> throw new IllegalArgumentException("unknown op " + query.path("op"));
     };

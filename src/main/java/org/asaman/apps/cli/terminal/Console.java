@@ -203,16 +203,6 @@ public final class Console {
     return resultPrinter().toReportOutput();
   }
 
-  /// Prints a `note:` line to the same stream as the command's result.
-  void printResultNote(Message message) {
-    resultPrinter().note(message);
-  }
-
-  /// Prints an `error:` message to the same stream as the command's result.
-  void printResultError(Message message) {
-    resultPrinter().error(message);
-  }
-
   /// Prints a line to standard error, without a prefix such as `error:`.
   public void status(String text) {
     messagePrinter().status(text);
@@ -248,7 +238,7 @@ public final class Console {
     return createPrinter(err, SystemStream.Error);
   }
 
-  private MessagePrinter resultPrinter() {
+  MessagePrinter resultPrinter() {
     return isStdoutReserved ? messagePrinter() : createPrinter(out, SystemStream.Output);
   }
 

@@ -66,7 +66,7 @@ public record ReproducibilityReportPrinter(
     result
         .problem()
         .ifPresent(
-            problem -> ProblemFormatter.messages(problem).forEach(console::printResultError));
+            problem -> ProblemFormatter.messages(problem).forEach(console.resultPrinter()::error));
     result.causes().forEach(this::printFinding);
   }
 
@@ -83,7 +83,7 @@ public record ReproducibilityReportPrinter(
       console.printLine("");
       String names =
           ProblemFormatter.abbreviateList(subjects.stream().distinct().toList(), MAX_LISTED_ITEMS);
-      console.printResultNote(Message.of(note + " (" + names + ")"));
+      console.resultPrinter().note(Message.of(note + " (" + names + ")"));
     });
   }
 
