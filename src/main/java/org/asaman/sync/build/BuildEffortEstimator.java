@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildDurationCache;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -45,11 +44,9 @@ final class BuildEffortEstimator {
               Collectors.toMap(
                   row -> ProjectName.of(row[0]),
                   row ->
-                      Stream.of(row)
-                          .skip(1)
-                          .findFirst()
-                          .map(Long::parseLong)
-                          .map(Duration::ofMinutes)));
+                      row.length == 1
+                          ? Optional.empty()
+                          : Optional.of(Duration.ofMinutes(Long.parseLong(row[1])))));
 
   /// Parts of each build use one processor, so more than these save little time.
   private static final int MOST_USED = 4;

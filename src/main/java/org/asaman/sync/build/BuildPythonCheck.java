@@ -1,6 +1,5 @@
 package org.asaman.sync.build;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,10 +43,7 @@ final class BuildPythonCheck {
               new Problem.BuildFailed(
                   release.displayName(), message, List.of(), "", Optional.empty()))
           .ifPresent(problem ->
-              failures.putIfAbsent(
-                  release,
-                  new PackageBuildOutcome.Failed(
-                      release.displayName(), Optional.of(release.name()), problem, Duration.ZERO)));
+              failures.putIfAbsent(release, PackageBuildOutcome.Failed.rejected(release, problem)));
     }
     return List.copyOf(failures.values());
   }

@@ -1,16 +1,13 @@
 package org.asaman.sync.build;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -36,11 +33,8 @@ final class ReproducibilityCheck {
           && !planned.usesOwnTool()
           && !plan.changesBuildTag(planned)
           && hasSameInputs(plan.project(), planned, wheel)) {
-        Release release = planned.lockedRelease();
         Problem problem = hashMismatch(wheel, plan.request());
-        failures.add(
-            new PackageBuildOutcome.Failed(
-                release.displayName(), Optional.of(release.name()), problem, Duration.ZERO));
+        failures.add(PackageBuildOutcome.Failed.rejected(planned.lockedRelease(), problem));
       }
     }
     return failures;

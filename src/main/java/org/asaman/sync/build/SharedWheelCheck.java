@@ -1,7 +1,6 @@
 package org.asaman.sync.build;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,17 +65,15 @@ record SharedWheelCheck(WheelBuildService engine, BuildPlanner planner) {
         .filter(NormalizedWheelFileList::needsPython315)
         .findFirst()
         .map(path ->
-            new PackageBuildOutcome.Failed(
-                wheel.release().displayName(),
-                Optional.of(wheel.name().name()),
+            PackageBuildOutcome.Failed.rejected(
+                wheel.release(),
                 new Problem.BadFile(
                     wheel.fileName(),
                     "Python "
                         + python
                         + " cannot find the module "
                         + DisplayTextSanitizer.escape(path),
-                    Hint.of("to rebuild the wheel, run `asaman sync` without `--locked`")),
-                Duration.ZERO));
+                    Hint.of("to rebuild the wheel, run `asaman sync` without `--locked`"))));
   }
 
   private List<PackageBuildOutcome.Failed> load(SyncPlan plan, SyncTarget target, List<Path> wheels)

@@ -125,5 +125,10 @@ public sealed interface PackageBuildOutcome {
     public Failed(String subject, Optional<ProjectName> project, Problem problem, Duration time) {
       this(subject, project, problem, time, Optional.empty());
     }
+
+    /// Creates the outcome for a release whose wheel a check has rejected. The duration is zero.
+    public static Failed rejected(Release release, Problem problem) {
+      return new Failed(release.displayName(), Optional.of(release.name()), problem, Duration.ZERO);
+    }
   }
 }
