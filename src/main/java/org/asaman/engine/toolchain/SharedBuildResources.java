@@ -8,6 +8,8 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.host.process.ProgramRunner;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
@@ -38,6 +40,12 @@ public record SharedBuildResources(
   /// Python binary.
   public FileDependentResultCache fileCache() {
     return FileDependentResultCache.backedBy(store);
+  }
+
+  /// Collects the properties of an interpreter on the host, or takes them from the cache.
+  public PythonInterpreter probePython(Path program) {
+    return PythonInterpreter.probe(
+        program.toString(), environment, ProgramRunner.HOST, fileCache());
   }
 
   /// Runs `task` while holding a mutex for the given source digest. If two threads build the same

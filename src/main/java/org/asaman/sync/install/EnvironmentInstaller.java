@@ -154,16 +154,7 @@ record EnvironmentInstaller(
     if (manager.isPresent()
         && remaining.removeIf(
             folder -> folder.path().equals(PathCanonicalizer.of(request.root())))) {
-      requireSuccess(
-          run(
-              manager.get(),
-              rootInstaller.orElseThrow().arguments(),
-              variables,
-              request.root(),
-              ""),
-          environment.folder(),
-          "failed to install your project",
-          hints);
+      runLocalInstall(manager.get(), rootInstaller.orElseThrow().arguments(), variables, hints);
     }
     // Install editable projects in one batch, and others one by one with a clean build folder.
     Map<String, List<LocalProjectFolder>> batches = new TreeMap<>();
@@ -184,12 +175,15 @@ record EnvironmentInstaller(
       if (!batch.getFirst().editable()) {
         batchEnv.putIfAbsent("DIST_EXTRA_CONFIG", writeSetuptoolsConfig().toString());
       }
-      requireSuccess(
-          run(host.uv(), pipCommand("install", arguments.stream()), batchEnv, request.root(), ""),
-          environment.folder(),
-          "failed to install your project",
-          hints);
+      runLocalInstall(host.uv(), pipCommand("install", arguments.stream()), batchEnv, hints);
     }
+  }
+
+  private void runLocalInstall(
+      Path program, List<String> arguments, Map<String, String> variables, Hint[] hints) {
+    ChildProcess.ProcessResult result =
+        run(program, arguments, variables, environment.request().root(), "");
+    requireSuccess(result, environment.folder(), "failed to install your project", hints);
   }
 
   private Hint[] localInstallHints(List<LocalProjectFolder> folders) {

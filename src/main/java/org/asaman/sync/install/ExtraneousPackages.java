@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
@@ -122,7 +122,7 @@ final class ExtraneousPackages {
 
   /// Warns about each installed package that has another version than the application's lock, or
   /// whose requirements conflict with an installed version.
-  List<ProgressEvent> warnings(VirtualEnvironment environment, List<Release> others) {
+  void warn(VirtualEnvironment environment, List<Release> others, ProgressListener listener) {
     List<String> outdated = new ArrayList<>();
     List<String> conflicts = new ArrayList<>();
     for (Release release : others) {
@@ -147,31 +147,26 @@ final class ExtraneousPackages {
         }
       }
     }
-    List<ProgressEvent> warnings = new ArrayList<>();
     if (!conflicts.isEmpty()) {
-      warnings.add(
-          new ProgressEvent.Warning(
-              Message.of("packages in " + environment.root() + " have unmet requirements")
-                  .withDetails(conflicts)
-                  .withHints(
-                      Hint.of("update or uninstall the packages that need other versions"))));
+      listener.warn(
+          Message.of("packages in " + environment.root() + " have unmet requirements")
+              .withDetails(conflicts)
+              .withHints(Hint.of("update or uninstall the packages that need other versions")));
     }
     if (!outdated.isEmpty()) {
-      warnings.add(
-          new ProgressEvent.Warning(
-              Message.of(
-                      "packages are outdated in "
-                          + environment.root()
-                          + ": "
-                          + ProblemFormatter.abbreviateList(outdated, 5))
-                  .withCause("they belong to a group, extra or file that this sync does not build")
-                  .withHints(
-                      Hint.of(
-                          "update them with `"
-                              + tool.lockAdapter().installWithoutRemovalCommand()
-                              + "`"))));
+      listener.warn(
+          Message.of(
+                  "packages are outdated in "
+                      + environment.root()
+                      + ": "
+                      + ProblemFormatter.abbreviateList(outdated, 5))
+              .withCause("they belong to a group, extra or file that this sync does not build")
+              .withHints(
+                  Hint.of(
+                      "update them with `"
+                          + tool.lockAdapter().installWithoutRemovalCommand()
+                          + "`")));
     }
-    return warnings;
   }
 
   /// Returns the packages that the synced wheels or the user's own projects require, but that are

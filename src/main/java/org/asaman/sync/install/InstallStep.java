@@ -195,7 +195,7 @@ public final class InstallStep {
           wheels,
           strays.stream().filter(stray -> !drift.strayDataFiles().contains(stray)).toList());
       manifest.finish(environment, this::isOurs);
-      unplanned.warnings(environment, others).forEach(planner.listener()::onEvent);
+      unplanned.warn(environment, others, planner.listener());
       return report(drift, legacy.links(), strays, unplanned.findMissing(environment, wanted));
     }
   }

@@ -4,10 +4,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.platform.LinuxTargetPlatform;
@@ -121,10 +119,6 @@ public record InstallTarget(
       PythonFinder finder, ProjectEnvironment environment, List<LockedInterpreter> locked) {
     SyncRequest request = finder.request();
     SharedBuildResources host = finder.planner().resources();
-    Function<Path, PythonInterpreter> probe =
-        program ->
-            PythonInterpreter.probe(
-                program.toString(), host.environment(), ProgramRunner.HOST, host.fileCache());
     List<String> chosen =
         finder.planner().resolveLockOptions(request.build(), request.upgrade()).minorVersions();
     List<LockedInterpreter> pythons =
@@ -137,7 +131,7 @@ public record InstallTarget(
           .map(Path::of)
           .filter(path -> path.getNameCount() > 1)
           .findFirst()
-          .map(probe)
+          .map(host::probePython)
           .or(() ->
               finder
                   .uvProgram()
@@ -152,7 +146,7 @@ public record InstallTarget(
           "the virtual environment's Python no longer exists",
           Hint.of("delete the environment, then run `asaman sync` again"));
     }
-    PythonInterpreter python = probe.apply(PathCanonicalizer.of(environment.python()));
+    PythonInterpreter python = host.probePython(PathCanonicalizer.of(environment.python()));
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
     if (!minors.contains(python.name().minor())) {
       boolean isRequested =

@@ -101,7 +101,7 @@ public record CommandLineOptions(
             && kind.equals(stored)
             && layout.storedChoice().options().equals(request.build().packages().options());
     SyncRequest resolved = request.with(kind, onlyBinary(), !staysInLock);
-    Optional<MultiTargetBuildLock> lock = planner.inputFiles().lockOf(request.input()).tryRead();
+    Optional<MultiTargetBuildLock> lock = files().lockOf(request.input()).tryRead();
     return layout.hasTable() || lock.isEmpty()
         ? resolved
         : pythons().selector().withFullVersions(resolved, lock.get());
@@ -110,8 +110,7 @@ public record CommandLineOptions(
   /// Returns the project's saved Python versions and platforms, or the defaults for a new project.
   private BuildLockOptions storedKind() {
     BuildLockOptions locked =
-        planner
-            .inputFiles()
+        files()
             .lockOf(request.input())
             .header()
             .get()
@@ -134,7 +133,7 @@ public record CommandLineOptions(
             .map(SyncCommandConfig::onlyBinary)
             .orElse(Set.of());
     Set<ProjectName> known =
-        planner.inputFiles().parse(request.input()).allEntries().stream()
+        files().parse(request.input()).allEntries().stream()
             .flatMap(line -> line.project().stream())
             .collect(Collectors.toSet());
     Set<OnlyBinaryOptionValue> names = new TreeSet<>(request.build().packages().onlyBinary());

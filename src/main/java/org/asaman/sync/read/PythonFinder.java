@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
@@ -92,12 +91,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                 ? path.resolve(OperatingSystem.current().scriptPath("python"))
                 : path)
         .filter(FileAccessTracker::isRegularFile)
-        .map(program ->
-            PythonInterpreter.probe(
-                PathCanonicalizer.of(program).toString(),
-                host.environment(),
-                ProgramRunner.HOST,
-                host.fileCache()));
+        .map(program -> host.probePython(PathCanonicalizer.of(program)));
   }
 
   private Optional<String> uvPython() {

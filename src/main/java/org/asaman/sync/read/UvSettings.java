@@ -177,7 +177,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
 
   public boolean hasPreview() {
     return isUvProject()
-        && (isOn("UV_PREVIEW", "preview")
+        && (isOn(text("UV_PREVIEW"), "preview")
             || variables.containsKey("UV_PREVIEW_FEATURES")
             || files.stream().anyMatch(file -> file.has("preview-features")));
   }
@@ -196,25 +196,18 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
 
   /// This setting also counts for the locks of other tools.
   public boolean compilesBytecode() {
-    return Stream.concat(
-            Stream.ofNullable(variables.get("UV_COMPILE_BYTECODE")).map(UvConfigFiles::isTruthy),
-            flags("compile-bytecode"))
-        .findFirst()
-        .orElse(false);
+    return isOn(Optional.ofNullable(variables.get("UV_COMPILE_BYTECODE")), "compile-bytecode");
   }
 
   private boolean isUvProject() {
     return PackageManager.UV.isProjectLock(input);
   }
 
-  private boolean isOn(String variable, String key) {
-    return Stream.concat(text(variable).map(UvConfigFiles::isTruthy).stream(), flags(key))
-        .findFirst()
-        .orElse(false);
-  }
-
-  private Stream<Boolean> flags(String key) {
-    return files.stream().filter(file -> file.has(key)).map(file -> file.isTrue(key));
+  /// The value of a variable overrides `key` in the settings files.
+  private boolean isOn(Optional<String> variableValue, String key) {
+    Stream<Boolean> inFiles =
+        files.stream().filter(file -> file.has(key)).map(file -> file.isTrue(key));
+    return variableValue.map(UvConfigFiles::isTruthy).or(inFiles::findFirst).orElse(false);
   }
 
   private boolean isOn(String variable) {
