@@ -185,15 +185,9 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
           GitignorePatterns.parse(hook.strings("include").stream(), context.projectFiles());
       GitignorePatterns excludePatterns =
           GitignorePatterns.parse(hook.strings("exclude").stream(), context.projectFiles());
-      predictedContents
-          .files()
-          .forEach((path, entry) ->
-              ArchiveMemberPaths.toModulePath(path)
-                  .filter(_ ->
-                      (includePatterns.rules().isEmpty()
-                              || includePatterns.matches(entry.sourcePath()))
-                          && !excludePatterns.matches(entry.sourcePath()))
-                  .ifPresent(predictedContents.nativeBinaries.compiledPythonModules::add));
+      predictedContents.markCompiledIf((_, sourcePath) ->
+          (includePatterns.rules().isEmpty() || includePatterns.matches(sourcePath))
+              && !excludePatterns.matches(sourcePath));
       return;
     }
     if (name.equals("custom")) {

@@ -95,6 +95,14 @@ public final class PredictedWheelContents {
         ArchiveMemberPaths.toDirectoryPath(sourceDirectory));
   }
 
+  /// Records that the modules which the filter selects may be compiled into native extensions.
+  void markCompiledIf(BiPredicate<String, String> installedAndSourcePathFilter) {
+    files.forEach((path, file) ->
+        ArchiveMemberPaths.toModulePath(path)
+            .filter(_ -> installedAndSourcePathFilter.test(path, file.sourcePath()))
+            .ifPresent(nativeBinaries.compiledPythonModules::add));
+  }
+
   void removeIf(BiPredicate<String, String> installedAndSourcePathFilter) {
     files
         .entrySet()

@@ -80,15 +80,7 @@ record SetuptoolsNativeBinaryFinder(
             .collect(Collectors.toSet());
     if (!paths.isEmpty()) {
       context.projectFiles().consumeSteps(20L * context.predictedContents().files().size());
-      context
-          .predictedContents()
-          .files()
-          .forEach((wheelPath, entry) -> {
-            if (paths.contains(entry.sourcePath())) {
-              ArchiveMemberPaths.toModulePath(wheelPath)
-                  .ifPresent(context.predictedContents().nativeBinaries.compiledPythonModules::add);
-            }
-          });
+      context.predictedContents().markCompiledIf((_, sourcePath) -> paths.contains(sourcePath));
     }
   }
 }
