@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -90,53 +89,37 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
     return value.asText().map(this::createString).orElseGet(() -> new UnknownValue(List.of(value)));
   }
 
-  /// Applies `mapper` to each value that a Python expression may have, such as both `a` and `b` for
-  /// `a if condition else b`.
-  private static SetupPyExpressionValue mapAlternatives(
-      SetupPyExpressionValue value, UnaryOperator<SetupPyExpressionValue> mapper) {
-    return value.alternatives().stream()
-        .filter(SetupPyExpressionValue::isAlwaysPresent)
-        .map(mapper)
-        .reduce(SetupPyExpressionValue::either)
-        .orElse(SetupPyConstantValues.UNKNOWN);
-  }
-
   SetupPyExpressionValue evaluateAttribute(SetupPyExpressionValue receiver, String name) {
-    return mapAlternatives(
-        receiver,
-        alternative ->
-            switch (alternative) {
-              case Symbol(String qualifier) when qualifier.length() < 200 ->
-                  new Symbol(qualifier + "." + name);
-              case PathValue(String path) when name.equals("parent") ->
-                  new PathValue(ArchiveMemberPaths.join(path, ".."));
-              case PathValue(String path)
-                  when name.equals("name") && !ArchiveMemberPaths.normalize(path).isEmpty() ->
-                  new StringValue(ArchiveMemberPaths.fileName(path));
-              default -> new UnknownValue(List.of(alternative));
-            });
+    return receiver.mapAlternatives(alternative ->
+        switch (alternative) {
+          case Symbol(String qualifier) when qualifier.length() < 200 ->
+              new Symbol(qualifier + "." + name);
+          case PathValue(String path) when name.equals("parent") ->
+              new PathValue(ArchiveMemberPaths.join(path, ".."));
+          case PathValue(String path)
+              when name.equals("name") && !ArchiveMemberPaths.normalize(path).isEmpty() ->
+              new StringValue(ArchiveMemberPaths.fileName(path));
+          default -> new UnknownValue(List.of(alternative));
+        });
   }
 
   SetupPyExpressionValue evaluateSubscript(
       SetupPyExpressionValue receiver, SetupPyExpressionValue key) {
-    return mapAlternatives(
-        receiver,
-        alternative ->
-            switch (alternative) {
-              case DictValue mapping
-                  when key instanceof StringValue(String text)
-                      && mapping.entries().containsKey(text) ->
-                  mapAlternatives(mapping.get(text), value -> value);
-              case ListValue(List<SetupPyExpressionValue> items, _)
-                  when key instanceof Symbol(String number)
-                      && number.matches("\\d{1,4}")
-                      && Integer.parseInt(number) < items.size()
-                      && items.stream().allMatch(SetupPyExpressionValue::isAlwaysPresent) ->
-                  items.get(Integer.parseInt(number));
-              case StringValue(String text) when key.isSameAs(new Symbol("0")) && !text.isEmpty() ->
-                  new StringValue(text.substring(0, 1));
-              default -> new UnknownValue(List.of(alternative));
-            });
+    return receiver.mapAlternatives(alternative ->
+        switch (alternative) {
+          case DictValue mapping
+              when key instanceof StringValue(String text) && mapping.entries().containsKey(text) ->
+              mapping.get(text).withoutAbsent();
+          case ListValue(List<SetupPyExpressionValue> items, _)
+              when key instanceof Symbol(String number)
+                  && number.matches("\\d{1,4}")
+                  && Integer.parseInt(number) < items.size()
+                  && items.stream().allMatch(SetupPyExpressionValue::isAlwaysPresent) ->
+              items.get(Integer.parseInt(number));
+          case StringValue(String text) when key.isSameAs(new Symbol("0")) && !text.isEmpty() ->
+              new StringValue(text.substring(0, 1));
+          default -> new UnknownValue(List.of(alternative));
+        });
   }
 
   void assignSubscript(
@@ -181,8 +164,7 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
                   new StringValue(key),
                   alternatives.size() == 1 && value.isAlwaysPresent()
                       ? value
-                      : SetupPyExpressionValue.either(
-                          previousValue, mapAlternatives(value, presentValue -> presentValue)));
+                      : SetupPyExpressionValue.either(previousValue, value.withoutAbsent()));
             });
         List.copyOf(mapping.unknownEntrySources())
             .forEach(unknownSource ->
@@ -242,44 +224,38 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
       return createList(operands.stream().flatMap(operand -> iterate(operand).stream()).toList());
     }
     evaluator.consumeSteps((long) left.alternatives().size() * right.alternatives().size());
-    return mapAlternatives(
-        left,
-        leftValue ->
-            mapAlternatives(
-                right,
-                rightValue -> {
-                  Optional<SetupPyExpressionValue> result =
-                      leftValue
-                          .asText()
-                          .flatMap(leftText ->
-                              operator.equals("%")
-                                  ? formatString(
-                                      leftText,
-                                      rightValue instanceof ListValue
-                                          ? iterate(rightValue)
-                                          : List.of(rightValue))
-                                  : rightValue
-                                      .asText()
-                                      .map(rightText ->
-                                          switch (operator) {
-                                            case "+" -> createString(leftText + rightText);
-                                            case "/" ->
-                                                new PathValue(
-                                                    createString(leftText + "/" + rightText)
-                                                        .asText()
-                                                        .orElseThrow());
-                                            case "==", "!=" ->
-                                                SetupPyExpressionValue.ofBoolean(
-                                                    leftText.equals(rightText)
-                                                        == operator.equals("=="));
-                                            case "in", "not in" ->
-                                                SetupPyExpressionValue.ofBoolean(
-                                                    rightText.contains(leftText)
-                                                        == operator.equals("in"));
-                                            default -> SetupPyConstantValues.UNKNOWN;
-                                          }));
-                  return result.orElseGet(() -> new UnknownValue(operands));
-                }));
+    return left.mapAlternatives(leftValue ->
+        right.mapAlternatives(rightValue -> {
+          Optional<SetupPyExpressionValue> result =
+              leftValue
+                  .asText()
+                  .flatMap(leftText ->
+                      operator.equals("%")
+                          ? formatString(
+                              leftText,
+                              rightValue instanceof ListValue
+                                  ? iterate(rightValue)
+                                  : List.of(rightValue))
+                          : rightValue
+                              .asText()
+                              .map(rightText ->
+                                  switch (operator) {
+                                    case "+" -> createString(leftText + rightText);
+                                    case "/" ->
+                                        new PathValue(
+                                            createString(leftText + "/" + rightText)
+                                                .asText()
+                                                .orElseThrow());
+                                    case "==", "!=" ->
+                                        SetupPyExpressionValue.ofBoolean(
+                                            leftText.equals(rightText) == operator.equals("=="));
+                                    case "in", "not in" ->
+                                        SetupPyExpressionValue.ofBoolean(
+                                            rightText.contains(leftText) == operator.equals("in"));
+                                    default -> SetupPyConstantValues.UNKNOWN;
+                                  }));
+          return result.orElseGet(() -> new UnknownValue(operands));
+        }));
   }
 
   private Optional<SetupPyExpressionValue> formatString(
@@ -306,43 +282,38 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
       DictValue keywordArguments) {
     SetupPyExpressionValue firstArgument =
         arguments.isEmpty() ? SetupPyConstantValues.ABSENT : arguments.getFirst();
-    return mapAlternatives(
-        receiver,
-        alternative -> {
-          Optional<SetupPyExpressionValue> result =
-              switch (alternative) {
-                case StringValue(String text) -> callStringMethod(text, name, arguments);
-                case PathValue(String path) -> callPathMethod(path, name, arguments);
-                case ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
-                    when name.matches("append|add|insert|extend|update")
-                        && !arguments.isEmpty() -> {
-                  List<SetupPyExpressionValue> newItems =
-                      name.matches("extend|update")
-                          ? iterate(firstArgument)
-                          : List.of(arguments.getLast());
-                  newItems.forEach(item ->
-                      items.add(
-                          isUnconditionalMutation(receiver, creationBranch)
-                              ? item
-                              : item.orAbsent()));
-                  yield Optional.of(SetupPyConstantValues.NONE);
-                }
-                case ListValue(List<SetupPyExpressionValue> items, _)
-                    when name.matches("copy|sort|index|count") ->
-                    Optional.of(
-                        name.equals("copy") ? createList(items) : SetupPyConstantValues.UNKNOWN);
-                case DictValue mapping ->
-                    callDictMethod(receiver, mapping, name, arguments, keywordArguments);
-                default -> Optional.empty();
-              };
-          if (result.isEmpty()) {
-            markContentsUnknown(alternative, firstArgument);
-          }
-          return result.orElseGet(() ->
-              alternative instanceof StringValue
-                  ? new UnknownValue(List.of(alternative, firstArgument))
-                  : evaluateUnknownCall(alternative, arguments, keywordArguments));
-        });
+    return receiver.mapAlternatives(alternative -> {
+      Optional<SetupPyExpressionValue> result =
+          switch (alternative) {
+            case StringValue(String text) -> callStringMethod(text, name, arguments);
+            case PathValue(String path) -> callPathMethod(path, name, arguments);
+            case ListValue(List<SetupPyExpressionValue> items, Object creationBranch)
+                when name.matches("append|add|insert|extend|update") && !arguments.isEmpty() -> {
+              List<SetupPyExpressionValue> newItems =
+                  name.matches("extend|update")
+                      ? iterate(firstArgument)
+                      : List.of(arguments.getLast());
+              newItems.forEach(item ->
+                  items.add(
+                      isUnconditionalMutation(receiver, creationBranch) ? item : item.orAbsent()));
+              yield Optional.of(SetupPyConstantValues.NONE);
+            }
+            case ListValue(List<SetupPyExpressionValue> items, _)
+                when name.matches("copy|sort|index|count") ->
+                Optional.of(
+                    name.equals("copy") ? createList(items) : SetupPyConstantValues.UNKNOWN);
+            case DictValue mapping ->
+                callDictMethod(receiver, mapping, name, arguments, keywordArguments);
+            default -> Optional.empty();
+          };
+      if (result.isEmpty()) {
+        markContentsUnknown(alternative, firstArgument);
+      }
+      return result.orElseGet(() ->
+          alternative instanceof StringValue
+              ? new UnknownValue(List.of(alternative, firstArgument))
+              : evaluateUnknownCall(alternative, arguments, keywordArguments));
+    });
   }
 
   private Optional<SetupPyExpressionValue> callDictMethod(
@@ -383,9 +354,7 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
                             : name.equals("values")
                                 ? value
                                 : createList(
-                                    List.of(
-                                        new StringValue(text),
-                                        mapAlternatives(value, alternative -> alternative))))));
+                                    List.of(new StringValue(text), value.withoutAbsent())))));
       }
       case "copy" -> {
         return Optional.of(callFunction("dict", List.of(mapping), keywordArguments));
@@ -511,7 +480,7 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
           case "list", "tuple", "set", "frozenset", "sorted" ->
               Optional.of(createList(arguments.isEmpty() ? List.of() : iterate(firstArgument)));
           case "str", "abspath", "realpath", "normpath", "convert_path", "fspath" ->
-              Optional.of(mapAlternatives(firstArgument, this::toStringValue));
+              Optional.of(firstArgument.mapAlternatives(this::toStringValue));
           case "dedent" -> path.map(text -> createString(text.stripIndent()));
           case "getcwd" -> Optional.of(new StringValue("."));
           case "dirname" ->

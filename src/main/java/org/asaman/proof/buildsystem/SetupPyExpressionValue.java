@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.python.PythonAstNode;
@@ -144,5 +145,20 @@ sealed interface SetupPyExpressionValue {
 
   default SetupPyExpressionValue orAbsent() {
     return either(this, SetupPyConstantValues.ABSENT);
+  }
+
+  /// Returns the value for the case that it is present. Reverses [#orAbsent].
+  default SetupPyExpressionValue withoutAbsent() {
+    return mapAlternatives(UnaryOperator.identity());
+  }
+
+  /// Applies `mapper` to each value that a Python expression may have, such as both `a` and `b` for
+  /// `a if condition else b`.
+  default SetupPyExpressionValue mapAlternatives(UnaryOperator<SetupPyExpressionValue> mapper) {
+    return alternatives().stream()
+        .filter(SetupPyExpressionValue::isAlwaysPresent)
+        .map(mapper)
+        .reduce(SetupPyExpressionValue::either)
+        .orElse(SetupPyConstantValues.UNKNOWN);
   }
 }

@@ -198,12 +198,7 @@ final class SetupPyStaticEvaluator {
     for (SetupPyExpressionValue item : builtins.iterate(evaluate(node.child(1)))) {
       Supplier<StatementOutcome> iteration =
           () -> {
-            assign(
-                node.child(0),
-                item.alternatives().stream()
-                    .filter(SetupPyExpressionValue::isAlwaysPresent)
-                    .reduce(SetupPyExpressionValue::either)
-                    .orElse(SetupPyConstantValues.UNKNOWN));
+            assign(node.child(0), item.withoutAbsent());
             return body.get();
           };
       StatementOutcome outcome =

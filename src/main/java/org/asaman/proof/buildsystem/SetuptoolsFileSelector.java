@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -47,9 +46,7 @@ final class SetuptoolsFileSelector {
 
   void addSelectedFiles() {
     PartiallyKnownList<Map.Entry<String, String>> packageDirEntries =
-        converter.flatMapEntries(
-            options.get("package_dir"),
-            (name, path) -> converter.flattenToStrings(path).map(text -> Map.entry(name, text)));
+        converter.flatMapEntries(options.get("package_dir"), this::pairWithKey);
     markIncompleteIfUncertain(packageDirEntries)
         .possibleItems()
         .forEach(entry -> packageDirs.put(entry.getKey(), entry.getValue()));
@@ -224,11 +221,7 @@ final class SetuptoolsFileSelector {
     // The package name `""` means all packages. A glob is `OPTIONAL` if only some builds use it.
     Map<String, Map<String, ExpectedPresence>> patterns = new HashMap<>();
     forEachPossibleItem(
-        markIncompleteIfUncertain(
-            converter.flatMapEntries(
-                options.get(option),
-                (packageName, globs) ->
-                    converter.flattenToStrings(globs).map(text -> Map.entry(packageName, text)))),
+        markIncompleteIfUncertain(converter.flatMapEntries(options.get(option), this::pairWithKey)),
         (entry, presence) ->
             patterns
                 .computeIfAbsent(entry.getKey(), _ -> new HashMap<>())
@@ -427,13 +420,9 @@ final class SetuptoolsFileSelector {
 
   private PartiallyKnownList<Map.Entry<String, String>> readDataFilesOption(
       SetupPyExpressionValue value) {
-    BiFunction<String, SetupPyExpressionValue, PartiallyKnownList<Map.Entry<String, String>>>
-        pairWithDirectory =
-            (targetDirectory, paths) ->
-                converter.flattenToStrings(paths).map(path -> Map.entry(targetDirectory, path));
     if (!(value
         instanceof SetupPyExpressionValue.ListValue(List<SetupPyExpressionValue> items, _))) {
-      return converter.flatMapEntries(value, pairWithDirectory);
+      return converter.flatMapEntries(value, this::pairWithKey);
     }
     return PartiallyKnownList.concat(
         items.stream()
@@ -450,9 +439,9 @@ final class SetuptoolsFileSelector {
                                 ? pair.getFirst()
                                     .asText()
                                     .map(targetDirectory ->
-                                        pairWithDirectory.apply(targetDirectory, pair.getLast()))
+                                        pairWithKey(targetDirectory, pair.getLast()))
                                     .orElse(PartiallyKnownList.unknown())
-                                : pairWithDirectory.apply("", alternative))
+                                : pairWithKey("", alternative))
                         .toList(),
                     Object::equals)));
   }
@@ -464,5 +453,10 @@ final class SetuptoolsFileSelector {
           ArchiveMemberPaths.normalize(path),
           presence);
     }
+  }
+
+  private PartiallyKnownList<Map.Entry<String, String>> pairWithKey(
+      String key, SetupPyExpressionValue strings) {
+    return converter.flattenToStrings(strings).map(text -> Map.entry(key, text));
   }
 }

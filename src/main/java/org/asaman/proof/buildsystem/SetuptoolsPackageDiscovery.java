@@ -49,13 +49,7 @@ final class SetuptoolsPackageDiscovery {
             ? List.of()
             : excludePatterns.stream().filter(name -> name.matches("[\\w.]+")).toList();
     for (String excludedPackage : excludedPackages) {
-      findPackages(
-              projectFiles,
-              root + "/" + excludedPackage.replace('.', '/'),
-              false,
-              List.of("*"),
-              List.of())
-          .stream()
+      findAllPackages(projectFiles, root + "/" + excludedPackage.replace('.', '/'), false).stream()
           .map(subpackage -> excludedPackage + "." + subpackage)
           .filter(name ->
               projectFiles.matchesAny(includePatterns, name)
@@ -98,6 +92,11 @@ final class SetuptoolsPackageDiscovery {
     return packages;
   }
 
+  private static List<String> findAllPackages(
+      ProjectFileReader projectFiles, String root, boolean includeNamespaces) {
+    return findPackages(projectFiles, root, includeNamespaces, List.of("*"), List.of());
+  }
+
   /// Emulates setuptools' automatic discovery of packages and modules. If a src layout is detected,
   /// adds `src` to `packageDirs`.
   static DiscoveryResult discoverAutomatically(
@@ -108,13 +107,7 @@ final class SetuptoolsPackageDiscovery {
             .flatMap(name ->
                 Stream.concat(
                     Stream.of(name),
-                    findPackages(
-                            projectFiles,
-                            packageDirs.getOrDefault(name, ""),
-                            true,
-                            List.of("*"),
-                            List.of())
-                        .stream()
+                    findAllPackages(projectFiles, packageDirs.getOrDefault(name, ""), true).stream()
                         .map(subpackage -> name + "." + subpackage)))
             .toList();
     if (!explicitPackages.isEmpty()) {
@@ -124,7 +117,7 @@ final class SetuptoolsPackageDiscovery {
     if (projectFiles.hasDirectory(sourceRoot)) {
       packageDirs.put("", sourceRoot);
       return new DiscoveryResult(
-          findPackages(projectFiles, sourceRoot, true, List.of("*"), List.of()),
+          findAllPackages(projectFiles, sourceRoot, true),
           findModules(projectFiles, sourceRoot, List.of()));
     }
     List<String> flatLayoutPackages =
