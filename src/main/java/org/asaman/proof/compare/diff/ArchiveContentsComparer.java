@@ -72,21 +72,13 @@ record ArchiveContentsComparer(
       @Nullable ArchiveMemberAttributes rightMember) {
     String leftDescription = leftMember == null ? "" : leftMember.describe();
     String rightDescription = rightMember == null ? "" : rightMember.describe();
-    reportDifference(
-        path, ArchiveDifference.Kind.MEMBER, location, leftDescription, rightDescription);
-  }
-
-  private void reportDifference(
-      String path,
-      ArchiveDifference.Kind kind,
-      String location,
-      String leftDescription,
-      String rightDescription) {
-    contentComparer
-        .collector()
-        .add(
-            DifferenceSnippets.createDifference(
-                toDisplayPath(path), kind, location, leftDescription, rightDescription));
+    BoundedDifferenceCollector collector = contentComparer.collector();
+    collector.add(
+        toDisplayPath(path),
+        ArchiveDifference.Kind.MEMBER,
+        location,
+        leftDescription,
+        rightDescription);
   }
 
   private void compareContent(
@@ -94,8 +86,8 @@ record ArchiveContentsComparer(
     BoundedDifferenceCollector collector = contentComparer.collector();
     if (collector.isFull()
         || Math.max(leftDigest.size(), rightDigest.size()) > DiffableArchive.MAX_MEMBER_BYTES) {
-      reportDifference(
-          path,
+      collector.add(
+          toDisplayPath(path),
           ArchiveDifference.Kind.BINARY,
           "content",
           formatSizeAndHash(leftDigest),

@@ -25,6 +25,10 @@ final class BoundedDifferenceCollector {
     }
   }
 
+  void add(String path, ArchiveDifference.Kind kind, String location, String left, String right) {
+    add(DifferenceSnippets.createDifference(path, kind, location, left, right, List.of()));
+  }
+
   /// Returns true if [#MAX_DIFFERENCES] differences are stored. Further differences are only
   /// counted.
   boolean isFull() {

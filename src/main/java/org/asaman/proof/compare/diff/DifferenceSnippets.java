@@ -63,15 +63,6 @@ record DifferenceSnippets(String left, String right) {
       ArchiveDifference.Kind kind,
       String location,
       String left,
-      String right) {
-    return createDifference(pathInArchive, kind, location, left, right, List.of());
-  }
-
-  static ArchiveDifference createDifference(
-      String pathInArchive,
-      ArchiveDifference.Kind kind,
-      String location,
-      String left,
       String right,
       List<String> lines) {
     DifferenceSnippets snippets = of(left, right);

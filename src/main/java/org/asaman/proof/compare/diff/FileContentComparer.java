@@ -48,12 +48,7 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
     String leftHex = DifferenceSnippets.formatHex(left, mismatchOffset);
     String rightHex = DifferenceSnippets.formatHex(right, mismatchOffset);
     collector.add(
-        DifferenceSnippets.createDifference(
-            displayPath,
-            ArchiveDifference.Kind.BINARY,
-            "byte " + mismatchOffset,
-            leftHex,
-            rightHex));
+        displayPath, ArchiveDifference.Kind.BINARY, "byte " + mismatchOffset, leftHex, rightHex);
   }
 
   private boolean tryStrategy(ComparisonStrategy strategy) {
@@ -165,12 +160,7 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
       String rightHeader = String.join(", ", rightInput.headerFields());
       if (!leftHeader.equals(rightHeader)) {
         collector.add(
-            DifferenceSnippets.createDifference(
-                displayPath,
-                ArchiveDifference.Kind.ARCHIVE,
-                "gzip header",
-                leftHeader,
-                rightHeader));
+            displayPath, ArchiveDifference.Kind.ARCHIVE, "gzip header", leftHeader, rightHeader);
       }
       if (Arrays.equals(leftContent, rightContent)) {
         return !leftHeader.equals(rightHeader);
