@@ -51,10 +51,7 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
   public void addBuildProvenance(BuildRecord record, Path file) {
     WheelName wheel = WheelName.parse(record.wheel().filename());
     String text = author.serialize(SlsaProvenance.createBuildStatement(record, author));
-    write(
-        attestationPath(
-            wheel, SlsaProvenance.BuildType.BUILD.label, author.shortId(), author.fileSuffix()),
-        text);
+    write(authorStatementPath(wheel, SlsaProvenance.BuildType.BUILD.label), text);
     copyFile(
         attestationPath(
             wheel, SlsaProvenance.BuildType.BUILD.label, author.shortId(), WHEEL_SUFFIX),
@@ -72,9 +69,7 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
       SlsaProvenance.PublishedWheelComparison comparison,
       Optional<TrustedBuilderResults> otherBuilderResults) {
     WheelName wheel = WheelName.parse(comparison.fileName());
-    String path =
-        attestationPath(
-            wheel, SlsaProvenance.BuildType.REBUILD.label, author.shortId(), author.fileSuffix());
+    String path = authorStatementPath(wheel, SlsaProvenance.BuildType.REBUILD.label);
     String text =
         author.serialize(
             SlsaProvenance.createRebuildStatement(recipe, rebuiltWheel, comparison, author));
@@ -99,12 +94,7 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
   /// is one.
   public void deleteVerificationSummary(WheelName wheel) {
     if (Files.isDirectory(root.resolve(wheelDirectory(wheel)))) {
-      delete(
-          attestationPath(
-              wheel,
-              SlsaVerificationSummary.FILE_NAME_LABEL,
-              author.shortId(),
-              author.fileSuffix()));
+      delete(authorStatementPath(wheel, SlsaVerificationSummary.FILE_NAME_LABEL));
       writeIndexPages(wheel);
     }
   }
@@ -143,8 +133,7 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
             repositoryCheck,
             author);
     write(
-        attestationPath(
-            wheel, SlsaVerificationSummary.FILE_NAME_LABEL, author.shortId(), author.fileSuffix()),
+        authorStatementPath(wheel, SlsaVerificationSummary.FILE_NAME_LABEL),
         author.serialize(summary));
     writeIndexPages(wheel);
   }
@@ -155,6 +144,10 @@ public record AttestationDirectory(Path root, AttestationAuthor author) {
     String name = wheel.getFileName() + author.fileSuffix();
     new AttestationDirectory(wheel.resolveSibling(""), author)
         .write(name, author.serialize(SlsaProvenance.createBuildStatement(record, author)));
+  }
+
+  private String authorStatementPath(WheelName wheel, String kind) {
+    return attestationPath(wheel, kind, author.shortId(), author.fileSuffix());
   }
 
   /// Regenerates the `index.html` of the wheel's directory and of each parent directory up to the

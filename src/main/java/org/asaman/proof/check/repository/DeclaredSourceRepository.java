@@ -41,7 +41,7 @@ record DeclaredSourceRepository(
   /// repositories on hosts that are not allowed.
   static List<DeclaredSourceRepository> findDeclaredRepositories(
       Optional<PublisherAttestation> attestation,
-      List<String> metadataUrls,
+      PackageMetadataHeaders metadata,
       GitHostAllowlist allowedHosts) {
     Map<String, DeclaredSourceRepository> claims = new LinkedHashMap<>();
     Stream.of(
@@ -53,7 +53,7 @@ record DeclaredSourceRepository(
                         GitRemote.fromPackage(repositoryUrl),
                         RepositoryUrlSource.ATTESTATION,
                         attestation.flatMap(PublisherAttestation::commit))),
-            metadataUrls.stream()
+            listProjectUrls(metadata).stream()
                 .flatMap(link -> allowedHosts.toRepositoryUrl(link).stream())
                 .findFirst()
                 .map(repositoryUrl ->
@@ -66,7 +66,7 @@ record DeclaredSourceRepository(
 
   /// Returns the URLs in the metadata fields, with the most likely repository URL first. Ignores
   /// the description, which may link to unrelated projects.
-  static List<String> listProjectUrls(PackageMetadataHeaders metadata) {
+  private static List<String> listProjectUrls(PackageMetadataHeaders metadata) {
     return URL_LABEL_PATTERNS.stream()
         .flatMap(label -> findUrlsWithLabel(metadata, label))
         .distinct()

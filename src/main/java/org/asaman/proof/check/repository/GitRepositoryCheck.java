@@ -198,9 +198,7 @@ public final class GitRepositoryCheck {
                 GitRemote.withoutCredentials(url) + " is not on a known code host"));
     List<DeclaredSourceRepository> claims =
         DeclaredSourceRepository.findDeclaredRepositories(
-            attestation,
-            DeclaredSourceRepository.listProjectUrls(files.parseMetadata()),
-            cloneCache.allowedHosts());
+            attestation, files.parseMetadata(), cloneCache.allowedHosts());
     if (claims.isEmpty()) {
       Optional<String> sourceUrl =
           DeclaredSourceRepository.findSourceUrl(files.parseMetadata())

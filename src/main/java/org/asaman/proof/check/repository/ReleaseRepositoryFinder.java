@@ -67,9 +67,7 @@ public record ReleaseRepositoryFinder(
     // builds the wheels.
     return ExceptionTranslator.tryFind(() ->
         DeclaredSourceRepository.findDeclaredRepositories(
-                index.fetchAttestation(file, _ -> {}),
-                DeclaredSourceRepository.listProjectUrls(loadUrlFields(project, file)),
-                allowedHosts)
+                index.fetchAttestation(file, _ -> {}), loadUrlFields(project, file), allowedHosts)
             .reversed()
             .stream()
             .findFirst()
@@ -94,9 +92,7 @@ public record ReleaseRepositoryFinder(
                           new String(content, UTF_8), project, allowedHosts)
                       .filter(_ ->
                           DeclaredSourceRepository.findDeclaredRepositories(
-                                      Optional.empty(),
-                                      DeclaredSourceRepository.listProjectUrls(headers),
-                                      allowedHosts)
+                                      Optional.empty(), headers, allowedHosts)
                                   .isEmpty()
                               && DeclaredSourceRepository.findSourceUrl(headers).isEmpty())
                       .map(url -> "Home-page: " + url + "\n")

@@ -59,7 +59,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
                   index.fetchAttestation(
                       file,
                       reason -> notes.accept("an earlier attestation was not used: " + reason)),
-                  DeclaredSourceRepository.listProjectUrls(urlFields),
+                  urlFields,
                   cloneCache.allowedHosts())
               .stream()
               .map(DeclaredSourceRepository::remote)
@@ -143,9 +143,7 @@ record RepositoryUrlChangeDetector(PackageIndexClient index, GitCloneCache clone
       PackageMetadataHeaders urlFields = loadUrlFields(release.name(), file);
       List<DeclaredSourceRepository> claims =
           DeclaredSourceRepository.findDeclaredRepositories(
-              Optional.empty(),
-              DeclaredSourceRepository.listProjectUrls(urlFields),
-              cloneCache.allowedHosts());
+              Optional.empty(), urlFields, cloneCache.allowedHosts());
       if (!claims.isEmpty() || DeclaredSourceRepository.findSourceUrl(urlFields).isPresent()) {
         return claims.stream()
             .findFirst()
