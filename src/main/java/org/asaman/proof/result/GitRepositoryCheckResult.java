@@ -266,9 +266,7 @@ public record GitRepositoryCheckResult(
             blockingFindings.stream()
                 .limit(1)
                 .map(finding ->
-                    finding.path()
-                        + " "
-                        + VerificationMessageFormatter.describeFinding(finding)
+                    VerificationMessageFormatter.describeWithPath(finding)
                         + VerificationMessageFormatter.formatMoreFilesSuffix(
                             blockingFindings.size() - 1)))
         .collect(Collectors.joining("; "));

@@ -78,10 +78,7 @@ public final class VerificationMessageFormatter {
           + (mismatchCount == 1 ? "library" : mismatchCount + " libraries")
           + " that its publisher added";
     }
-    return findings.getFirst().path()
-        + " "
-        + describeFinding(findings.getFirst())
-        + formatMoreFilesSuffix(mismatchCount - 1);
+    return describeWithPath(findings.getFirst()) + formatMoreFilesSuffix(mismatchCount - 1);
   }
 
   /// Returns a suffix such as ` (and 2 more files)`, or an empty string if `fileCount` is not
@@ -90,6 +87,10 @@ public final class VerificationMessageFormatter {
     return fileCount < 1
         ? ""
         : " (and " + fileCount + (fileCount == 1 ? " more file)" : " more files)");
+  }
+
+  public static String describeWithPath(VerificationFinding finding) {
+    return finding.path() + " " + describeFinding(finding);
   }
 
   /// Returns a phrase to print after the file's path, such as `is not in the source distribution`.

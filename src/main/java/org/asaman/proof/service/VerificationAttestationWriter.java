@@ -62,8 +62,7 @@ public record VerificationAttestationWriter(
                   .limit(MAX_NOTES)
                   .map(note ->
                       DisplayTextSanitizer.truncate(
-                          note.path() + " " + VerificationMessageFormatter.describeFinding(note),
-                          500))
+                          VerificationMessageFormatter.describeWithPath(note), 500))
                   .toList(),
               wheelResult.hasCause(VerificationResultCause.OTHER_INSTRUCTIONS),
               FindingType.RULES_VERSION,

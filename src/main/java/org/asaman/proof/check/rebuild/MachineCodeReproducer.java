@@ -305,10 +305,7 @@ record MachineCodeReproducer(
     String remarkSuffix =
         closestFindings.getFirst().machineCodeReport().isPresent()
             ? ""
-            : "; "
-                + closestFindings.getFirst().path()
-                + " "
-                + VerificationMessageFormatter.describeFinding(closestFindings.getFirst());
+            : "; " + VerificationMessageFormatter.describeWithPath(closestFindings.getFirst());
     return markUnproven(
         recipe,
         baseline.withFindings(findings, List.of()),
