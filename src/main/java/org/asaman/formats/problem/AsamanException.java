@@ -150,6 +150,14 @@ public final class AsamanException extends RuntimeException {
     return problem;
   }
 
+  /// Throws this exception again if a retry may succeed, as after a network error. Such a failure
+  /// must not be recorded as a fact about a package.
+  public void rethrowIfTransient() {
+    if (problem.isTransient()) {
+      throw this;
+    }
+  }
+
   /// Returns the error for an invalid command line.
   public static AsamanException usage(Message message) {
     return new AsamanException(new Problem.Usage(message));

@@ -72,9 +72,7 @@ record GeneratedSourceFileVerifier(
   }
 
   private void recordBuildFailure(AsamanException e) {
-    if (e.problem().isTransient()) {
-      throw e;
-    }
+    e.rethrowIfTransient();
     collector.reportBuildFailure(ProblemFormatter.lines(e.problem()).getFirst());
   }
 

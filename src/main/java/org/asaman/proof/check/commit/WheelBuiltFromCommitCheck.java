@@ -38,7 +38,6 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
 
 /// Checks that building a release's Git commit reproduces the release's wheel. This detects an
@@ -112,7 +111,8 @@ public record WheelBuiltFromCommitCheck(
                   .toList()));
     } catch (AsamanException e) {
       // A commit that fails to build gives only an informational note.
-      return createNotBuiltNote(ProblemFormatter.oneLine(rethrowIfTransient(e)));
+      e.rethrowIfTransient();
+      return createNotBuiltNote(ProblemFormatter.oneLine(e.problem()));
     }
   }
 
@@ -197,26 +197,22 @@ public record WheelBuiltFromCommitCheck(
       }
     } catch (AsamanException e) {
       // If the extra build fails, the findings stay unchanged.
-      Problem _ = rethrowIfTransient(e);
+      e.rethrowIfTransient();
     }
   }
 
   private VerificationFinding createBrokenSdistFinding(AsamanException e) {
-    return VerificationFinding.of(FindingType.BROKEN_SDIST, fileName)
-        .withMessageDetail(
-            new VerificationFindingDetail.Remark(
-                FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(rethrowIfTransient(e)))));
+    e.rethrowIfTransient();
+    return FindingCollector.createRemark(
+        FindingType.BROKEN_SDIST, fileName, ProblemFormatter.oneLine(e.problem()));
   }
 
   /// Returns a list with one informational note, which tells the user why the Git commit was not
   /// built.
   public List<VerificationFinding> createNotBuiltNote(String reason) {
     return List.of(
-        VerificationFinding.of(FindingType.NOT_CHECKED, fileName)
-            .withMessageDetail(
-                new VerificationFindingDetail.Remark(
-                    FindingCollector.sanitizeDetail(
-                        "no build of the commit confirms it: " + reason)))
+        FindingCollector.createRemark(
+                FindingType.NOT_CHECKED, fileName, "no build of the commit confirms it: " + reason)
             .asNote());
   }
 
@@ -356,13 +352,6 @@ public record WheelBuiltFromCommitCheck(
     return differs && !knownDifferences.isAlreadyAccepted(finding)
         ? commitFinding
         : commitFinding.asNote();
-  }
-
-  private static Problem rethrowIfTransient(AsamanException e) {
-    if (e.problem().isTransient()) {
-      throw e;
-    }
-    return e.problem();
   }
 
   private DiskCacheStore store() {

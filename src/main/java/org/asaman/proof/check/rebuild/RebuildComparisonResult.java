@@ -128,17 +128,18 @@ record RebuildComparisonResult(
   RebuildComparisonResult withStrictMachineCodeCheck() {
     // The excuse is invalid if, for example, the project pins its compiler, or its source declares
     // no machine code.
-    return withFindings(
+    return withSortedFindings(
         findings.stream()
             .map(finding ->
                 finding.type() == FindingType.OTHER_COMPILER
                     ? finding
                         .withType(FindingType.UNEXPECTED_MACHINE_CODE)
                         .withMessageDetail(Optional.empty())
-                    : finding)
-            .sorted(VerificationFinding.WORST_FIRST)
-            .toList(),
-        List.of());
+                    : finding));
+  }
+
+  RebuildComparisonResult withSortedFindings(Stream<VerificationFinding> newFindings) {
+    return withFindings(newFindings.sorted(VerificationFinding.WORST_FIRST).toList(), List.of());
   }
 
   RebuildComparisonResult withFindings(
@@ -157,10 +158,6 @@ record RebuildComparisonResult(
   RebuildComparisonResult withNotes(List<VerificationFinding> notes) {
     return notes.isEmpty()
         ? this
-        : withFindings(
-            Stream.concat(findings.stream(), notes.stream())
-                .sorted(VerificationFinding.WORST_FIRST)
-                .toList(),
-            List.of());
+        : withSortedFindings(Stream.concat(findings.stream(), notes.stream()));
   }
 }

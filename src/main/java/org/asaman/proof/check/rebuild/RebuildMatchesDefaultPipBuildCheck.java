@@ -14,7 +14,6 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
@@ -94,14 +93,12 @@ final class RebuildMatchesDefaultPipBuildCheck {
                   .asNote())
           .toList();
     } catch (AsamanException e) {
-      if (e.problem().isTransient()) {
-        throw e;
-      }
+      e.rethrowIfTransient();
       return List.of(
-          VerificationFinding.of(FindingType.OTHER_RECIPE, rebuiltWheel.fileName())
-              .withMessageDetail(
-                  new VerificationFindingDetail.Remark(
-                      FindingCollector.sanitizeDetail(ProblemFormatter.oneLine(e.problem()))))
+          FindingCollector.createRemark(
+                  FindingType.OTHER_RECIPE,
+                  rebuiltWheel.fileName(),
+                  ProblemFormatter.oneLine(e.problem()))
               .asNote());
     }
   }

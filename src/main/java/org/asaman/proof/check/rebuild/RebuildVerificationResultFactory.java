@@ -12,10 +12,10 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
@@ -178,11 +178,10 @@ record RebuildVerificationResultFactory(
                     .isEmpty())
         ? comparison.withNotes(
             List.of(
-                VerificationFinding.of(
-                        FindingType.NOT_CHECKED, machineCodeFinding.orElseThrow().path())
-                    .withMessageDetail(
-                        new VerificationFindingDetail.Remark(
-                            "this hermetic release has no pins for its Python"))
+                FindingCollector.createRemark(
+                        FindingType.NOT_CHECKED,
+                        machineCodeFinding.orElseThrow().path(),
+                        "this hermetic release has no pins for its Python")
                     .asNote()))
         : comparison.withStrictMachineCodeCheck();
   }

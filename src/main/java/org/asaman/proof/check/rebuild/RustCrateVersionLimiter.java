@@ -69,15 +69,12 @@ record RustCrateVersionLimiter(CargoFilePaths cargoFiles, Optional<Instant> uplo
       return comparison;
     }
     try (WheelFileTree files = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
-      return comparison.withFindings(
+      return comparison.withSortedFindings(
           comparison.findings().stream()
               .map(finding ->
                   finding.isUnprovenMachineCode()
                       ? reportMismatchedCrates(finding, mismatchedCrates, files)
-                      : finding)
-              .sorted(VerificationFinding.WORST_FIRST)
-              .toList(),
-          List.of());
+                      : finding));
     }
   }
 

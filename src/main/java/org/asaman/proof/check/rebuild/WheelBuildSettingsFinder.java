@@ -314,9 +314,7 @@ record WheelBuildSettingsFinder(
           context.comparer().compare(rebuiltWheel),
           closestRebuild.omittedRequirements());
     } catch (AsamanException e) {
-      if (e.problem().isTransient()) {
-        throw e;
-      }
+      e.rethrowIfTransient();
       return closestRebuild;
     }
   }
@@ -405,9 +403,7 @@ record WheelBuildSettingsFinder(
           }
         }
       } catch (AsamanException e) {
-        if (e.problem().isTransient()) {
-          throw e; // A transient error must not rule out a guess that may be correct.
-        }
+        e.rethrowIfTransient(); // A transient error must not rule out a guess that may be correct.
         if (bestRebuild.isEmpty() && failure.isEmpty() && !isMetadataStyleGuess) {
           failure = Optional.of(e);
           resultBuilder.suggestedOlderPython =

@@ -108,9 +108,7 @@ final class GitProjectDirectoryFinder {
     try {
       return StaticallyAnalyzedProject.analyze(configFiles, release).declaresReleaseName();
     } catch (AsamanException e) {
-      if (e.problem().isTransient()) {
-        throw e;
-      }
+      e.rethrowIfTransient();
       return false; // The configuration is invalid, as in a project template.
     }
   }

@@ -38,9 +38,13 @@ public final class FindingCollector {
   }
 
   public void addUncheckedFile(String path, String reason) {
-    add(
-        VerificationFinding.of(FindingType.NOT_CHECKED, path)
-            .withMessageDetail(new VerificationFindingDetail.Remark(sanitizeDetail(reason))));
+    add(createRemark(FindingType.NOT_CHECKED, path, reason));
+  }
+
+  /// Creates a finding that is explained by free text, which may be untrusted.
+  public static VerificationFinding createRemark(FindingType type, String path, String remark) {
+    return VerificationFinding.of(type, path)
+        .withMessageDetail(new VerificationFindingDetail.Remark(sanitizeDetail(remark)));
   }
 
   public void addUndeclaredInCommit(String path, CodedReason reason, String declaration) {
