@@ -71,7 +71,8 @@ public record WheelVerificationRow(
                         passesWithNotes,
                         strictFailureCauses,
                         List.of(),
-                        List.of())))
+                        List.of(),
+                        Optional.empty())))
         .map(verificationResult ->
             repositoryResult
                 .map(verificationResult::withCommitComparison)

@@ -19,25 +19,6 @@ public record RebuildCheckResult(
     List<VerificationFinding> findings,
     Optional<Message> explanation)
     implements WheelToSdistComparisonResult {
-  public RebuildCheckResult(
-      WheelMatchLevel matchLevel,
-      String summary,
-      boolean timestampsCopied,
-      boolean passesWithNotes,
-      List<VerificationResultCause> causes,
-      List<String> remarks,
-      List<VerificationFinding> findings) {
-    this(
-        matchLevel,
-        summary,
-        timestampsCopied,
-        passesWithNotes,
-        causes,
-        remarks,
-        findings,
-        Optional.empty());
-  }
-
   /// Creates the result for a rebuilt wheel that is identical to the published wheel except for
   /// file timestamps.
   public static RebuildCheckResult ofMatchExceptTimestamps(
@@ -51,7 +32,8 @@ public record RebuildCheckResult(
         false,
         causes,
         remarks,
-        findings);
+        findings,
+        Optional.empty());
   }
 
   @Override

@@ -29,7 +29,8 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
             passesWithNotes(matchLevel, findings),
             causes,
             remarks,
-            findings);
+            findings,
+            Optional.empty());
   }
 
   static WheelToSdistComparisonResult of(WheelMatchLevel matchLevel, String summary) {

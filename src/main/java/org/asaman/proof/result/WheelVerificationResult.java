@@ -155,7 +155,8 @@ public record WheelVerificationResult(
                 .filter(cause -> cause != VerificationResultCause.OTHER_INSTRUCTIONS)
                 .toList(),
             wheelComparison.remarks(),
-            findings));
+            findings,
+            Optional.empty()));
   }
 
   /// Returns a copy with `mapper` applied to the findings of every check.

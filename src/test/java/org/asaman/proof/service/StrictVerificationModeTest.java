@@ -61,7 +61,8 @@ class StrictVerificationModeTest {
                     true,
                     List.of(),
                     List.of(),
-                    List.of())),
+                    List.of(),
+                    Optional.empty())),
             WheelVerificationResult.of(
                     WHEEL, new QuickVerificationResult(List.of(), List.of(), false))
                 .withCommitComparison(
