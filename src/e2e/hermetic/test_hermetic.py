@@ -27,6 +27,12 @@ def test_pure_python_package_needs_no_compiler_or_openssl(hermetic_build_lock, a
     asaman("affected openssl pure")
 
 
+@pytest.mark.parametrize("sandbox", ["unshare", "landlock"])
+def test_rebuild_in_another_sandbox_matches_hermetic_wheel(hermetic_build_lock, project, asaman, sandbox):
+    asaman(f"stress app/requirements.txt --sandbox {sandbox} --vary jobs --json report.json")
+    assert sha256(project.find_one("pure/*.whl")) in project.read("report.json")
+
+
 def test_build_rejects_mix_of_hermetic_and_non_hermetic_projects(hermetic_build_lock, project, asaman):
     project.at("demo").write(DEMO_FILES).commit()
     asaman("build app/requirements.txt demo", "only some", code=2)

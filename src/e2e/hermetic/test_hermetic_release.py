@@ -7,7 +7,7 @@ from harness.packages import pack_wheel, read_archive
 from harness.project import wrapped_text
 from hermetic.hermetic_projects import build_demo_package_for_publishing
 
-pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy]
+pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda]
 
 
 @pytest.fixture
@@ -24,6 +24,7 @@ def test_sdist_built_for_publishing_pins_its_build_tools(project):
     assert b"/yaml-" in read_archive(project.find_one("dist/*.tar.gz"))["asaman_demo-1.0/pyproject.build.toml"]
 
 
+@pytest.mark.heavy
 def test_wheel_built_with_conda_toolchain_runs_on_debian_system_python(project):
     wheel = project.find_one("dist/*.whl")
     assert re.search("manylinux_2_(17|2[4-8])_x86_64.whl", wheel.name)
@@ -37,6 +38,7 @@ def test_affected_command_reports_openssl_library_inside_wheel(asaman):
     asaman("affected openssl dist", "bundled library openssl 3", code=1)
 
 
+@pytest.mark.heavy
 def test_verify_reproduces_wheel_from_its_build_json_file(asaman):
     asaman("verify dist --require match")
 
@@ -49,6 +51,7 @@ def test_verify_rebuilds_published_wheel_using_lock_file_from_sdist(project, asa
     asaman("verify other.recipe.json --find-links published", wrapped_text("differ from those locked in the sdist"), code=1)
 
 
+@pytest.mark.heavy
 def test_evidence_command_lists_c_libraries_inside_wheel_with_their_licences(project, asaman):
     asaman("evidence published/*.whl --find-links published -o evidence.zip")
     evidence = b"\n".join(read_archive(project / "evidence.zip").values())

@@ -94,7 +94,6 @@ def test_upgrading_c_library_rebuilds_only_wheel_that_contains_that_library(upgr
     upgraded_project_clone.run("git add -A; git diff --exit-code new -- '*.toml' '*.txt' '*.whl'")
 
 
-@pytest.mark.heavy
 def test_affected_command_finds_openssl_despite_tampered_build_json_or_missing_wheel(upgraded_project_clone, asaman):
     upgraded_project_clone.run("sed -i s/openssl/other/g wheels/*.json")
     assert "markupsafe" not in asaman("affected openssl", "built with the bundled library openssl 3", code=1)

@@ -62,7 +62,6 @@ def test_toolchain_stays_locked_after_toolchain_setting_is_removed(pinned_toolch
     asaman("build pinned.txt --toolchain gcc=13", "the build lock does not have the toolchain", code=2)
 
 
-@pytest.mark.heavy
 def test_pinned_compiler_builds_working_extension_module(pinned_toolchain_build, project):
     assert_markupsafe_was_compiled_by("conda-forge gcc 14.2", project.write(read_archive(pinned_toolchain_build.find_one("wheels/*.whl"))))
     project.run(["/usr/bin/python3", "-c", 'from markupsafe._speedups import _escape_inner as escape; assert escape("<") == "&lt;"'])

@@ -1,11 +1,24 @@
 """Tests `uv tool install .` on a machine that has a JDK. The installation then bundles a Java runtime with asaman."""
 
+import os
+
 import pytest
 from harness.checkouts import copy_checkout
-from harness.packages import example_pins, pack_wheel, read_archive, sha256
+from harness.packages import example_pins, file_hashes, pack_wheel, read_archive, sha256
 from installation.installations import INSTALLED_ASAMAN, PYTHON
 
 pytestmark = [pytest.mark.root, pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda]
+BACKEND_PYPROJECT = """
+[project]
+name = "demo"
+version = "1.0"
+description = "A demonstration"
+[build-system]
+requires = []
+build-backend = "asaman.backend"
+[tool.asaman]
+backend = "flit_core.buildapi"
+"""
 
 
 @pytest.fixture(scope="module")
@@ -32,3 +45,14 @@ def test_asaman_with_bundled_java_runtime_rejects_tampered_wheel(synced_project,
     wheel.write_bytes(pack_wheel(read_archive(wheel) | {"idna/marker.py": "MARKER = 1\n"}))
     project.run(f"rm wheels/*.json; sed -i s/{original_hash}/{sha256(wheel)}/ verified-requirements.txt")
     synced_project.at(project).run(f"{INSTALLED_ASAMAN} verify wheels", "idna/marker.py", code=1)
+
+
+def test_asaman_backend_builds_same_files_despite_other_umask_and_file_times(synced_project, workspace, project):
+    python = workspace / "tools/asaman/bin/python"
+    project.run(f"uv pip install -q --python {python} --target backend flit_core==3.12.0")
+    for name, umask, mtime in [("one", "022", 1_600_000_000), ("other", "077", 1_700_000_000)]:
+        source = project.at(name, PYTHONPATH=project / "backend").write({"pyproject.toml": BACKEND_PYPROJECT, "demo.py": "answer = 42\n"})
+        os.utime(source / "demo.py", (mtime, mtime))
+        source.run(f"umask {umask}; uv build -q --no-build-isolation --python {python}")
+    for pattern in ("*.whl", "*.tar.gz"):
+        assert file_hashes(project / "one/dist", pattern) == file_hashes(project / "other/dist", pattern)

@@ -5,6 +5,7 @@ import re
 import subprocess
 
 import pytest
+from harness import CHECKOUT
 from harness.checkouts import copy_checkout
 from harness.project import ONE_ERROR, as_user, wait_for
 from installation.installations import command_prefix_hiding_java
@@ -60,16 +61,21 @@ def test_concurrent_first_runs_of_launcher_perform_each_setup_step_only_once(che
     assert len(re.findall(f"(?m)^asaman: {message}", cwd_with_fake_modules.read("one.err") + cwd_with_fake_modules.read("other.err"))) == 1
 
 
-def test_launcher_lock_file_is_accessible_only_to_owner(checkout_after_first_run):
+def test_launcher_lock_file_is_accessible_only_to_owner():
     """Another user who could open the lock file could hold the lock and block the launcher."""
-    assert (checkout_after_first_run / ".tools/lock").stat().st_mode & 0o777 == 0o600
+    assert (CHECKOUT / ".tools/lock").stat().st_mode & 0o777 == 0o600
 
 
 def test_launcher_installs_pinned_uv_version(checkout_after_first_run):
     checkout_after_first_run.run(".tools/uv-*/uv --version", re.search(r"(?m)^uv==(\S+)", checkout_after_first_run.read("tools/pins/uv.in"))[1])
 
 
-def test_launcher_ignores_python_modules_in_working_directory(checkout_after_first_run, cwd_with_fake_modules):
+def test_later_start_of_launcher_ignores_python_modules_in_working_directory(cwd_with_fake_modules):
+    cwd_with_fake_modules.run('PYTHONPATH=. "$CHECKOUT/asaman" --version')
+    assert not (cwd_with_fake_modules / "imported").exists()
+
+
+def test_first_start_of_launcher_ignores_python_modules_in_working_directory(checkout_after_first_run, cwd_with_fake_modules):
     cwd_with_fake_modules.run(["sh", "-c", '. "$COPY/tools/buildbox.sh" && free_port'])
     cwd_with_fake_modules.run('PYTHONPATH=. "$COPY/asaman" --version')
     assert not (cwd_with_fake_modules / "imported").exists()

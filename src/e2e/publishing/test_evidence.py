@@ -132,7 +132,6 @@ def test_asaman_generate_writes_wheel_hashes_only_if_enough_builders_agree(set_r
     assert not (project / "verified-requirements.txt").exists()
 
 
-@pytest.mark.heavy
 def test_asaman_affected_lists_wheels_that_used_given_build_dependency(workspace_with_signed_builds):
     workspace_with_signed_builds.run("asaman affected 'setuptools>1' lab/evidence", re.compile("(?m)^six-1.16.0-.* built with setuptools "), code=1)
 

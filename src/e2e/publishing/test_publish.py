@@ -129,7 +129,6 @@ def test_verify_does_not_trust_sdist_next_to_downloaded_wheel(project, built_pro
     assert run_verify_with_local_git_host("downloads", code=1)[0]["result"] == "unknown"
 
 
-@pytest.mark.heavy
 @pytest.mark.parametrize("line", ["dist/", "dist/ --quick"])
 def test_verify_detects_extra_file_in_wheel(dist_directory_with_tampered_wheel, run_verify_with_local_git_host, line):
     run_verify_with_local_git_host(line, "extra.py", code=1)

@@ -25,7 +25,6 @@ def application(shared, project, index):
     return set_up_application(shared, project, index)
 
 
-@pytest.mark.heavy
 def test_sync_updates_wheels_and_venv_when_uv_lock_file_changes(application, asaman):
     extra_toml = '[project.optional-dependencies]\nmore = ["helper==1"]\n[dependency-groups]\ndev = ["tool"]\n'
     write_pyproject(application, ["web"], extra_toml)
@@ -113,7 +112,6 @@ def test_sync_resolves_merge_conflicts_in_generated_files(application, asaman):
     asaman("sync --no-install", "lists another hash for the same inputs", code=1)
 
 
-@pytest.mark.heavy
 def test_sync_works_after_project_switches_package_manager(application, index):
     """`asaman sync` must also install the project's own package, and a later `poetry install` must not replace asaman's wheels."""
     application.write({"app.py": "", "backend.py": BACKEND})

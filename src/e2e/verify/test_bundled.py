@@ -8,7 +8,7 @@ from harness.index import Index
 from harness.packages import make_sdist, pack_wheel, read_archive
 from harness.project import wrapped_text
 
-pytestmark = [pytest.mark.patchelf, pytest.mark.bzip2, pytest.mark.slow, pytest.mark.heavy]
+pytestmark = [pytest.mark.patchelf, pytest.mark.bzip2, pytest.mark.slow]
 SETUP_PY = """from setuptools import Extension, setup
 module = Extension("packer._pack", ["pack.c"], libraries=["bz2"], library_dirs=["/usr/lib/x86_64-linux-gnu"])
 setup(name="asaman-packer", version="1.0", packages=["packer"], ext_modules=[module])

@@ -7,7 +7,7 @@ from harness.index import Index
 from harness.packages import make_sdist
 from harness.project import wrapped_text
 
-pytestmark = [pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
+pytestmark = [pytest.mark.slow, pytest.mark.conda]
 PROJECT = '[project]\nname = "asaman-typed"\nversion = "1.0"\n[build-system]\n'
 HATCHLING = PROJECT + 'requires = ["hatchling"]\nbuild-backend = "hatchling.build"\n'
 SETUPTOOLS = PROJECT + 'requires = ["setuptools", "mypy"]\nbuild-backend = "setuptools.build_meta"\n'
@@ -65,6 +65,7 @@ def untampered_wheel(workspace):
     return build_mypyc_wheel_with_string_constant("honest", workspace.at("publisher"))
 
 
+@pytest.mark.heavy
 def test_verify_accepts_machine_code_of_untampered_mypyc_wheel(project, untampered_wheel):
     assert publish_files_and_get_verify_result(
         project, make_mypyc_test_sdist(HATCHLING, INJECTING_SETUP_PY) | untampered_wheel, "--machine-code"
@@ -78,10 +79,12 @@ def test_verify_rejects_mypyc_wheel_with_code_injected_by_setup_py(project):
     ) == "differs"
 
 
+@pytest.mark.heavy
 def test_verify_rebuilds_wheel_whose_setup_py_enables_mypyc_by_environment_variable(project, untampered_wheel):
     assert publish_files_and_get_verify_result(project, make_mypyc_test_sdist(SETUPTOOLS, OPTIONAL_MYPYC_SETUP_PY) | untampered_wheel) == "compiled"
 
 
+@pytest.mark.heavy
 def test_verify_rejects_mypyc_wheel_that_only_partly_matches_its_rebuild(asaman):
     """tomli's sdist builds a pure-Python wheel, so asaman accepts the mypyc wheel only if all its machine code matches a rebuild.
 
