@@ -1,6 +1,6 @@
-"""Checks whether `asaman build` is fast enough in four cases: an empty cache, cached build environments, no changes, and many packages.
+"""Checks whether `asaman build` meets its speed goals. bench/run.py runs these benchmarks by default.
 
-bench/run.py runs these benchmarks by default.
+The benchmarks cover four cases: the cache is empty, the build environments are cached, nothing has changed, and there are many packages.
 With `bench/run.py --released`, this module also compares `asaman verify` with a released version of asaman.
 """
 
@@ -23,7 +23,8 @@ import projects
 from builds import Builds
 from measure import EPOCH, PROCESSORS, Figures, in_turn, spread
 
-# These packages from examples/requirements.txt and bench/web-app.txt contain machine code, so the benchmarks skip them.
+# These packages from examples/requirements.txt and bench/web-app.txt contain machine code.
+# The benchmarks skip them, and measure only pure Python packages.
 NATIVE_PACKAGES = {
     "charset-normalizer", "greenlet", "markupsafe", "msgpack", "propcache", "pydantic-core", "pyyaml", "rpds-py", "sqlalchemy", "wrapt",
 }
@@ -145,7 +146,8 @@ class Goals:
     def compare_build_time_with_direct_backend_calls(self) -> GoalResult:
         """Measures how long asaman takes to build with cached build environments, compared with calling the build backends directly."""
         self.builds.prepare(compiled=False)
-        # Build once before measuring, so that Python writes .pyc files for the build backends. That is faster than precompiling every module.
+        # Build once before measuring, so that Python writes .pyc files for the modules that the build backends import.
+        # The alternative, precompiling all their modules, would take longer.
         self.builds.floor(0, env=dict(os.environ, PYTHONDONTWRITEBYTECODE=""))
         runs = in_turn(self.runs, {
             "environments at hand: asaman": lambda run: self.measure_asaman_build("-d", self.sdists, "--sde", EPOCH + 1 + run),
@@ -158,7 +160,10 @@ class Goals:
         return GoalResult("environments at hand, time against the bare backends", "at most 1.4 x", f"{ratio:.2f} x", ratio <= 1.4, runs, note)
 
     def measure_build_when_wheels_are_up_to_date(self) -> GoalResult:
-        """Times a build that has nothing to do, because all its wheels are up to date. Uses `asaman --help` as the baseline."""
+        """Times a build that has nothing to do, because all its wheels are up to date.
+
+        The baseline is `asaman --help`, which measures only asaman's start-up time.
+        """
         commands: dict[str, Callable[[int], Figures]] = {
             "nothing changed: `asaman -d`": lambda _: self.measure_asaman_build("-d", self.sdists, "-o", "of-folder"),
             "nothing changed: `asaman -r`": lambda _: self.measure_asaman_build("-r", self.requirements, "-o", "of-file"),
@@ -166,7 +171,8 @@ class Goals:
         }
         for command in commands.values():
             command(0)
-        time.sleep(2)  # asaman rereads any file that was modified in the last two seconds, which would slow down the timed runs.
+        # Wait until the new files are two seconds old. asaman rereads any newer file, which would slow down the timed runs.
+        time.sleep(2)
         runs = in_turn(self.runs, commands)
         directory_seconds, requirements_seconds, help_seconds = get_median_wall_times(runs)
         measured = f"{directory_seconds / help_seconds:.2f} x with `-d`, {requirements_seconds / help_seconds:.2f} x with `-r`"
@@ -179,7 +185,7 @@ class Goals:
         pure_count = len(file.read_text().splitlines())
         description = f"`verify` of the {pure_count} pure packages of `{requirements.name}`, empty cache, speed against the release"
         goal = "at least 2 x, no worse result"
-        # If `released` is a checkout's ./asaman script, it builds its jar on the first run, so run it once before measuring.
+        # Run the older asaman once before measuring. If it is a git checkout, its first run compiles the Java sources.
         subprocess.run([released, "--version"], check=True)
 
         def time_asaman_verify_command(program: Path, name: str) -> Figures:

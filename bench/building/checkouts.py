@@ -14,7 +14,10 @@ from pathlib import Path
 
 
 def clone_git_repository_and_run_build(repository: str, clone: Path, command: list[str]) -> bool:
-    """Clones `repository`, runs the build `command` in the clone, and returns True if it succeeds. The output goes to CLONE.log."""
+    """Clones `repository` into the directory `clone`, and runs the build `command` there. Returns True if the build succeeds.
+
+    The build's output goes to a .log file next to that directory.
+    """
     subprocess.run(["git", "clone", "--quiet", repository, clone], check=True)
     with clone.with_suffix(".log").open("w") as log:
         process = subprocess.run(command, cwd=clone, stdout=log, stderr=log, check=False)

@@ -5,7 +5,8 @@ The script compares the elapsed times of the builds and the hashes of the wheels
 Usage: python3 -m bench.building.sandboxes PAIRS
 
 PAIRS is the number of builds in each sandbox. Run the script as a non-root user.
-The Landlock builds run with user namespaces disabled. Each build starts with a cache that contains only downloads and build tools.
+The script disables user namespaces for the Landlock builds, which makes asaman fall back from bubblewrap to Landlock.
+Each build starts with a cache that contains only downloads and build tools.
 """
 
 import hashlib
@@ -38,7 +39,8 @@ def main(pairs: int) -> None:
     without_user_namespaces = (sys.executable, CHECKOUT / "src/test/python/deny.py", "namespaces")
     with tempfile.TemporaryDirectory(prefix="asaman-bench-") as name:
         folder = Path(name)
-        # Fill the cache by building without a sandbox. The sandboxed builds reuse the cached downloads and build tools, but not the cached wheels.
+        # Build once without a sandbox, to fill the cache with downloads and build tools.
+        # The timed builds still build every wheel, because asaman does not reuse an unsandboxed build's wheels in a sandboxed build.
         subprocess.run([*map(str, build_command), "-q", "--sandbox", "none", "--cache-dir", "filled"], cwd=folder, check=True)
         ratios = []
         for _ in range(pairs):

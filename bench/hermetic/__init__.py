@@ -1,1 +1,4 @@
-"""These benchmarks measure hermetic builds of packages with native code: whether the wheels work, and how long the builds take."""
+"""These benchmarks check whether wheels from `asaman build --hermetic` work, and measure how long the builds take.
+
+A hermetic build compiles native code with pinned compilers and libraries instead of the machine's own.
+"""

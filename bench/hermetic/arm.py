@@ -32,7 +32,8 @@ from bench.measure import Figures, in_turn, table
 
 ASAMAN_ARM_OPTIONS = "--platform linux-aarch64 --python 3.11 --no-hash".split()
 UV_ARM_OPTIONS = "--python /usr/bin/python3 --python-version 3.11 --python-platform aarch64-manylinux_2_36 --native-tls".split()
-# Most of cffi's tests need a compiler on Arm, so this list selects only a few test files.
+# This table selects the tests to run for each package.
+# It selects only a few of cffi's test files, because the others need a compiler that runs on Arm.
 # numpy's tests are inside the installed package, so pytest needs --pyargs to find them.
 PYTEST_ARGUMENTS_BY_PACKAGE = {
     "cffi": ["src/c/test_c.py", *(f"testing/cffi0/test_{name}.py" for name in ("function", "ffi_backend", "parsing", "model"))],
@@ -51,9 +52,9 @@ def format_files_found_only_in_published_wheel(wheel: Any) -> str:
 def read_test_outcomes_from_junit_xml(report: Path) -> dict[tuple[str, str], str]:
     """Returns the outcome of each test in a JUnit XML report, keyed by class name and test name.
 
-    pytest can prefix a class name with the name of the directory where the tested package is installed. This function removes that prefix,
-    so that reports from different directories are comparable. The function takes the prefix from the report's file name,
-    so the report for the directory NAME must be called NAME.xml.
+    A class name can start with the name of the directory where the tested package is installed.
+    This function removes that prefix, so that reports from different directories are comparable.
+    The report's file name must be PREFIX.xml, because that is how the function learns the prefix.
     """
     cases = ElementTree.parse(report).iter("testcase")
     return {
@@ -77,8 +78,8 @@ class ArmBenchmark:
         """Runs Debian's Python for Arm in qemu with `site` on PYTHONPATH, and returns the output, even if Python fails."""
         qemu = self.extract_debian_packages("amd64", "qemu-user-static") / "usr/bin/qemu-aarch64-static"
         root = self.extract_debian_packages("arm64", "python3,libstdc++6")
-        # Move TMPDIR out of /tmp, because a program in qemu cannot list the files that it creates there.
-        # qemu creates the files in the host's /tmp, but lists the contents of `root/tmp`.
+        # Move TMPDIR out of /tmp, because a program in qemu cannot list the files that it creates in /tmp.
+        # qemu creates such files in the host's /tmp. But when the program lists /tmp, qemu shows the /tmp of the Arm file system (`root`).
         variables = ["-E", f"PYTHONPATH={site}", "-E", f"TMPDIR={site}"]
         return run_command(qemu, "-cpu", "neoverse-n1", "-L", root, *variables, root / "usr/bin/python3", *arguments, cwd=cwd, check=False)
 

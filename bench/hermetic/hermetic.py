@@ -52,7 +52,10 @@ def create_dir_with_requirements_txt(folder: Path, requirements: str) -> Path:
 
 
 def list_extension_modules_in_wheel(wheel: Path) -> set[str]:
-    """Returns the names of the wheel's extension modules, without ABI tags and without the hash that the mypyc compiler adds."""
+    """Returns the names of the wheel's extension modules, in a form that is comparable between builds.
+
+    The names omit ABI tags. They also omit the hash that the mypyc compiler puts into a module's name.
+    """
     with zipfile.ZipFile(wheel) as archive:
         names = [name for name in archive.namelist() if name.endswith(".so") and ".libs/" not in name]
     return {re.sub(r"[0-9a-f]{20}__mypyc", "mypyc", name.partition(".")[0]) for name in names}
@@ -69,7 +72,10 @@ def format_modules_found_only_in_published_wheel(wheel: Path, folder: Path) -> s
 
 
 def smoke_test_wheels(wheels: Path, folder: Path, python: str | Path = "/usr/bin/python3") -> None:
-    """Installs the wheels in a new virtual environment, starts a PostgreSQL server with TLS for psycopg2, and runs the smoke tests."""
+    """Installs the wheels in a new virtual environment, and runs their smoke tests.
+
+    The function also starts a PostgreSQL server with TLS, because the psycopg2 test connects to one.
+    """
     run_command(python, "-m", "venv", "--clear", folder / "env")
     run_command(folder / "env/bin/pip", "install", "--no-index", *wheels.glob("*.whl"))
     postgres_bin = max(Path("/usr/lib/postgresql").glob("*/bin"))
@@ -125,9 +131,10 @@ def create_minimal_debian_root_filesystem(folder: Path, packages: list[str]) -> 
 
 
 def build_and_smoke_test_packages_listed_in_toml(asaman: Path, folder: Path, sample: str, name_pattern: str) -> None:
-    """Builds each entry of hermetic-<sample>.toml, runs the entry's smoke test on a minimal Debian, and prints a table.
+    """Builds and smoke-tests the packages in the file hermetic-<sample>.toml, and prints a table of the results.
 
-    Each entry lists the releases to build. Their dependencies are installed from published wheels.
+    Each entry of that file lists the releases to build, and a smoke test. The test runs on a minimal Debian.
+    The dependencies of those releases come from published wheels.
     """
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     print("| releases | build | load test | job |\n| --- | --- | --- | --- |")
@@ -165,7 +172,10 @@ def build_and_smoke_test_packages_listed_in_toml(asaman: Path, folder: Path, sam
 
 
 def compare_asaman_and_uv_build_speed(asaman: Path, folder: Path) -> None:
-    """Times asaman and uv as they build four small packages for the first time, and again after psycopg2's version changes."""
+    """Times asaman and uv as they build four small packages for the first time.
+
+    The function then changes the version of one package, psycopg2, and times both tools again.
+    """
     project_dir = folder / "cost"
     asaman_build = [asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--cache-dir", "cache"]
     uv_install = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt",

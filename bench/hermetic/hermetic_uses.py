@@ -17,7 +17,10 @@ warnings.filterwarnings("always", "The global interpreter lock")
 
 
 def import_module(name: str) -> Any:
-    """Imports a package by name. An import statement would fail the mypy check, which runs without the tested packages installed."""
+    """Imports a package by name.
+
+    This script avoids `import` statements for the tested packages, because mypy checks the script on a machine that lacks them.
+    """
     return importlib.import_module(name)
 
 
@@ -28,7 +31,7 @@ def smoke_test_cffi() -> bool:
 
 
 def smoke_test_cryptography() -> bool:
-    """Encrypts and decrypts with RC4, which works only if OpenSSL can load its legacy provider plug-in."""
+    """Checks that cryptography's OpenSSL can load its plug-in for legacy ciphers. The test uses RC4, which needs that plug-in."""
     ciphers = import_module("cryptography.hazmat.primitives.ciphers")
     cipher = ciphers.Cipher(import_module("cryptography.hazmat.decrepit.ciphers.algorithms").ARC4(bytes(16)), None)
     return bool(cipher.decryptor().update(cipher.encryptor().update(b"text")) == b"text")
@@ -49,7 +52,10 @@ def smoke_test_pillow() -> bool:
 
 
 def smoke_test_psycopg2() -> bool:
-    """Checks that psycopg2 looks for the default server socket in /run rather than /tmp, and that it can connect with TLS."""
+    """Checks that psycopg2 can connect with TLS, and that it looks for a local server's socket in /run.
+
+    Linux distributions put that socket in /run, but PostgreSQL's own default is /tmp.
+    """
     try:
         import_module("psycopg2").connect(port=1)
     except import_module("psycopg2").OperationalError as error:
@@ -62,7 +68,10 @@ def smoke_test_psycopg2() -> bool:
 
 
 def smoke_test_mysqlclient() -> bool:
-    """Checks that the MySQL client loads its authentication plug-in. No server is running, so the expected error is 2002 (cannot connect)."""
+    """Checks that the MySQL client can load its authentication plug-in.
+
+    No server is running, so the connection must fail. Error 2002 (cannot connect) shows that the plug-in was not the cause.
+    """
     mysql = import_module("MySQLdb")
     try:
         mysql.connect(unix_socket="/nonexistent", auth_plugin="caching_sha2_password")

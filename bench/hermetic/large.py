@@ -101,7 +101,7 @@ def read_unpacked_wheel_size(wheel: Path) -> int:
 def compare_built_wheel_with_published_wheel(project: Path, pin: str) -> str:
     """Returns table cells that compare the built wheel with the published wheel.
 
-    The cells compare the wheels' sizes, and their lowest CPU times in each benchmark of large_jobs.py.
+    The cells compare the wheels' sizes. For each benchmark in large_jobs.py, they also compare the CPU time of each wheel's fastest run.
     The last cell lists the optional features that only the published wheel has.
     """
     work_dir = project.with_name(project.name + "-jobs")

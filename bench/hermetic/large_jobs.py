@@ -24,7 +24,10 @@ RUNS_PER_BENCHMARK = 3
 
 
 def import_module(name: str) -> Any:
-    """Imports a package by name. An import statement would fail the mypy check, which runs without the tested packages installed."""
+    """Imports a package by name.
+
+    This script avoids `import` statements for the tested packages, because mypy checks the script on a machine that lacks them.
+    """
     return importlib.import_module(name)
 
 

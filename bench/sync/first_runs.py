@@ -5,7 +5,8 @@
 FOLDER must contain a checkout of each application, in a directory that has the repository's name in lower case.
 The script saves the result of each step in FOLDER, so an interrupted survey resumes where it stopped. The steps are:
 
-sync    Runs `asaman sync`, or the command that `asaman sync --dry-run` suggests. After a failure, runs the command that the error suggests.
+sync    Runs `asaman sync`. If a dry run suggests a different command, the step runs that command instead.
+        After a failure, the step runs the command that asaman's error message suggests.
 start   Checks that the application starts.
 verify  Checks that `asaman verify wheels` passes.
 test    Runs the application's tests with the wheels that asaman built, and then with the published wheels.

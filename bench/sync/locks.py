@@ -53,7 +53,8 @@ def print_bypassing_stdout_redirection(line: str) -> None:
 def install_poetry_pdm_and_pipenv(scratch: Path) -> tuple[Any, Any]:
     """Builds asaman if necessary, and installs Poetry, PDM and Pipenv.
 
-    Returns two objects from the test harness in src/e2e: a cache of test files (`Shared`), and a command runner with these installers (`Project`).
+    Returns two objects from the test harness in src/e2e. The first is a `Shared`, which caches test files.
+    The second is a `Project`, which runs commands and can find the three installers.
     """
     tools_dir = Project(scratch / "tools", os.environ)
     tools_dir.run([CHECKOUT / "asaman", "--version"])
@@ -130,7 +131,7 @@ def benchmark_reading_large_lock_files(scratch: Path) -> None:
         (scratch / str(size)).mkdir()
         for name, text in {**generate_synthetic_lock_file_in_each_format(size), "pyproject.toml": "[project]\ndependencies=['p0']"}.items():
             (scratch / str(size) / name).write_text(text)
-    # Read the smallest lock file of each format twice. The first read warms up the JVM, and its result is discarded.
+    # Read the smallest lock file of each format twice. The first read only warms up the JVM, so the table omits its time.
     cases = [(name, size) for name in generate_synthetic_lock_file_in_each_format(1) for size in (LOCK_SIZES[0], *LOCK_SIZES)]
     queries = [(scratch / str(size) / name, "") for name, size in cases]
     selections = dict(zip(cases, locktools.select_from_locks(shared, tools, queries), strict=True))

@@ -26,7 +26,8 @@ SCRIPT_BY_STEP = {
     # Build the other packages without that option, because it would exclude some of their build dependencies.
     "first sync": f"""grep ^cryptography= ../all.txt > requirements.txt; {SYNC_COMMAND} --exclude-newer 2026-10-03
         cp ../all.txt requirements.txt; {SYNC_COMMAND}""",
-    # The first sync locked a separate OpenSSL for psycopg-c. sed deletes that pin, so that psycopg-c uses the same old OpenSSL as cryptography.
+    # The "first sync" step locked a different OpenSSL version for the package psycopg-c.
+    # sed deletes that pin, so that psycopg-c uses the same old OpenSSL as the package cryptography.
     "set-up": f"""sed -i '/^name = "psycopg-c"/,/^$/{{/openssl-/d}}' requirements.build.toml; {SYNC_COMMAND}
         git init -q; echo wheels > .gitignore; {COMMIT_COMMAND} first; {UPLOAD_COMMAND}""",
     "SBOM": "asaman sbom -o ../sbom.json; grep :openssl: ../sbom.json; asaman affected openssl",

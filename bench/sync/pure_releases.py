@@ -3,7 +3,8 @@
     python3 -m bench.sync.pure_releases FOLDER LIST... --index URL [--python 3.14]
 
 Each LIST is a file of `name==version` lines, such as bench/sync/pure-fresh.txt.
-The survey includes a release if it has an sdist, all its wheels are pure Python, and its `Requires-Python` accepts the Python version under test.
+The survey includes only releases that meet three conditions. The release has an sdist. All its wheels are pure Python.
+Its `Requires-Python` accepts the Python version under test.
 The script creates a project in FOLDER for each list and Python version, and saves asaman's output in that project's file `log`.
 If a sync fails, the script removes the failed packages and syncs again.
 """
@@ -53,7 +54,8 @@ def run_asaman_sync_dropping_packages_that_fail(
 ) -> tuple[set[Release], set[Release]]:
     """Runs `asaman sync` on the releases, and retries without the failed ones until the sync succeeds.
 
-    Returns two sets: the releases for which asaman had to add a setting to asaman.toml, and the releases that failed.
+    Returns two sets. The first contains the releases that built only after asaman added a setting to asaman.toml.
+    The second contains the releases that failed.
     """
     project.mkdir(parents=True, exist_ok=True)
     failed: set[Release] = set()

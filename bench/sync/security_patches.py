@@ -37,7 +37,10 @@ def find_wheel_entry_matching_repository_path(repository_path: str, wheel_member
 
 
 def is_diff_already_applied_to_file(diff: bytes, path: str, content: bytes) -> bool:
-    """Returns True if a file's `content` already includes the changes in `diff`, which means that `git apply --reverse` can undo them."""
+    """Returns True if a file's `content` already includes the changes in `diff`.
+
+    The function tests this by undoing the changes with `git apply --reverse`, which fails if they are absent.
+    """
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, path)
         file.parent.mkdir(parents=True, exist_ok=True)
@@ -60,8 +63,8 @@ def check_wheel_contains_security_fix(repository: Path, commit: str, wheel: Path
     with zipfile.ZipFile(wheel) as archive:
         for path in run_git(repository, "show", "--format=", "--name-only", commit).decode().splitlines():
             if name := find_wheel_entry_matching_repository_path(path, archive.namelist()):
-                # Some repositories have two copies of a module, such as one for Python 2 and one for Python 3.
-                # The wheel contains only one of them, so the wheel's file counts as fixed if it contains the changes to either copy.
+                # Some repositories have two copies of a module, such as one for Python 2 and one for Python 3. The wheel contains only one.
+                # So the wheel's file counts as fixed if it contains the commit's changes to either copy.
                 diff = run_git(repository, "show", "--format=", "--binary", commit, "--", path)
                 is_fixed[name] = is_fixed.get(name, False) or is_diff_already_applied_to_file(diff, path, archive.read(name))
             elif f"\n  {path}\n" in log:

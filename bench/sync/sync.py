@@ -34,7 +34,8 @@ from bench.measure import PROCESSORS, Figures, in_turn, spread, table
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 RUNS_PER_COMMAND = 5
-# The comparison with uv and pixi skips these packages from bench/pure.txt. pixi would also install their dependencies, so it would do more work.
+# These packages from bench/pure.txt have dependencies, so the speed comparison of asaman, uv and pixi skips them.
+# Only pixi would install the dependencies too, which would make the comparison unfair.
 PACKAGES_WITH_DEPENDENCIES = {"fastapi", "flask", "httpx", "jinja2", "requests", "rich", "typer"}
 
 
@@ -42,7 +43,7 @@ class QuietHttpServer(http.server.ThreadingHTTPServer):
     request_queue_size = 100
 
     def handle_error(self, *_: object) -> None:
-        """Ignores errors, because a client can close the connection before it has read the body of a 404 response."""
+        """Suppresses the server's error reports. They are noise, because a client can disconnect without reading a 404 response's body."""
 
 
 class QuietFileHandler(http.server.SimpleHTTPRequestHandler):
@@ -62,9 +63,10 @@ def measure_command_duration(project: Path, command: list[str | Path], _run: int
 
 
 def format_cpu_time_per_core_of_asaman_subprocesses(asaman_runs: list[Figures], peer_runs: list[Figures]) -> str:
-    """Returns a line with the CPU time of asaman's subprocesses per core, and its ratio to the elapsed time of uv or pixi (`peer_runs`).
+    """Returns a report line that estimates how long asaman would take if its own Java process used no time.
 
-    The CPU time per core estimates how long asaman would take if its own Java process had no overhead.
+    The estimate is the CPU time of asaman's subprocesses, divided by the number of cores.
+    The line also shows the ratio of that estimate to the elapsed time of uv or pixi (`peer_runs`).
     """
     lower_bounds = [(run.cpu - run.own_cpu) / PROCESSORS for run in asaman_runs]
     ratio = statistics.median(lower_bound / run.wall for lower_bound, run in zip(lower_bounds, peer_runs, strict=True))
@@ -72,7 +74,11 @@ def format_cpu_time_per_core_of_asaman_subprocesses(asaman_runs: list[Figures], 
 
 
 def benchmark_asaman_sync_with_cold_and_warm_cache(asaman: Path, project: Path) -> None:
-    """Compares the speed of `asaman sync` with `uv sync` when caches are empty, and with `asaman --help` when the project is up to date."""
+    """Times `asaman sync` in two situations, and prints a table for each.
+
+    First, the cache is empty. The baseline is then `uv sync`, also with an empty cache.
+    Second, the project is already up to date. The baseline is then `asaman --help`, which measures only asaman's start-up time.
+    """
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     cold = {
         "uv sync, empty cache": partial(time_recreating_venv_with_empty_cache, project, [uv, "sync", "--frozen", "--no-dev"]),
@@ -136,7 +142,10 @@ def generate_pixi_toml_for_pinned_packages(pins: dict[str, str], conda_packages:
 
 
 def compare_first_install_time_of_asaman_uv_and_pixi(asaman: Path, folder: Path) -> None:
-    """Measures how long asaman, uv and pixi take to build two sets of sdists with empty caches: pure Python packages, and native ones."""
+    """Measures how long asaman, uv and pixi take to build sdists when their caches are empty.
+
+    Each tool builds two sets of sdists: pure Python packages, and packages with native code.
+    """
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
 
     def measure_command_with_empty_cache(project: Path, command: list[str | Path], paths_to_delete: str, _run: int) -> Figures:
@@ -197,7 +206,10 @@ def benchmark_asaman_sync_with_many_packages(asaman: Path, folder: Path) -> None
 
 
 def run_asaman_sync_at_commits_that_change_lock_file(asaman: Path, clone: Path, start_command: str) -> None:
-    """Runs `asaman sync` and `start_command` at each of the last 11 commits that changed the lock file: one initial sync, and then ten updates."""
+    """Checks out each of the last 11 commits that changed the lock file, and runs `asaman sync` and `start_command` there.
+
+    The oldest commit gets the initial sync. The other ten commits simulate dependency updates.
+    """
     def run_command_in_cloned_repository(*command: str | Path) -> subprocess.CompletedProcess[str]:
         return subprocess.run(command, cwd=clone, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
 
@@ -211,7 +223,8 @@ def run_asaman_sync_at_commits_that_change_lock_file(asaman: Path, clone: Path, 
         start_result = run_command_in_cloned_repository("sh", "-c", f". .venv/bin/activate; {start_command}")
         print(f"## {commit}\n{sync_result.stdout}{start_result.stdout[-500:]}", flush=True)
         new_releases = re.findall(r"(?m)^ \+ \S+==", sync_result.stdout.partition("updated .venv")[0])
-        # Count wheels only in the summary at the end of asaman's output, because the first line of the output also counts cached wheels.
+        # Read the wheel counts only from the summary at the end of asaman's output.
+        # The output's first line also states the number of cached wheels, so searching all the output would count those twice.
         summary = "".join(re.findall(r"(?ms)^\d+ wheels? for Python .*", sync_result.stdout))
         built_count = sum(map(int, re.findall(r"[:,]\s+(\d+)\s+(?:built|cached)", summary)))
         starts = "no" if start_result.returncode else "yes"

@@ -81,7 +81,7 @@ def main() -> None:
     parser.add_argument("--cache-dir", type=Path, help="keep the downloads here; by default the cache starts empty")
     parser.add_argument("--runs", type=int, help="only compare the time with uv's, so often")
     options = parser.parse_args()
-    # ./asaman builds its jar on the first run, so run it once before measuring.
+    # Run asaman once before measuring, because a git checkout compiles asaman on the first run.
     subprocess.run([options.asaman, "--version"], check=True)
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)

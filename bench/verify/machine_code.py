@@ -5,7 +5,7 @@ Usage: python3 -m bench.verify.machine_code
 Run `mvn -Dquick package && mvn test-compile` first, or set CLASSPATH. JAVA_HOME must point to a JDK 25.
 
 The script generates C files and links them into two libraries, each with 10 MB of code and data.
-gcc compiles the files without optimisation, because a slower build would make the proof look cheaper in comparison.
+gcc compiles the files without optimisation. An optimised build would take longer, and so make asaman's proof look cheaper in comparison.
 """
 
 import os

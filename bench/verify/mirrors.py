@@ -4,7 +4,8 @@ First create a baseline report without a mirror: `asaman verify FILE --cache-dir
 This script fills both mirrors with the wheels, sdists and build tools in CACHE. The mirrors therefore lack wheels for other platforms.
 The static file server provides neither hashes nor upload times.
 
-The script then runs `asaman verify` through each mirror. It fails if a wheel differs from its rebuild only when a mirror is used.
+The script then runs `asaman verify` through each mirror. That command rebuilds each wheel and compares it with the published wheel.
+The script fails if a mirror causes a difference that the baseline report does not have.
 Run the script with a Python that has devpi-server and requests installed.
 """
 

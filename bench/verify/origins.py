@@ -1,8 +1,8 @@
 """Compares the results of `asaman verify --quick` with a saved report of a full `asaman verify`, which rebuilds each wheel from source.
 
 The script needs access to the package index. It exits with 1 in two cases:
-- More than 5 wheels passed the full check, but `--quick` finds files in them that it cannot match to a file in the sdist.
-- The full check reported a file as added or changed, but `--quick` does not report that file.
+- `--quick` raises more than 5 false alarms. A false alarm is a wheel that passed the full check, but that `--quick` cannot match to its sdist.
+- `--quick` misses a file that the full check reported as added or changed.
 """
 
 import argparse

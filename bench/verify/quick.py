@@ -168,7 +168,7 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--output", type=Path, default=RESULTS)
     options = parser.parse_args()
-    # ./asaman builds its jar on the first run, so run it once before measuring.
+    # Run asaman once before measuring, because a git checkout compiles asaman on the first run.
     subprocess.run([options.asaman, "--version"], check=True)
     rows: dict[str, list[Figures]] = defaultdict(list)
     with tempfile.TemporaryDirectory() as work:

@@ -78,7 +78,7 @@ def main() -> None:
     parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     parser.add_argument("--output", type=Path, default=RESULTS)
     options = parser.parse_args()
-    # ./asaman builds its jar on the first run, so run it once before measuring.
+    # Run asaman once before measuring, because a git checkout compiles asaman on the first run.
     subprocess.run([options.asaman, "--version"], check=True)
     lines = ["## Comparison with the repository\n", f"Written by `bench/verify/repository.py` on {PROCESSORS} processors.\n"]
     with tempfile.TemporaryDirectory() as work:

@@ -20,7 +20,8 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 class RepositoryCheckOutcome:
     result: str
     summary: str
-    # True if the only problem is that some published files are not in the release's git commit. Building that commit might generate them.
+    # `needs_build` is True if the release has only one problem: its git commit lacks some of the published files.
+    # Building that commit might generate those files.
     needs_build: bool
     filename: str
     sha256: str
@@ -83,7 +84,8 @@ def main() -> None:
     print_result_counts_and_unverified_packages(outcomes)
     pins_to_build = [pin for pin, outcome in outcomes.items() if outcome.needs_build and pin.split("==")[0] not in options.skip]
     if pins_to_build and options.build_index:
-        # Create a package index that has no wheels, so that asaman only rebuilds each sdist from its git commit and compiles nothing.
+        # Create a package index that contains only the sdists. asaman then rebuilds each sdist from its git commit.
+        # If the index had wheels, asaman would also spend time on compiling them.
         index = options.work.resolve() / "sdists"
         for pin in pins_to_build:
             file, folder = outcomes[pin], index / pin.split("==")[0]

@@ -177,7 +177,9 @@ class JavaBuildTools:
     def run_maven(self, java_home: str, directory: Path, arguments: list[str], output: IO[bytes] | int | None = None) -> int:
         command = [self.find_or_download_maven()]
         with tempfile.TemporaryDirectory(prefix="asaman-maven-") as config_directory:
-            # Pass the system's and the user's CA certificates to Maven if asaman downloaded the JDK, or if the user configured a CA bundle.
+            # Give Maven the system's and the user's CA certificates in two cases, because its JDK might not trust them otherwise:
+            # - asaman downloaded the JDK, so the JDK has only its own built-in certificates.
+            # - The user set a variable such as SSL_CERT_FILE, which Java ignores.
             is_downloaded_jdk = java_home.startswith(tuple(java.list_jdk_and_maven_cache_dirs()))
             if (is_downloaded_jdk or downloads.list_ca_bundles_from_environment_variables()) and "trustStore" not in os.environ.get("MAVEN_OPTS", ""):
                 store = Path(config_directory, "trust.jks")
@@ -186,7 +188,8 @@ class JavaBuildTools:
             settings = downloads.create_maven_settings_xml()
             if settings:
                 Path(config_directory, "settings.xml").write_text(settings, encoding="utf-8")
-                # If the user has a settings.xml, pass the generated file as global settings (-gs), so that the user's settings take precedence.
+                # The option -s would replace the user's own settings.xml. If the user has one, pass the generated file with -gs (global settings).
+                # Maven then merges both files, and the user's settings take precedence.
                 command += ["-gs" if os.path.exists(os.path.expanduser("~/.m2/settings.xml")) else "-s", str(Path(config_directory, "settings.xml"))]
             environment = dict(launcher.create_jvm_environment(), JAVA_HOME=java_home)
             return subprocess.call(command + arguments, cwd=directory, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)

@@ -71,7 +71,8 @@ TRUST_STORE_PASSWORD = "changeit"  # This is Java's default password. The trust 
 def detect_os_and_cpu_architecture() -> str:
     """Returns a platform name such as linux-x86_64, linux-x86_64-musl or macosx-arm64.
 
-    On macOS, this function asks for the actual CPU type, because sysconfig can return a name such as macosx-11.0-universal2.
+    The name normally comes from sysconfig. On macOS, sysconfig can report "universal2" instead of a CPU type,
+    so this function uses `platform.machine()` there.
     """
     name = sysconfig.get_platform()
     if name.startswith("macosx"):
@@ -90,7 +91,8 @@ def create_ssl_context() -> ssl.SSLContext:
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     for path in dict.fromkeys([*filter(os.path.isfile, SYSTEM_CA_BUNDLES), *list_ca_bundles_from_environment_variables()]):
         try:
-            # Load a directory's certificates one by one, because `capath` loads them lazily, and they could then not be exported for Maven.
+            # If the path is a directory, load each certificate file in it, so that `get_ca_certs` can later export them for Maven.
+            # Passing the directory as the `capath` argument would not work, because OpenSSL then loads a certificate only when it needs it.
             for file in filter(Path.is_file, Path(path).glob("*.[0-9]")) if os.path.isdir(path) else [path]:
                 context.load_verify_locations(file)
         except OSError as error:
@@ -105,7 +107,7 @@ def create_ssl_context() -> ssl.SSLContext:
 def create_java_trust_store() -> bytes:
     """Returns the trusted CA certificates as a Java key store (JKS) for Maven.
 
-    This function writes the format itself, because Java's keytool would have to run once for each certificate.
+    This function encodes the JKS format itself. The usual tool, Java's keytool, would be slow, because it imports one certificate per run.
     """
     certificates = create_ssl_context().get_ca_certs(binary_form=True)
     store = struct.pack(">III", 0xFEEDFEED, 2, len(certificates))
@@ -190,7 +192,7 @@ def unpack_zipped_jdk(file: Path, java_home: Path) -> None:
     """Extracts a JDK from a zip file into `java_home`.
 
     The JDK's location in the zip file varies by platform, so this function searches for bin/javac.
-    It creates each file itself, because zipfile's extract() loses permissions and symlinks.
+    The function does not use zipfile's extract(), because that method loses permissions and symlinks.
     """
     with zipfile.ZipFile(file) as archive:
         home_prefix = next(name for name in archive.namelist() if name.endswith(("/bin/javac", "/bin/javac.exe"))).rpartition("bin/")[0]

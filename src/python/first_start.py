@@ -115,7 +115,8 @@ class CheckoutSetup:
                 return subprocess.call(command, cwd=staging, env=launcher.create_jvm_environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
             run_java(["-Xshare:off", "-XX:DumpLoadedClassList=1.list"], "--help")
-            # Record which classes `asaman verify` loads. The command fails because of --no-index, but it loads many of the usual classes first.
+            # Record which Java classes `asaman verify` loads. --no-index keeps this sample run offline, and also makes it fail.
+            # The failure is harmless, because the command has loaded many of its usual classes by then.
             run_java(["-XX:DumpLoadedClassList=2.list"], "verify", "--quick", "--no-index", "--cache-dir", "cache", "--format", "json", "sample.txt")
             run_java([], "3.list", str(app / "asaman.jar"), *launcher.list_jars_in_directory(str(app / "lib")), main=build_tools.CLASS_LIST)
             # Merge the lists of Java classes. Remove the numeric class IDs, because each ID is valid only within its own list.

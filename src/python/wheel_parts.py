@@ -25,7 +25,8 @@ MAVEN_GOALS_AND_OPTIONS = [
     "-DincludeBomSerialNumber=false",
     "-DincludeTestScope=false",
 ]
-# The wheel build compiles the Java library picocli from source. This hash covers the names and contents of picocli's source files.
+# The wheel build compiles the Java library picocli from source. It checks the downloaded sources against this hash,
+# which covers the names and contents of the source files.
 PICOCLI_SOURCES_SHA256 = "0a5d813ca1bc555356e41937759aa1fdb3a03e48d818fcf394b8eedf903deb96"
 
 
@@ -65,7 +66,10 @@ def collect(checkout: Path, directory: Path) -> None:
 
 
 def can_link(java_home: str) -> bool:
-    """Returns true if this JDK's jlink can create a Java runtime. That requires JMOD files, or a JDK that can link without them (JEP 493)."""
+    """Returns true if this JDK's jlink tool can create a Java runtime to bundle in asaman's wheel.
+
+    jlink normally needs the module files in the JDK's jmods directory. Some JDKs are built to work without those files (JEP 493).
+    """
     if not java.is_supported_java(java_home, "jlink"):
         return False
     if Path(java_home, "jmods/java.base.jmod").is_file():

@@ -35,9 +35,9 @@ except InvalidSpecifier:
 PYTHON
 }
 
-# Succeeds if this job should cache the compiled asaman in the GitHub Actions cache.
-# By default, a job that might publish wheels does not use the cache, because another job could have tampered with it.
-# A pull request from a fork does not use the cache either. Its author could poison the cache with one commit, and hide that commit from reviewers.
+# Succeeds if this job should keep the compiled asaman in the GitHub Actions cache. By default, two kinds of job avoid that cache:
+# - A job that might publish wheels avoids it, because another job could have tampered with the cached asaman.
+# - A pull request from a fork avoids it, because the author could poison the cache with one commit and then hide that commit from reviewers.
 should_use_github_actions_cache() {
   case ${CACHE:-auto} in
     true) ;;

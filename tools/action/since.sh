@@ -1,6 +1,7 @@
 #!/bin/bash
 # Resolves the GitHub Action's `since` input ($SINCE) and prints a git revision for `asaman verify --since`. Fetches the revision if needed.
-# The script fails if $SINCE matches both a branch and a tag on the remote. asaman cannot detect that ambiguity, because it sees only local refs.
+# The script fails if $SINCE is the name of both a branch and a tag on the remote.
+# This script must make that check, because asaman itself sees only the local branches and tags.
 set -euo pipefail
 export GIT_TERMINAL_PROMPT=0
 

@@ -22,7 +22,7 @@ INSTALL_JAVA_HINT = Hint(f"install Java {java.OLDEST}, or set `JAVA_HOME` to an 
 FAST_STARTUP_JVM_OPTIONS = ["-XX:+UseSerialGC", "-Xms48m", "-XX:UserThreadWaitAttemptsAtExit=0"]
 # These options make the JIT compiler do less work, because most asaman commands finish before compilation pays off.
 SHORT_RUN_JIT_OPTIONS = ["-XX:CompileThresholdScaling=3", "-XX:FreqInlineSize=35"]
-# These options limit the optimising JIT compiler (C2) to ciphers and hashes, which become much faster with special CPU instructions.
+# These options make Java's optimising JIT compiler (C2) compile only ciphers and hashes. C2 speeds those up with special CPU instructions.
 # Other code is not worth optimising, because `asaman verify --quick` runs most of it only a few times.
 QUICK_VERIFY_JIT_OPTIONS = [
     "-XX:CompileCommand=quiet",
@@ -32,8 +32,9 @@ QUICK_VERIFY_JIT_OPTIONS = [
     "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.02",
     "-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.05",
 ]
-# These options turn off JIT profiling for `asaman sync`, because profiling slows down all code and helps only the little code that is optimised.
-# The first option keeps the JVM from failing if a future Java removes the others.
+# The JIT compiler normally profiles running code, to optimise it better later. These options turn that off for `asaman sync`.
+# Profiling slows down all code, and `sync` optimises too little code to make up for that.
+# The first option makes the JVM ignore unknown options, in case a future Java removes the others.
 NO_PROFILING_JIT_OPTIONS = [
     "-XX:+IgnoreUnrecognizedVMOptions",
     "-XX:+UnlockDiagnosticVMOptions",
@@ -45,7 +46,8 @@ NO_PROFILING_JIT_OPTIONS = [
 # These options make the JIT compiler optimise only ciphers, hashes and zip compression. That leaves more CPU time for building wheels.
 BUILD_JIT_OPTIONS = [*SHORT_RUN_JIT_OPTIONS, *QUICK_VERIFY_JIT_OPTIONS, "-XX:CompileCommand=MaxNodeLimit,com.jcraft.jzlib.*::*,80000"]
 COMMON_JVM_OPTIONS = [
-    "-Xmx2g",  # Limit the heap, because a very large default heap stops the JVM from using its class data sharing (CDS) archive.
+    # Limit the heap size. The default can be so large that the JVM cannot use its class data sharing (CDS) archive, which speeds up start-up.
+    "-Xmx2g",
     "-Xlog:disable",  # By default, the JVM writes its warnings to stdout, where they would mix with asaman's output.
     "-Djava.util.logging.config.file=" + os.devnull,
     "--sun-misc-unsafe-memory-access=allow",
@@ -88,7 +90,8 @@ def reject_path_containing_classpath_separator(directory: str) -> None:
 def create_jvm_environment() -> dict[str, str]:
     """Returns the environment variables for asaman's JVM.
 
-    The user's Java options are removed, because they are meant for other programs. The locale is UTF-8, so that Java can open any path.
+    The result omits variables such as JAVA_TOOL_OPTIONS, because the user has set them for other Java programs.
+    It selects a UTF-8 locale, so that Java can open paths with non-ASCII characters.
     """
     ignored_names = ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
     variables = {**{name: value for name, value in os.environ.items() if name not in ignored_names}, "LC_ALL": "C.UTF-8"}
@@ -96,7 +99,8 @@ def create_jvm_environment() -> dict[str, str]:
         import resource
 
         if resource.getrlimit(resource.RLIMIT_AS)[0] != resource.RLIM_INFINITY:
-            # Limit the number of glibc's malloc arenas, because with one arena per thread the JVM would exceed `ulimit -v` and crash.
+            # The user has limited virtual memory (`ulimit -v`). By default, glibc's malloc reserves a large memory pool (arena) for each thread.
+            # Allow only two pools, because the JVM would otherwise exceed the limit and crash.
             variables["MALLOC_ARENA_MAX"] = "2"
     return variables
 
@@ -106,10 +110,10 @@ def list_jars_in_directory(directory: str) -> list[str]:
 
 
 def get_jvm_class_data_sharing_archive_path(app_directory: str) -> str:
-    """Returns the path of the class data sharing (CDS) archive for the jars in `app_directory`.
+    """Returns the path of the class data sharing (CDS) archive for the jars in `app_directory`. That archive makes the JVM start faster.
 
-    An archive records the paths of the jars, and sealed jars fail to load if those paths are outdated.
-    The file name therefore contains a hash of the directory's path, so that the JVM ignores the archive after the directory moves.
+    The archive records the paths of the jars. If the directory moves, those outdated paths stop some jars (the "sealed" ones) from loading.
+    So the archive's name contains a hash of the directory's path. After a move, the launcher no longer finds the old archive.
     """
     return os.path.join(app_directory, f"classes-{binascii.crc32(os.fsencode(os.path.realpath(app_directory))):08x}.jsa")
 
@@ -124,7 +128,8 @@ def select_jvm_jit_options_for_subcommand(arguments: tuple[str, ...]) -> list[st
 def jvm(java_home: str, app_directory: str | None, *options: str, arguments: tuple[str, ...] = (), main: str = MAIN_CLASS) -> list[str]:
     """Returns the `java` command line that starts the class `main`.
 
-    `arguments` are asaman's command-line arguments. They determine the JVM options and the class path, but the caller must append them.
+    `arguments` are asaman's command-line arguments. This function uses them only to choose the JVM options and the class path.
+    The caller must append them to the result.
     `app_directory` contains asaman's jars. If it is None, asaman is a module of the Java runtime in `java_home`.
     """
     is_server = arguments[:1] == ("serve",)
@@ -150,7 +155,8 @@ def jvm(java_home: str, app_directory: str | None, *options: str, arguments: tup
 def build_java_command_and_check_that_jvm_starts(program: str, arguments: list[str], java_home: str, app_directory: str | None, uv: str) -> list[str]:
     """Returns asaman's full command line, after checking with `java --dry-run` that the JVM can start.
 
-    The check is needed because a JVM that fails to start exits with 1, which is also asaman's exit code for a failed verification.
+    A JVM that cannot start exits with 1. asaman also exits with 1 when a wheel fails verification.
+    Without the check, a start-up failure would therefore look like a failed verification.
     """
     properties = [f"-Dasaman.program={program}", f"-Dasaman.uv={uv}", f"-Dasaman.python={sys.executable}"]
     if os.name == "nt":
@@ -176,7 +182,8 @@ def build_java_command_and_check_that_jvm_starts(program: str, arguments: list[s
 def find_java_home_bundled_in_wheel() -> str:
     """Returns the home directory of the Java runtime that is bundled in asaman's wheel.
 
-    Installers put the runtime in PREFIX/lib/asaman. The depth of site-packages below PREFIX varies, so this searches each parent directory.
+    Installers put the runtime in lib/asaman under the Python environment's root directory.
+    That root is a varying number of levels above site-packages, so this function searches each parent directory.
     """
     directory = PACKAGE_DIRECTORY
     while not os.path.exists(os.path.join(directory, "lib", "asaman", "lib", "modules")):
@@ -232,7 +239,10 @@ def exec_jvm(command_line: list[str]) -> None:
 
 
 class StartupErrorHandler:
-    """A context manager that prints any startup error and exits with 2. Python's default exit code, 1, would look like a failed verification."""
+    """A context manager that prints any startup error, and then exits with code 2.
+
+    An uncaught exception would exit with 1 instead. asaman reserves that code for results such as a wheel that fails verification.
+    """
 
     def __init__(self, program: str) -> None:
         self.program = program
@@ -249,9 +259,9 @@ class StartupErrorHandler:
 
 
 def put_activated_venv_first_on_path() -> None:
-    """Puts the user's activated virtual environment first on PATH if uvx started asaman.
+    """If uvx started asaman, moves the user's activated virtual environment to the front of PATH.
 
-    uvx puts asaman's own virtual environment first on PATH, but asaman must build wheels for the user's Python.
+    uvx puts asaman's own virtual environment at the front. asaman would then build wheels for that Python instead of the user's.
     """
     activated_venv, scripts_directory = os.environ.get("VIRTUAL_ENV"), os.path.dirname(sys.executable)
     if activated_venv and os.environ.get("UV") and os.path.realpath(os.get_exec_path()[0]) == os.path.realpath(scripts_directory):

@@ -31,5 +31,8 @@ class Message:
 
 
 def escape_control_characters(line: str) -> str:
-    """Escapes control characters, so that a path or a server's response cannot forge a `hint:` line."""
+    """Escapes control characters, such as newlines.
+
+    Error messages quote paths and server responses. Without escaping, such text could start a new line that looks like asaman's own `hint:`.
+    """
     return "".join(character if character.isprintable() else ascii(character)[1:-1] for character in line)

@@ -17,7 +17,8 @@ STDOUT_AND_STDERR_HANDLE_IDS = (-11, -12)
 JVM_OPTIONS = [
     "-Dasaman.escaped=true",  # This option tells asaman's Java code that the command-line arguments are percent-encoded.
     "-Dline.separator=\n",
-    f"-XX:ActiveProcessorCount={os.cpu_count() or 1}",  # Under Wine, the JVM prints warnings if it has to detect the processor count itself.
+    # Tell the JVM the processor count. If the JVM detects the count itself, it prints warnings under Wine.
+    f"-XX:ActiveProcessorCount={os.cpu_count() or 1}",
 ]
 
 
@@ -50,7 +51,7 @@ def run_jvm(command_line: list[str], environment: dict[str, str]) -> int:
     limits = (ctypes.c_uint32 * 36)(0, 0, 0, 0, JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE)
     if kernel32.SetInformationJobObject(job, JOB_OBJECT_EXTENDED_LIMIT_INFORMATION, limits, ctypes.sizeof(limits)):
         kernel32.AssignProcessToJobObject(job, ctypes.c_void_p(-1))
-    # Add this Python's directory to PATH, because many Windows users have no Python on their PATH.
+    # asaman looks for a Python on PATH, but many Windows users have none there. Append this Python's directory as a fallback.
     environment["PATH"] = environment.get("PATH", "") + os.pathsep + sys.base_prefix
     original_code_page = kernel32.GetConsoleOutputCP()
     kernel32.SetConsoleOutputCP(UTF_8_CODE_PAGE)

@@ -43,7 +43,8 @@ class SandboxRequest:
         self.build_dir, self.host_name, self.has_network = settings["folder"], settings["host_name"], settings["network"] == "true"
         self.cpu_count, self.max_processes, self.max_bytes = int(settings["processors"]), int(settings["processes"]), int(settings["most_bytes"])
         self.build_uid, self.max_landlock_version = int(settings["user"]), int(settings["newest"])
-        # Only a hermetic build has these settings. They are its working directory and user ID inside its own root file system (rootfs).
+        # A hermetic build runs in its own root file system (rootfs). These two settings are its working directory and user ID there.
+        # Other builds do not have these settings.
         self.cwd_in_rootfs, self.uid_in_rootfs = settings.get("start_in_root", ""), int(settings.get("user_in_root", 0))
         self.rootfs = self.build_dir + "/root" if self.cwd_in_rootfs else ""
 
@@ -80,7 +81,10 @@ def drop_privileges(build_uid: int, build_dir: str, readable_paths: list[str]) -
 
 
 def count_threads_of_current_user() -> int:
-    """Counts the threads that this user is already running. The kernel counts all of them toward the build's process limit."""
+    """Counts the threads that this user is already running.
+
+    The caller adds this count to the build's process limit, because the kernel applies that limit to all of a user's threads.
+    """
     count = 0
     for pid in kernel.list_pids_of_all_processes():
         try:
@@ -112,8 +116,8 @@ def enter_sandbox_and_exec_build_command(request: SandboxRequest, landlock_versi
         os.close(listener_fd)
         socket_to_supervisor.close()
         emulated_root.emulate_chroot_with_ptrace(request.build_dir, request.uid_in_rootfs)
-        # Apply Landlock a second time, so that the build cannot tamper with the process that emulates its root file system.
-        # The paths in this call refer to the emulated file system.
+        # The line above started a helper process that emulates the build's root file system. Apply Landlock again, this time without
+        # that helper. Landlock then stops the build from tampering with the helper. The paths below refer to the emulated file system.
         restrictions.restrict_file_access_with_landlock(
             landlock_version, "/tmp", ["/", "/usr", "/../programs", *(path for path in request.readable_paths if path.startswith("/proc/"))]
         )
@@ -122,13 +126,19 @@ def enter_sandbox_and_exec_build_command(request: SandboxRequest, landlock_versi
 
 
 def measure_used_disk_space(directory: str) -> int:
-    """Returns the bytes in use on the whole file system that contains `directory`. Each inode counts as 4 KiB."""
+    """Returns the bytes in use on the whole file system that contains `directory`.
+
+    The result includes 4 KiB for each inode, so that empty files also count toward a build's disk quota.
+    """
     disk = os.statvfs(directory)
     return (disk.f_blocks - disk.f_bfree) * disk.f_frsize + (disk.f_files - disk.f_ffree) * 4096
 
 
 def is_disk_full(directory: str) -> bool:
-    """Returns True if less than 1 MiB is free. A file system without a size limit reports zero blocks, and is never full."""
+    """Returns True if the file system that contains `directory` has less than 1 MiB free.
+
+    A file system without a size limit reports a size of zero. This function never treats such a file system as full.
+    """
     disk = os.statvfs(directory)
     return disk.f_blocks > 0 and disk.f_bavail * disk.f_frsize < 1 << 20
 
@@ -166,7 +176,7 @@ def handle_syscalls_and_watch_disk_until_build_exits(
 ) -> int:
     """Answers the build's intercepted system calls and monitors its disk usage until the build exits. Returns the build's exit code.
 
-    Returns 1 at once if this process's parent, the cleanup process from keeper.py, dies.
+    This process's parent (keeper.py) exists to clean up after the build. If that parent dies, the function returns 1 at once.
     """
     poller = select.poll()
     poller.register(supervisor.listener_fd, select.POLLIN)
@@ -182,7 +192,8 @@ def handle_syscalls_and_watch_disk_until_build_exits(
             if exited_pid == build_pid:
                 return keeper.wait_status_to_exit_code(status)
         if time.monotonic() > next_disk_check:
-            # `does_build_exceed_disk_quota` is slow. Call it only if the used space on the whole disk has grown by more than the build's quota.
+            # Measuring the build's own files is slow, so first check the whole disk, which is fast.
+            # Measure the files only if the disk's used space has grown by more than the build's quota.
             if (measure_used_disk_space(supervisor.build_dir) - initial_disk_usage > max_bytes
                     and does_build_exceed_disk_quota(supervisor.build_dir, max_bytes)):
                 sys.exit(f"asaman: the build's files take more than {max_bytes >> 20} MiB")

@@ -19,10 +19,11 @@ import kernel
 import restrictions
 
 PTRACE_POKEDATA, PTRACE_CONT, PTRACE_GETREGS, PTRACE_SETREGS, PTRACE_SYSCALL, PTRACE_SEIZE = 5, 7, 12, 13, 24, 0x4206
-# 0x1 lets the tracing process tell whether a system call or a signal has paused the build.
-# 0x2, 0x4, 0x8 and 0x10 make ptrace follow fork, vfork, clone and exec.
-# 0x80 lets the seccomp filter choose which system calls pause the build.
-# 0x100000 kills the build if the tracing process exits.
+# These bits configure how ptrace traces the build:
+# - 0x1 lets the tracing process tell whether a system call or a signal has paused the build.
+# - 0x2, 0x4, 0x8 and 0x10 make ptrace follow fork, vfork, clone and exec.
+# - 0x80 lets the seccomp filter choose which system calls pause the build.
+# - 0x100000 kills the build if the tracing process exits.
 PTRACE_OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000
 PTRACE_EVENT_SECCOMP, SYSCALL_STOP_SIGNAL, SECCOMP_RET_TRACE, WAIT_FOR_ALL_CHILD_TYPES = 7, 0x85, 0x7FF00000, 0x40000000
 PR_SET_DUMPABLE, PR_SET_PTRACER, AT_FDCWD = 4, 0x59616D61, -100
@@ -95,7 +96,8 @@ class TracedThreadMemory:
         try:
             self.write_traced_process_memory(thread_id, address, content)
         except OSError:
-            # The stack might be too small. Write one word with ptrace, which makes the kernel grow the stack, and then retry.
+            # The address might be beyond the end of the stack. Unlike the write above, a ptrace write makes the kernel grow the stack.
+            # So write one word with ptrace, and then retry.
             ptrace(PTRACE_POKEDATA, thread_id, address, 0)
             self.write_traced_process_memory(thread_id, address, content)
         return address
@@ -105,7 +107,7 @@ class RootfsPathTranslator:
     """Translates between the paths that the build sees and the real paths on the host.
 
     The build sees `build_dir/root` as `/`. The path `build_dir/root/usr` is a symlink to the directory that the build sees as `/usr`.
-    This class also patches executables to use the emulated root's dynamic loader, and stores the copies in `build_dir/programs`.
+    This class also copies executables into `build_dir/programs`. It patches each copy to use the dynamic loader (ld.so) under `build_dir/root`.
     """
 
     def __init__(self, build_dir: bytes) -> None:
@@ -116,7 +118,8 @@ class RootfsPathTranslator:
 
     def sandbox_path_to_host_path(self, path: bytes) -> bytes:
         if path == b"/proc/self/maps":
-            # Substitute an empty file, because Landlock denies /proc/self/maps to every process of the build except the first.
+            # Let the build read an empty file instead, so that the read does not fail.
+            # Landlock allows only the build's first process to open its /proc/self/maps.
             return b"/dev/null"
         if path.startswith((b"/proc/", b"/dev/")):
             path = PROC_ROOT_LINK_PATTERN.sub(b"/", os.path.normpath(path) if b"/.." in path else path)
@@ -142,7 +145,7 @@ class RootfsPathTranslator:
                 path = b"/proc/%d/%s" % (thread_id, path[len(b"/proc/self/"):])
             executable = os.path.realpath(os.path.join(b"/proc/%d/cwd" % thread_id, self.sandbox_path_to_host_path(path)))
             if not os.path.isfile(executable) or not os.access(executable, os.X_OK):
-                # Let the kernel try to execute the path, so that it reports the usual error.
+                # The file is missing or not executable. Pass its path to the kernel anyway, so that the build gets the usual error.
                 return self.sandbox_path_to_host_path(path), argv_prefix
             with open(executable, "rb") as file:
                 first_page = file.read(PAGE_SIZE)
@@ -153,15 +156,19 @@ class RootfsPathTranslator:
         raise OSError(errno.ELOOP, "too many scripts")
 
     def get_executable_copy_using_sandbox_dynamic_linker(self, executable: bytes, first_page: bytes) -> bytes:
-        """Returns a cached copy of `executable` that uses the emulated root's dynamic loader (ld.so). Returns a static executable unchanged.
+        """Returns a copy of `executable` that uses the dynamic loader (ld.so) of the build's emulated root file system.
 
-        The copy must contain the loader's real path on the host, because the kernel opens the loader without a system call that ptrace could rewrite.
+        An executable contains the path of its loader. The kernel opens that path directly, so ptrace cannot redirect it.
+        The copy therefore contains the loader's real path on the host.
+        Copies are cached. A static executable has no loader, so the function returns it unchanged.
         """
         if not first_page.startswith(b"\x7fELF\2") or len(first_page) < 64 or executable in self.original_by_copy:
             return executable
         if b"\4\0\0\0Go\0\0" in first_page:
             os.write(2, b"asaman: Go programs have too small stacks for the Landlock sandbox; allow user namespaces\n")
-            raise SystemExit  # Kill the whole build by exiting, because the build might otherwise ignore the failed Go program.
+            # Exit this tracing process, which makes the kernel kill the whole build.
+            # Failing only the Go program would not be enough, because the build might ignore that failure.
+            raise SystemExit
         file_stat = os.stat(executable)
         cache_key = (executable, file_stat.st_ino, file_stat.st_ctime_ns, file_stat.st_size)
         if cache_key not in self.patched_copies:
@@ -261,7 +268,8 @@ class SyscallTracer:
 
     def translate_paths_and_owners_in_syscall_result(self, thread_id: int, number: int, arguments: list[int]) -> None:
         """Translates the paths and file owners that a finished system call returns, and sorts directory listings."""
-        # Restore the original arguments, because programs expect a system call to preserve its argument registers.
+        # Before the call ran, this class put translated paths into its argument registers. Restore the original values,
+        # because programs expect a system call to preserve those registers.
         for index in range(4):
             self.registers[ARGUMENT_REGISTERS[index]] = arguments[index]
         result = self.registers[RESULT_REGISTER]
@@ -289,9 +297,10 @@ class SyscallTracer:
             self.registers[RESULT_REGISTER] = len(path)
 
     def read_untruncated_symlink_target(self, thread_id: int, dir_fd: int, path_address: int) -> bytes:
-        """Reads a symlink's target again, because the build's own `readlink` call might have truncated it.
+        """Returns a symlink's complete target. The build's own `readlink` call might have truncated it.
 
-        The real target might not fit the build's buffer, because it can start with the host directory that the build sees as `/`.
+        The real target can be longer than the build expects, because it starts with the host directory that the build sees as `/`.
+        So the target might not fit into the build's buffer.
         """
         dir_fd = ctypes.c_int32(dir_fd).value
         base_dir = b"/proc/%d/%s" % (thread_id, b"cwd" if dir_fd == AT_FDCWD else b"fd/%d" % dir_fd)
@@ -304,7 +313,8 @@ class SyscallTracer:
 def sort_directory_entries_by_name_descending(listing: bytes) -> bytes:
     """Sorts a directory listing from the system call `getdents64` by name, in descending order.
 
-    asaman's bubblewrap sandbox lists source files in that order, and a different order could change the built wheel.
+    The order of files can affect a built wheel. asaman's other sandbox, bubblewrap, lists source files in descending order.
+    This sandbox uses that order too, so that both sandboxes build identical wheels.
     """
     entries, offset = [], 0
     while offset < len(listing):

@@ -32,7 +32,10 @@ def list_child_pids() -> list[int]:
 
 
 def kill_all_descendant_processes() -> None:
-    """Kills this process's children until none are left. That reaches all descendants, because this process adopts orphaned ones."""
+    """Kills all descendants of this process.
+
+    When a child dies, Linux makes this process the parent of that child's children. So the function kills children until none are left.
+    """
     while True:
         child_pids = list_child_pids()
         for child_pid in child_pids:
@@ -45,9 +48,9 @@ def kill_all_descendant_processes() -> None:
 
 
 def wait_for_child_then_kill_leftover_build_processes(supervisor_pid: int, asaman_pidfd: int, build_uid: int) -> int:
-    """Waits until the process that supervises the build exits, asaman dies, or SIGTERM arrives.
+    """Waits for the build to end, kills its remaining processes, and deletes stale build directories. Returns an exit code.
 
-    Then kills the build, deletes stale build directories, and returns an exit code.
+    The wait ends when the build's supervising process exits, when asaman dies, or when this process receives SIGTERM.
     """
     exited_pid = status = 0
     while not exited_pid and (signal_number := signal.sigwait(AWAITED_SIGNALS)) == signal.SIGCHLD:
@@ -59,7 +62,8 @@ def wait_for_child_then_kill_leftover_build_processes(supervisor_pid: int, asama
         kill_all_descendant_processes()
         os.seteuid(0)
     if ASAMAN_DEATH_SIGNAL in (signal_number, *signal.sigpending()):
-        # Wait for asaman's last thread to exit, because asaman locks its build directories until then, and locked directories are not removed.
+        # asaman is dying, but it keeps its build directories locked until its last thread exits.
+        # Wait up to two seconds for that exit, because the cleanup below skips locked directories.
         select.select([asaman_pidfd], [], [], 2)
     leftovers.remove_abandoned_build_dirs_from_tmp()
     return wait_status_to_exit_code(status) if exited_pid else 128 + int(signal_number)

@@ -23,7 +23,8 @@ def remove_build_dir_unless_in_use(lock_name: str) -> None:
 def remove_unused_build_dirs_under_parent(parent_dir: str) -> None:
     try:
         parent_fd = os.open(parent_dir, os.O_DIRECTORY | os.O_NOFOLLOW)
-        os.fchdir(parent_fd)  # Use the descriptor instead of the path, because another user could replace that path in /tmp at any time.
+        # Enter the directory through its open descriptor. Its path is unsafe to use, because another user could replace it in /tmp.
+        os.fchdir(parent_fd)
         os.close(parent_fd)
         parent_stat = os.stat(".")
         if parent_stat.st_uid == os.getuid() and parent_stat.st_mode & 0o777 == BUILD_PARENT_DIR_MODE:

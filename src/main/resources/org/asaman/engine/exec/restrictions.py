@@ -11,7 +11,7 @@ import struct
 from kernel import AT_EMPTY_PATH, SYSCALL_NUMBERS, syscall
 from view import PATH_LOOKUP_SYSCALLS
 
-# Landlock version 1 forbids moving a file to another directory, which builds need to do.
+# Builds need to move files between directories. Landlock allows that only since version 2.
 MIN_LANDLOCK_VERSION = 2
 
 # These bits are Landlock's file access rights. The kernel's names for them start with LANDLOCK_ACCESS_FS.
@@ -28,14 +28,17 @@ OPEN_WITHOUT_READ_OR_WRITE, SIGCHLD = 3, 17
 AF_INET, AF_NETLINK, AF_INET6, SOCK_STREAM, SOCK_SEQPACKET = 2, 16, 10, 1, 5
 F_SETOWN, F_SETOWN_EX, F_SETLEASE, TIOCSTI, TIOCLINUX = 8, 15, 1024, 0x5412, 0x541C
 
-# The sandbox makes these system calls fail with ENOSYS, as if the kernel lacked them. Most are blocked because, without namespaces,
-# they could reach other processes or the user's files. Others, such as `openat2`, are blocked because seccomp cannot inspect their arguments.
+# The sandbox makes these system calls fail with ENOSYS, as if the kernel lacked them.
+# Most of them could reach other processes or the user's files, because this sandbox has no Linux namespaces to isolate the build.
+# The rest, such as `openat2`, have arguments that seccomp cannot inspect.
 BLOCKED_SYSCALLS = """shmget shmat shmctl semget semop semctl semtimedop msgget msgsnd msgrcv msgctl mq_open mq_unlink
     inotify_add_watch fanotify_init openat2 quotactl quotactl_fd setns ptrace
     pidfd_send_signal process_madvise process_mrelease migrate_pages move_pages ioprio_set""".split()
-# The sandbox makes these system calls fail with EOPNOTSUPP. `fallocate` is listed because it could fill the disk before asaman notices.
+# The sandbox makes these system calls fail with EOPNOTSUPP ("operation not supported").
+# `fallocate` could fill the disk before asaman notices. The `xattr` calls access extended file attributes, which Landlock does not protect.
 UNSUPPORTED_SYSCALLS = ["fallocate", *(name for name in SYSCALL_NUMBERS if name.endswith("xattr"))]
-# The sandbox skips these system calls, and tells the build that they succeeded.
+# These system calls change a file's owner, which Landlock cannot restrict. The sandbox therefore skips them.
+# It reports success, so that programs such as `tar` do not fail.
 IGNORED_SYSCALLS = ["chown", "fchown", "lchown", "fchownat"]
 # The supervisor process (supervisor.py) checks these system calls, and performs them on the build's behalf.
 EMULATED_SYSCALLS = ["chmod", "fchmod", "fchmodat", "utime", "utimes", "futimesat", "utimensat", "truncate", "uname"]
@@ -96,7 +99,10 @@ def encode_bpf_instruction(opcode: int, operand: int, skip_if_true: int = 0, ski
 
 
 def encode_bpf_to_compare_and_return(value: int, action: int, comparison: int = BPF_IF_EQUAL) -> bytes:
-    """Returns seccomp filter code that compares the BPF accumulator with `value`. On a match, the filter returns `action`."""
+    """Returns seccomp filter code that returns `action` if the most recently loaded number matches `value`.
+
+    That number is the system call's number or one of its arguments. `comparison` defines what counts as a match.
+    """
     return encode_bpf_instruction(comparison, value, 0, 1) + encode_bpf_instruction(BPF_RETURN, action)
 
 
@@ -117,11 +123,13 @@ def encode_seccomp_rule_for_syscall(name: str, *checks: bytes, default: int) -> 
 def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_traced: bool) -> bytes:
     """Returns the seccomp filter that blocks or intercepts the system calls that Landlock cannot restrict.
 
-    This filter does not check a system call's CPU architecture, because `restrict_syscalls_with_seccomp` also installs a second filter that does.
+    System call numbers differ between CPU architectures, so a seccomp filter must normally check the architecture of each call.
+    This filter omits that check, because `restrict_syscalls_with_seccomp` installs another filter that performs it.
     """
     deny = RETURN_ERRNO | errno.EPERM
-    # Deny the `open` modes that bypass Landlock. Landlock does not check a file that is opened for neither reading nor writing.
-    # Before version 3, Landlock also lets O_TRUNC empty a file that is opened only for reading.
+    # Deny two ways of opening a file that bypass Landlock:
+    # - An `open` call can request neither read access nor write access. Landlock does not check such a call.
+    # - An `open` call can combine read-only access with O_TRUNC, which empties the file. Landlock checks that only since version 3.
     open_mode_checks = [encode_bpf_to_compare_and_return(mode, deny)
                         for mode in (OPEN_WITHOUT_READ_OR_WRITE, OPEN_WITHOUT_READ_OR_WRITE | os.O_TRUNC, os.O_RDONLY | os.O_TRUNC)]
     open_mode_mask = OPEN_WITHOUT_READ_OR_WRITE | os.O_TRUNC
@@ -133,7 +141,8 @@ def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_t
         encode_bpf_to_compare_and_return(SYSCALL_NUMBERS["fchmodat2"], RETURN_ERRNO | errno.ENOSYS, BPF_IF_AT_LEAST),
         encode_seccomp_rule_for_syscall("openat", encode_bpf_to_load_syscall_argument(2, open_mode_mask), *open_mode_checks, default=lookup_action),
         encode_seccomp_rule_for_syscall("open", encode_bpf_to_load_syscall_argument(1, open_mode_mask), *open_mode_checks, default=lookup_action),
-        # Allow `newfstatat` with the flag AT_EMPTY_PATH, because glibc uses that call to implement `fstat`, which has no path to check.
+        # `newfstatat` normally looks up a path. But glibc also calls it with the flag AT_EMPTY_PATH to implement `fstat`.
+        # Allow that form at once, because it has no path to check.
         encode_seccomp_rule_for_syscall(
             "newfstatat",
             encode_bpf_to_load_syscall_argument(3),
@@ -187,7 +196,8 @@ def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_t
             *(encode_bpf_to_compare_and_return(command, deny) for command in (F_SETOWN, F_SETOWN_EX, F_SETLEASE)),
             default=ALLOW_SYSCALL,
         ),
-        # Allow only the ioctl requests for terminals and pipes, because other requests can change the flags of a file that is open read-only.
+        # Allow only the ioctl requests for terminals and pipes. Other requests could change a file's flags, even if the file is open read-only.
+        # Also deny TIOCSTI and TIOCLINUX, which could type commands into the user's terminal.
         encode_seccomp_rule_for_syscall(
             "ioctl",
             encode_bpf_to_load_syscall_argument(1),
@@ -197,7 +207,8 @@ def compile_seccomp_filter(has_network: bool, emulated_syscalls: list[str], is_t
             encode_bpf_to_compare_and_return(0x5400, ALLOW_SYSCALL),
             default=RETURN_ERRNO | errno.ENOTTY,
         ),
-        # Stop the build from creating a seccomp listener, because the build could use one to approve its own intercepted system calls.
+        # A seccomp listener receives intercepted system calls, and decides whether they run.
+        # Stop the build from creating its own listener, because the build could then approve its own calls.
         encode_seccomp_rule_for_syscall(
             "seccomp",
             encode_bpf_to_load_syscall_argument(1),

@@ -36,14 +36,15 @@ def read_mount_id_of_file(fd: int) -> bytes:
 
 
 class CallingThread:
-    """A thread of the build that is paused in a system call until this process has checked the call."""
+    """A thread of the build whose system call the sandbox has intercepted. The thread stays paused until the sandbox answers the call."""
 
     def __init__(self, listener_fd: int, request_id: int, thread_id: int, build_dir: str, rootfs: str, mount_id: bytes) -> None:
         self.thread_id, self.build_dir, self.rootfs, self.mount_id = thread_id, build_dir, rootfs, mount_id
         self.memory_fd = os.open(f"/proc/{thread_id}/mem", os.O_RDWR)
         self.open_fds = [self.memory_fd]
         try:
-            # Check that the thread is still waiting, because the kernel might have reused an exited thread's ID for an unrelated process.
+            # Check that the thread is still waiting for an answer to its system call. If the thread has exited,
+            # the kernel might have reused its ID. The memory file that was just opened would then belong to an unrelated process.
             syscall("ioctl", listener_fd, SECCOMP_IOCTL_NOTIF_ID_VALID, struct.pack("Q", request_id))
         except OSError:
             self.close_files_opened_for_syscall()
@@ -82,7 +83,8 @@ class Supervisor:
         self.listener_fd, self.build_dir, self.rootfs, self.host_name, self.cpu_count = listener_fd, build_dir, rootfs, host_name, cpu_count
         self.mount_id = read_mount_id_of_file(os.open(build_dir, os.O_PATH))
         try:
-            # Ask the kernel to handle each intercepted system call on the caller's CPU, because that CPU is idle while the caller waits.
+            # The build's thread sleeps while this process handles its intercepted system call, so that thread's CPU is idle.
+            # Ask the kernel to run this process on that CPU, which is faster than waking another CPU.
             syscall("ioctl", listener_fd, SECCOMP_IOCTL_NOTIF_SET_FLAGS, SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP)
         except OSError:
             pass  # Kernels before Linux 6.6 do not support this flag.
@@ -118,9 +120,10 @@ class Supervisor:
             caller.close_files_opened_for_syscall()
 
     def set_sa_restart_flag_on_sigchld_handler(self, request_id: int, thread_id: int, sigaction_address: int) -> None:
-        """Adds the flag SA_RESTART to the build's new SIGCHLD handler, so that the kernel retries interrupted system calls.
+        """Adds the flag SA_RESTART to a SIGCHLD handler that the build is installing. The flag makes the kernel retry interrupted system calls.
 
-        Without the flag, a signal could make `stat` fail with EINTR while this process is checking the call. Shells do not expect `stat` to do that.
+        The sandbox intercepts the build's system calls, such as `stat`, and pauses each call to check it.
+        A signal can interrupt that pause. Without the flag, `stat` would then fail with EINTR, which shells do not expect.
         """
         try:
             caller = CallingThread(self.listener_fd, request_id, thread_id, self.build_dir, self.rootfs, self.mount_id)
@@ -147,7 +150,10 @@ class Supervisor:
                 b"", timestamps, AT_EMPTY_PATH)
 
     def futimesat(self, caller: CallingThread, dir_fd: int, path_address: int, times_address: int, *_: int) -> None:
-        """Sets a file's timestamps. Older glibc releases use `futimesat`, `utimes` and `utime` instead of `utimensat`."""
+        """Sets a file's timestamps on the build's behalf.
+
+        Current glibc releases call `utimensat` for that. The sandbox also supports `futimesat`, because older releases use it.
+        """
         fields = struct.unpack("4q", os.pread(caller.memory_fd, 32, times_address).ljust(32, b"\0")) if times_address else ()
         timestamps = struct.pack("4q", fields[0], fields[1] % 10**6 * 1000, fields[2], fields[3] % 10**6 * 1000) if fields else None
         syscall("utimensat", caller.open_file_only_if_inside_build_dir(dir_fd, path_address), b"", timestamps, AT_EMPTY_PATH)
@@ -164,7 +170,7 @@ class Supervisor:
         os.truncate(f"/proc/self/fd/{caller.open_file_only_if_inside_build_dir(AT_FDCWD, path_address)}", length)
 
     def uname(self, caller: CallingThread, result_address: int, *_: int) -> None:
-        """Reports the real system information to the build, but with the sandbox's host name."""
+        """Answers the build's `uname` system call. The answer describes the real system, except that it has the sandbox's host name."""
         system = os.uname()
         fields = (system.sysname, self.host_name, system.release, system.version, system.machine, "(none)")
         os.pwrite(caller.memory_fd, struct.pack("65s" * 6, *(field.encode() for field in fields)), result_address)
@@ -177,9 +183,10 @@ class Supervisor:
 
 
 def raise_unless_pid_belongs_to_build(target_pid: int) -> None:
-    """Raises OSError unless `target_pid` belongs to the build. As in `kill`, a negative ID means a process group.
+    """Raises OSError unless `target_pid` is one of the build's processes. As in `kill`, a negative ID means a process group.
 
-    A group belongs to the build if any member does, because the build runs in its own session and outside processes cannot join its groups.
+    For a group, it is enough that one member belongs to the build. The build runs in its own Unix session,
+    so its groups cannot contain outside processes.
     """
     member_pids = (
         [target_pid]

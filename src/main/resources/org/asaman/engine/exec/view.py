@@ -15,7 +15,8 @@ from kernel import AT_FDCWD, AT_SYMLINK_NOFOLLOW, to_signed_int32
 NEW_PATH_ARGUMENT_INDEX = {
     "mkdir": 0, "mkdirat": 1, "rename": 1, "link": 1, "symlink": 1, "symlinkat": 2, "linkat": 3, "renameat": 3, "renameat2": 3,
 }
-# Each value is (index of the path argument, index of the flags argument). The second index is None if the flags are absent or irrelevant.
+# These system calls look up a path. Each value is (index of the path argument, index of the flags argument).
+# The second index is None if the call has no relevant flags.
 # Calls such as `openat` resolve a relative path against a directory descriptor, which is the argument just before the path.
 PATH_LOOKUP_SYSCALLS: dict[str, tuple[int, int | None]] = {
     **dict.fromkeys(("stat", "lstat", "access", "readlink", "chdir", "statfs", "execve", "creat"), (0, None)),
@@ -25,9 +26,11 @@ PATH_LOOKUP_SYSCALLS: dict[str, tuple[int, int | None]] = {
 }
 SYSCALLS_NOT_FOLLOWING_SYMLINKS = {"lstat", "readlink", "readlinkat", *NEW_PATH_ARGUMENT_INDEX}
 FILE_CREATING_SYSCALLS = {"creat", *NEW_PATH_ARGUMENT_INDEX}
-# Path resolution stops at these directories, because symlinks such as /proc/self have a different target in each process.
+# This module does not follow symlinks inside these directories. A symlink such as /proc/self has a different target in each process,
+# so this process would not see the same target as the build.
 KERNEL_PROVIDED_DIRS = (b"/proc", b"/dev")
-# Every JVM tries to create a statistics directory with this prefix. The JVM works without it, so the attempt does not abort the build.
+# The sandbox normally aborts a build that tries to create a file in /tmp. Paths with this prefix are exempt.
+# Every JVM tries to create such a directory for its statistics, and still works if the attempt fails.
 JVM_STATISTICS_DIR_PREFIX = b"/tmp/hsperfdata_"
 MAX_SYMLINKS_PER_PATH, MAX_PATH_LENGTH, MAX_CACHED_SYMLINKS = 40, 4096, 20_000
 
@@ -49,7 +52,7 @@ class FileSystemView:
     def read_symlink_target(self, path: bytes) -> bytes:
         """Returns the symlink's target, or b"" if `path` is not a symlink.
 
-        The result is cached only if `path` is outside the build directory, because the build cannot modify such a path.
+        The method caches results for paths outside the build directory. It does not cache paths inside, because the build can change those.
         """
         target = self.symlink_cache.get(path)
         if target is None:
@@ -82,8 +85,8 @@ class FileSystemView:
     def should_hide_path_from_build(self, thread_id: int, syscall_name: str, arguments: list[int]) -> bool:
         """Returns True if the path in a system call's arguments should appear missing to the build.
 
-        The Landlock sandbox cannot give a build a private /tmp, so creating a file at a hidden path in /tmp must fail.
-        This method then aborts the build, because the build might otherwise ignore the error and continue without the file.
+        This method aborts the build if the call would create a file at a hidden path in /tmp. The Landlock sandbox has no private /tmp,
+        so it cannot allow that call. Returning an error would not be enough, because the build might ignore it and continue without the file.
         """
         path_index, flags_index = PATH_LOOKUP_SYSCALLS[syscall_name]
         flags, is_open_call = arguments[flags_index] if flags_index else 0, syscall_name.startswith("open")

@@ -19,7 +19,8 @@ from datetime import datetime, timezone
 from typing import Any
 
 CHANNEL_URL = os.environ.get("CHANNEL", "")
-# The conda solver assumes the oldest Linux system that asaman builds on, so that its result does not depend on the current machine.
+# conda's "virtual packages" describe the system. These versions describe the oldest Linux that asaman builds on.
+# The conda solver uses them instead of the current machine's versions, so that every machine gets the same result.
 DEFAULT_VIRTUAL_PACKAGES = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
 # These conda packages are never bundled into a wheel, so asaman does not report them as outdated libraries.
 UNBUNDLED_PACKAGE_PATTERN = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|swig|tk")
@@ -35,12 +36,15 @@ dependency_cache_by_platform: dict[str, dict[str, set[str]]] = {}
 
 
 class PackageWithdrawnError(Exception):
-    """Raised if the conda channel no longer offers a pinned package that all builds share, such as Python or a compiler."""
+    """Raised if the conda channel no longer offers the pinned version of a base package, such as Python or a compiler."""
 
 
 @dataclass
 class ChannelView:
-    """A conda channel (package index) without the packages that were published after `cutoff`. Packages in `pinned_records` stay available."""
+    """A view of a conda channel (package index) that hides the packages published after the date `cutoff`.
+
+    The conda solver can still select the packages in `pinned_records`, even if they are newer.
+    """
 
     platform: str
     cutoff: datetime | None
@@ -86,7 +90,10 @@ async def list_package_versions(channel: ChannelView, names: list[str]) -> set[s
 
 
 async def list_dependencies_among_packages(channel: ChannelView, names: list[str]) -> set[str]:
-    """Returns a line "A B" whenever some build of the conda package A depends on B, and both are in `names`."""
+    """Returns the dependencies between the conda packages in `names`.
+
+    Each result has the form "A B", which means that at least one build of package A depends on package B.
+    """
     dependency_cache = dependency_cache_by_platform.setdefault(channel.platform, {})
     for record in await fetch_package_records(channel, *(name for name in names if name not in dependency_cache)):
         dependency_cache.setdefault(record.name.normalized, set()).update(map(get_requirement_name, record.depends))
@@ -94,9 +101,10 @@ async def list_dependencies_among_packages(channel: ChannelView, names: list[str
 
 
 async def find_native_dependencies(channel: ChannelView, name_and_version: list[str]) -> set[str]:
-    """Looks up a Python project in the conda channel, and returns its dependencies that are not Python packages, such as libxml2 for lxml.
+    """Returns the native dependencies of a Python project, such as libxml2 for lxml.
 
-    If `name_and_version` has no version, the result combines the dependencies of all the project's versions.
+    The function finds the project's conda package, and selects the dependencies that are not Python packages.
+    `name_and_version` is [name] or [name, version]. Without a version, the result combines the dependencies of all versions.
     """
     name = name_and_version[0]
     base_name = name.removesuffix("-binary")
@@ -124,7 +132,8 @@ async def run_conda_solver(channel: ChannelView, specs: list[str], constraints: 
     A spec that starts with two underscores, such as `__glibc 2.28`, is not a requirement. It declares what the target system provides.
     """
     declared_virtual_packages = dict(spec.split() for spec in specs if spec.startswith("__"))
-    # Skip libstdcxx if the conda channel lacks it, because asaman needs that library only to test compiled wheels, not pure Python ones.
+    # Drop the requirement for libstdcxx, the C++ runtime library, if the conda channel lacks that package.
+    # Pure Python builds then still work, because asaman needs libstdcxx only to test compiled wheels.
     if not await fetch_package_records(channel, "libstdcxx"):
         specs = [spec for spec in specs if spec != "libstdcxx"]
     # Parse leniently, because some published conda packages have requirements such as `cmdstan 2.37.0`, which the strict parser rejects.
@@ -146,9 +155,12 @@ async def resolve_requirements(channel: ChannelView, specs: list[str]) -> set[st
 
 
 async def select_packages_for_build(channel: ChannelView, arguments: list[str]) -> set[str]:
-    """Resolves the conda packages for one wheel build. Relaxes or drops optional requirements that conflict with the others.
+    """Selects the conda packages for one wheel build.
 
-    The Java class `CondaRequirement` documents the prefixes of the arguments, and `CondaSolverResult` documents the returned lines.
+    Some requirements are optional, such as a library that asaman detected in the source code. If an optional requirement causes a conflict,
+    the function removes its version limit. If the conflict remains, the function drops the requirement.
+    Each argument starts with its kind, such as `tool`. The Java class `CondaRequirement` documents the kinds.
+    The Java class `CondaSolverResult` documents the returned lines.
     """
     shared_specs, tool_specs, configured_specs, detected_specs, constraints, guesses = group_strings_by_prefix(
         arguments, "shared ", "tool ", "named ", "found ", "bound ", "guessed "
@@ -194,7 +206,8 @@ async def select_packages_for_build(channel: ChannelView, arguments: list[str]) 
         if await fetch_package_records(channel, f"{name}-devel") and not await try_add_requirements(f"{name}-devel =={solution[name].version}"):
             await try_add_requirements(f"{name}-devel {solution[name].version.segments()[0][0]}.*")
     for name, newest_version, _, constraint in await find_outdated_libraries(channel, libraries, specs, solution):
-        if not constraint:  # No requirement excludes the newest version, so try it in place of the older one that the conda solver chose.
+        # The conda solver chose an old version of this library. If no requirement excludes the newest version, try that version instead.
+        if not constraint:
             await try_add_requirements(f"{name} =={newest_version}")
     output_lines |= {"behind " + ";".join(fields) for fields in await find_outdated_libraries(channel, libraries, specs, solution)}
     if "avoid icu" in arguments and "icu" not in map(get_requirement_name, configured_specs):
@@ -203,9 +216,10 @@ async def select_packages_for_build(channel: ChannelView, arguments: list[str]) 
 
 
 async def prefer_build_without_icu(channel: ChannelView, record: Any) -> Any:
-    """Returns a build of the same library version that does not depend on ICU, a 35 MB Unicode library. Returns `record` if there is none.
+    """Returns a build of the conda package `record` that does not depend on ICU, a 35 MB Unicode library.
 
-    Both builds have the same ABI, so the headers of one also work with the other.
+    The returned build has the same version and ABI, so the headers of `record` also work with it.
+    If no such build exists, the function returns `record`.
     """
     other_dependencies = {spec for spec in record.depends if get_requirement_name(spec) != "icu"}
     if len(other_dependencies) == len(set(record.depends)):
@@ -220,9 +234,10 @@ def is_package_built_without_icu_unicode_library(record: Any) -> bool:
 
 
 async def find_outdated_libraries(channel: ChannelView, libraries: list[str], specs: list[str], solution: dict[str, Any]) -> list[tuple[str, ...]]:
-    """Finds the libraries and their dependencies whose selected version is at least one major or two minor versions behind the newest.
+    """Finds the outdated packages among `libraries` and their dependencies.
 
-    Each result is a tuple: the library, its newest version, the package that prevents the upgrade, and that package's requirement.
+    A package is outdated if the version in `solution` is at least one major version or two minor versions behind the newest.
+    Each result has four strings: the package, its newest version, the package that blocks the upgrade, and the blocking requirement.
     """
     names, pending_names = set(), list(libraries)
     while pending_names:
@@ -245,9 +260,10 @@ def does_requirement_exclude_package_version(spec: str, record: Any) -> bool:
 
 
 def find_requirement_that_excludes_package_version(record: Any, specs: list[str], solution: dict[str, Any]) -> tuple[str, str]:
-    """Finds a requirement that excludes the conda package `record`. Returns (name of the package that declares it, requirement).
+    """Finds a requirement that excludes the conda package `record`. Searches `specs` first, and then the packages in `solution`.
 
-    The name is empty if the requirement comes from `specs`. Both strings are empty if no requirement excludes the record.
+    Returns two strings: the name of the package that declares the requirement, and the requirement itself.
+    The name is empty if the requirement comes from `specs`. Both strings are empty if no requirement excludes `record`.
     """
     names = sorted(solution, key=lambda name: (not PYTHON_OR_COMPILER_PATTERN.fullmatch(name), name))
     requirements = [("", spec) for spec in specs] + [(name, spec) for name in names for spec in (*solution[name].depends, *solution[name].constrains)]
@@ -257,17 +273,17 @@ def find_requirement_that_excludes_package_version(record: Any, specs: list[str]
 def format_conda_package_as_pinned_requirement(record: Any) -> str:
     """Returns a requirement that pins a conda package's version and build string.
 
-    Some libraries have two builds, one with the Unicode library ICU and one without. The build without ICU forbids installing ICU,
-    so pinning that build would block the upgrade of any package that needs ICU. For that build, the requirement therefore pins only
-    the version, which lets the conda solver switch to the build with ICU.
+    There is one exception. Some libraries have two builds: one uses the Unicode library ICU, and the other forbids installing ICU.
+    A pin of the second build would block the upgrade of any package that needs ICU.
+    So for that build, the requirement pins only the version. The conda solver can then switch to the first build.
     """
     return f"{record.name.normalized} =={record.version}" + ("" if is_package_built_without_icu_unicode_library(record) else f" {record.build}")
 
 
 async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[str], specs: list[str], solution: dict[str, Any]) -> dict[str, Any]:
-    """Upgrades the package `name` to the newest compatible version, and returns the updated solution.
+    """Upgrades the conda package `name` to the newest compatible version. Returns `solution` with the upgraded packages.
 
-    Packages that are not in `unlocked_names` change only if the new version requires that.
+    The conda solver can freely change the packages in `unlocked_names`. It changes other packages only if the new version requires that.
     """
     locked_records = {other_name: record for other_name, record in solution.items() if other_name not in unlocked_names}
     toolchain_records = {other_name: record for other_name, record in locked_records.items() if PYTHON_OR_COMPILER_PATTERN.fullmatch(other_name)}
@@ -275,8 +291,8 @@ async def upgrade_package(channel: ChannelView, name: str, unlocked_names: list[
     newer_records = [record for record in await fetch_package_records(channel, name) if (record.version, record.build_number) > current_build]
     newer_records = [record for record in newer_records if not any(find_requirement_that_excludes_package_version(record, specs, toolchain_records))]
     locked_channel = ChannelView(channel.platform, channel.cutoff, [record for other_name, record in solution.items() if other_name != name])
-    # Do not require the pinned platform-independent (noarch) packages, because this platform might not need them.
-    # When asaman cross-compiles, it pins the packages of both the build platform and the target platform.
+    # Require all pinned packages except the platform-independent (noarch) ones. A cross-compiled build pins packages for two platforms,
+    # and a noarch package might belong to only the other platform.
     required_names = [other_name for other_name, record in solution.items() if record.subdir != "noarch"]
     for version in dict.fromkeys(str(record.version) for record in sorted(newer_records, key=lambda record: record.version, reverse=True)):
         is_same_version = version == str(current_build[0])
@@ -304,9 +320,10 @@ def create_stub_record_for_delisted_conda_package(channel: ChannelView, pin: str
 
 
 async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) -> set[str]:
-    """Upgrades each pinned package that `arguments` lists as `move NAME`. For `check NAME`, only looks for a newer version.
+    """Upgrades pinned conda packages, and reports the ones that remain outdated.
 
-    Returns lines that list the changed packages and the packages that are still outdated. The Java class `CondaSolverResult` parses them.
+    The argument `move NAME` upgrades the package NAME. The argument `check NAME` only checks whether NAME has a newer version.
+    The returned lines list the changed packages and the outdated packages. The Java class `CondaSolverResult` parses them.
     """
     pins, constraints, names_to_upgrade, names_to_check = group_strings_by_prefix(arguments, "pin ", "bound ", "move ", "check ")
     old_solution = {record.name.normalized: record for record in (*await fetch_package_records(channel, *pins), *channel.pinned_records)}
@@ -316,7 +333,8 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
         raise PackageWithdrawnError(", ".join(withdrawn_toolchain_pins))
     old_solution |= {name: create_stub_record_for_delisted_conda_package(channel, pin)
                      for name, pin in withdrawn_pins.items() if name in names_to_upgrade + names_to_check}
-    # Ignore any constraint that the current pins already violate, and do not add any dependency that the current pins already omit.
+    # Keep only the version constraints that the current pins satisfy. A constraint that is already violated could make every upgrade fail.
+    # Also keep the entries that start with `__`, because they describe the target system, such as its glibc version.
     specs = [
         spec
         for spec in constraints
@@ -326,6 +344,7 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
             and not does_requirement_exclude_package_version(spec, old_solution[get_requirement_name(spec)])
         )
     ]
+    # The current pins leave out these dependencies. The result omits them too, so that an upgrade does not add them back.
     omitted_names = {get_requirement_name(spec) for record in old_solution.values() for spec in record.depends} - set(map(get_requirement_name, pins))
     solution = old_solution
     for index, name in enumerate(names_to_upgrade):
@@ -346,8 +365,8 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
     for name in names_to_upgrade + names_to_check:
         newer_records = [record for record in await fetch_package_records(ChannelView(channel.platform, None, []), name)
                          if record.version > solution[name].version]
-        # Find the compatible versions that are newer than the `exclude-newer` date. They are more useful to report than incompatible versions,
-        # because the user can get them by changing that date.
+        # Find the compatible versions that are unavailable only because they were published after the `exclude-newer` date.
+        # The report prefers them to incompatible versions, because the user can get them by changing that date.
         records_after_cutoff = [record for record in newer_records if not channel.was_package_published_by_exclude_newer_date(record)
                                 and not any(find_requirement_that_excludes_package_version(record, specs, toolchain_records))]
         if newer_records:
@@ -362,7 +381,10 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
 
 
 async def find_unsatisfied_constraints(_: ChannelView, arguments: list[str]) -> set[str]:
-    """Returns the version constraints that no pinned package satisfies. Works offline, because each pin includes its version and build."""
+    """Returns the version constraints that no pinned package satisfies.
+
+    The function does not need the conda index, because each pin already states its package's version and build.
+    """
     pins, constraints = group_strings_by_prefix(arguments, "pin ", "bound ")
     records = [rattler.PackageRecord(name, version.removeprefix("=="), rattler.BuildString(build), 0, "noarch")
                for name, version, build in map(str.split, pins)]
@@ -370,7 +392,10 @@ async def find_unsatisfied_constraints(_: ChannelView, arguments: list[str]) -> 
 
 
 async def list_pins_published_after_cutoff(channel: ChannelView, _: list[str]) -> set[str]:
-    """Returns the pinned packages that are newer than the `exclude-newer` date. The caller has put them in `channel.pinned_records`."""
+    """Returns the pinned packages that were published after the `exclude-newer` date.
+
+    `handle_conda_request` has already collected exactly those packages in `channel.pinned_records`.
+    """
     return {f"{record.name.normalized} =={record.version} {record.build}" for record in channel.pinned_records}
 
 
