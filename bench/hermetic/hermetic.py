@@ -133,8 +133,8 @@ def create_minimal_debian_root_filesystem(folder: Path, packages: list[str]) -> 
 def build_and_smoke_test_packages_listed_in_toml(asaman: Path, folder: Path, sample: str, name_pattern: str) -> None:
     """Builds and smoke-tests the packages in the file hermetic-<sample>.toml, and prints a table of the results.
 
-    Each entry of that file lists the releases to build, and a smoke test. The test runs on a minimal Debian.
-    The dependencies of those releases come from published wheels.
+    Each entry of that file lists some pinned packages to build, and a smoke test. Their dependencies come from published wheels.
+    The smoke test runs on a minimal Debian.
     """
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     print("| releases | build | load test | job |\n| --- | --- | --- | --- |")

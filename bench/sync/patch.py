@@ -22,7 +22,7 @@ UPLOAD_COMMAND = f"uv publish --publish-url {INDEX_URL} --check-url {INDEX_URL}/
 COMMIT_COMMAND = "git add -A; git -c user.name=bench -c user.email=bench@example.org commit -qm"
 SYNC_COMMAND = f"asaman sync --no-install --no-hash --python 3.14 --wheels-from {INDEX_URL}/simple/"
 SCRIPT_BY_STEP = {
-    # Build cryptography with --exclude-newer, so that asaman locks an old OpenSSL (3.6.4) that this benchmark can upgrade later.
+    # Build cryptography with --exclude-newer, which limits C libraries too. asaman then locks OpenSSL 3.6.4, and the benchmark upgrades it.
     # Build the other packages without that option, because it would exclude some of their build dependencies.
     "first sync": f"""grep ^cryptography= ../all.txt > requirements.txt; {SYNC_COMMAND} --exclude-newer 2026-10-03
         cp ../all.txt requirements.txt; {SYNC_COMMAND}""",

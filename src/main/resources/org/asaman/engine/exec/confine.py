@@ -209,7 +209,7 @@ def run_build_in_sandbox(request: SandboxRequest) -> int:
     landlock_version = min(restrictions.detect_landlock_version(), request.max_landlock_version)
     if landlock_version < restrictions.MIN_LANDLOCK_VERSION:
         sys.exit("landlock: " + ("version 1 cannot rename files; it takes Linux 5.19" if landlock_version else "this kernel or container has none"))
-    keeper_pidfd, build_dir = keeper.fork_and_leave_parent_to_clean_up_after_build(request.build_uid), request.build_dir
+    keeper_pidfd, build_dir = keeper.fork_and_run_cleanup_in_parent(request.build_uid), request.build_dir
     drop_privileges(request.build_uid, build_dir, request.readable_paths)
     initial_disk_usage = measure_used_disk_space(build_dir)
     socket_to_build, socket_to_supervisor = _socket.socketpair()

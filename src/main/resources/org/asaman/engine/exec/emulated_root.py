@@ -151,11 +151,11 @@ class RootfsPathTranslator:
                 first_page = file.read(PAGE_SIZE)
             shebang = first_page[2:256].partition(b"\n")[0].strip().split(None, 1)
             if not first_page.startswith(b"#!") or not shebang:
-                return self.get_executable_copy_using_sandbox_dynamic_linker(executable, first_page), argv_prefix
+                return self.get_executable_patched_for_sandbox(executable, first_page), argv_prefix
             argv_prefix, path = [*shebang, path, *argv_prefix[1:]], shebang[0]
         raise OSError(errno.ELOOP, "too many scripts")
 
-    def get_executable_copy_using_sandbox_dynamic_linker(self, executable: bytes, first_page: bytes) -> bytes:
+    def get_executable_patched_for_sandbox(self, executable: bytes, first_page: bytes) -> bytes:
         """Returns a copy of `executable` that uses the dynamic loader (ld.so) of the build's emulated root file system.
 
         An executable contains the path of its loader. The kernel opens that path directly, so ptrace cannot redirect it.

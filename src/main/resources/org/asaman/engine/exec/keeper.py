@@ -69,7 +69,7 @@ def wait_for_child_then_kill_leftover_build_processes(supervisor_pid: int, asama
     return wait_status_to_exit_code(status) if exited_pid else 128 + int(signal_number)
 
 
-def fork_and_leave_parent_to_clean_up_after_build(build_uid: int) -> int:
+def fork_and_run_cleanup_in_parent(build_uid: int) -> int:
     """Forks this process. The child becomes the build's supervisor. The parent becomes the "keeper", which cleans up and never returns.
 
     In the child, returns a file descriptor that becomes readable when the keeper exits.

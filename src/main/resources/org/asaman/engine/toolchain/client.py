@@ -50,7 +50,7 @@ class ChannelView:
     cutoff: datetime | None
     pinned_records: list[Any]
 
-    def was_package_published_by_exclude_newer_date(self, record: Any) -> bool:
+    def is_package_old_enough_for_exclude_newer(self, record: Any) -> bool:
         publish_time = self.cutoff and (record.indexed_timestamp or record.timestamp)
         return not publish_time or bool(publish_time <= self.cutoff)
 
@@ -82,7 +82,7 @@ def format_conda_package_path_size_and_hash(record: Any) -> str:
 async def fetch_package_records(channel: ChannelView, *specs: str) -> list[Any]:
     """Returns the conda index record of each package build that matches one of the requirements in `specs`."""
     record_lists = await get_conda_index_client().query([CHANNEL_URL], [channel.platform, "noarch"], list(specs), recursive=False) if specs else []
-    return [record for records in record_lists for record in records if channel.was_package_published_by_exclude_newer_date(record)]
+    return [record for records in record_lists for record in records if channel.is_package_old_enough_for_exclude_newer(record)]
 
 
 async def list_package_versions(channel: ChannelView, names: list[str]) -> set[str]:
@@ -367,7 +367,7 @@ async def upgrade_pinned_packages(channel: ChannelView, arguments: list[str]) ->
                          if record.version > solution[name].version]
         # Find the compatible versions that are unavailable only because they were published after the `exclude-newer` date.
         # The report prefers them to incompatible versions, because the user can get them by changing that date.
-        records_after_cutoff = [record for record in newer_records if not channel.was_package_published_by_exclude_newer_date(record)
+        records_after_cutoff = [record for record in newer_records if not channel.is_package_old_enough_for_exclude_newer(record)
                                 and not any(find_requirement_that_excludes_package_version(record, specs, toolchain_records))]
         if newer_records:
             newest_record = max(records_after_cutoff or newer_records, key=lambda record: record.version)
@@ -412,7 +412,7 @@ async def handle_conda_request(task: str, items: list[str]) -> set[str]:
     cutoffs, pins, platforms = group_strings_by_prefix(items, "@before ", "@pinned ", "@platform ")
     channel = ChannelView(platforms[0] if platforms else sys.argv[2], datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, [])
     for record in await fetch_package_records(ChannelView(channel.platform, None, []), *pins):
-        if not channel.was_package_published_by_exclude_newer_date(record):
+        if not channel.is_package_old_enough_for_exclude_newer(record):
             # Clear this pinned package's timestamps, so that the conda solver does not reject it as newer than the `exclude-newer` date.
             record.timestamp = record.indexed_timestamp = None
             channel.pinned_records.append(record)
