@@ -30,7 +30,7 @@ public final class VerificationMarkdownFormatter {
     VerificationMarkdownFormatter formatter = new VerificationMarkdownFormatter();
     formatter.appendParagraph(
         "## asaman verify: "
-            + (report.run().passes() ? "passed" : "failed")
+            + (report.passes() ? "passed" : "failed")
             + (report.coverage().offline().isPresent() ? " offline" : ""));
     List<String> summary = new ArrayList<>(report.summaryWithHints());
     report.warnings().forEach(warning -> summary.add("warning: " + warning.oneLine()));

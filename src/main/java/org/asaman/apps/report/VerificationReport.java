@@ -229,6 +229,10 @@ public record VerificationReport(
         findings);
   }
 
+  boolean passes() {
+    return run.passes();
+  }
+
   VerificationScope coverage() {
     return run.coverage();
   }

@@ -2,8 +2,8 @@
 /// and each run's temporary files. Several processes can share it, and the least recently used
 /// entries are evicted when it exceeds its size limit.
 ///
-/// Start at [DiskCacheStore]. [LastRunCache] stores the result of a whole command, so that a sync in
-/// which nothing has changed ends at once.
+/// Start at [DiskCacheStore]. [LastRunCache] stores the result of a whole command, so that a sync
+/// in which nothing has changed ends at once.
 ///
 /// The code also calls the cache "the store". A `CACHEDIR.TAG` marks it, and it has these
 /// directories:

@@ -62,7 +62,7 @@ public final class NetworkErrorClassifier {
         && !(error instanceof FileSystemException);
   }
 
-  public static String describe(IOException error, Duration timeout) {
+  private static String describe(IOException error, Duration timeout) {
     return switch (error) {
       case ServerBusyException e -> String.valueOf(e.getMessage());
       case UnknownHostException _ -> "host name not found";
@@ -74,24 +74,22 @@ public final class NetworkErrorClassifier {
     };
   }
 
-  public static Hint hint(IOException error) {
-    return isCertificateError(error)
-        ? Hint.of(
-            "if the server uses a private CA, set `SSL_CERT_FILE` or pip's `cert` to its certificate")
-        : Hint.of("check your network connection, the URL and your proxy settings");
-  }
-
   /// Returns the error for a request whose last attempt failed with `error`.
   public static AsamanException requestFailed(
       URI url, IOException error, int attempts, Duration timeout) {
+    boolean isCertificateError = error instanceof SSLException && !isTransient(error);
+    String advice =
+        isCertificateError
+            ? "if the server uses a private CA, set `SSL_CERT_FILE` or pip's `cert` to its certificate"
+            : "check your network connection, the URL and your proxy settings";
     CodedReason cause = classify(error, timeout);
     CodedReason reason =
-        (isCertificateError(error) ? ReasonCode.CERTIFICATE_ERROR : ReasonCode.NETWORK_ERROR)
+        (isCertificateError ? ReasonCode.CERTIFICATE_ERROR : ReasonCode.NETWORK_ERROR)
             .with(attempts > 1 ? ReasonCode.RETRIED.with(cause, attempts) : cause);
     Message message =
         Message.of(
                 "the request failed" + (attempts > 1 ? " (tried " + attempts + " times)" : ""),
-                hint(error))
+                Hint.of(advice))
             .withCause(describe(error, timeout));
     return new AsamanException(
         new Problem.IndexFailed(Urls.redact(url), message, Optional.of(reason)), error);
@@ -113,10 +111,6 @@ public final class NetworkErrorClassifier {
       case SSLException _ -> ReasonCode.TLS_FAILED.with(new CodedReason.Quote(text));
       default -> ReasonCode.CONNECTION_LOST.with(new CodedReason.Quote(text));
     };
-  }
-
-  private static boolean isCertificateError(IOException error) {
-    return error instanceof SSLException && !isTransient(error);
   }
 
   private static boolean hasCause(Throwable error, Class<? extends Throwable> type) {

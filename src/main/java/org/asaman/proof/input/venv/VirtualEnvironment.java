@@ -223,7 +223,8 @@ public final class VirtualEnvironment {
   }
 
   /// Creates a finding for a file, quoting the offending line if one is given.
-  public VerificationFinding createFinding(FindingType findingType, String path, Optional<String> line) {
+  public VerificationFinding createFinding(
+      FindingType findingType, String path, Optional<String> line) {
     return createFinding(findingType, path)
         .withMessageDetail(
             line.map(text ->
