@@ -119,7 +119,6 @@ def test_only_path_dependent_builds_fail_when_build_directory_is_a_symlink(proje
     project.run(container_command(USER, "build telling-1.0.tar.gz"), "depends on the build directory", code=1)
 
 
-@pytest.mark.heavy
 @pytest.mark.npm
 def test_landlock_build_sees_same_environment_as_bubblewrap_build(project, asaman, container_command, container_tmp_dir):
     """The test adds files to the container that must not affect the build, such as an /etc/gitconfig like the one on GitHub's runners."""

@@ -213,7 +213,6 @@ def test_server_can_restrict_unverified_wheels_to_pinned_requirements(project, p
 
 
 @pytest.mark.openssl
-@pytest.mark.heavy
 def test_serve_supports_pip_download_over_https(project, pip_runner, copied_server_data):
     project.run(CREATE_CERTIFICATES_SCRIPT)
     with run_asaman_server(project, "--tls-cert tls.crt --tls-key tls.key") as server_url:

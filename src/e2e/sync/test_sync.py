@@ -40,7 +40,6 @@ def test_sync_honours_uv_settings_for_venv_path_dev_group_and_python_version(uv_
     uv_project.run("UV_PYTHON=3.9 asaman sync --locked", "UV_PYTHON requests Python 3.9", "`uv run` would replace", code=2)
 
 
-@pytest.mark.heavy
 def test_sync_detects_outdated_uv_lock_file_even_without_metadata_tables(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
     assert "metadata" not in uv_project.run("rm uv.lock; uv --preview lock -q; cat uv.lock")

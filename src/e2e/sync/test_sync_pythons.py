@@ -44,7 +44,6 @@ def test_sync_installs_working_c_extension_on_each_python_version(shared, projec
     asaman("verify .venv --wheels wheels", "1 of 1 ")
 
 
-@pytest.mark.heavy
 def test_one_project_syncs_for_both_standard_and_free_threaded_python(shared, project, asaman):
     add_pythons_to_path(shared, project, "3.14", "3.14t")
     project.write({"requirements.txt": "markupsafe==3.0.4\nsix==1.17.0\n"})

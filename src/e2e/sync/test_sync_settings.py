@@ -77,7 +77,6 @@ def test_sync_accepts_path_or_version_range_in_uv_python_variable(uv_project):
     uv_project.run("UV_PYTHON='>=3.10' asaman sync --locked", "ignoring UV_PYTHON")
 
 
-@pytest.mark.heavy
 def test_sync_with_locked_option_fails_after_change_to_uv_resolver_settings(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==1"], ["lint==1"], '[tool.uv]\nconstraint-dependencies = ["base<9"]\nworkspace.members = ["parts/*"]')
     asaman("sync --no-install")
@@ -119,7 +118,6 @@ def test_sync_with_locked_option_fails_when_compiled_requirements_are_outdated(s
     app.run("rm requirements.in; asaman sync --locked --no-install", "cannot tell whether requirements.txt is up to date")
 
 
-@pytest.mark.heavy
 def test_sync_with_locked_option_detects_outdated_script_lock_file_or_pylock_toml(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"])
     uv_project.write({"tool.py": '# /// script\n# dependencies = ["web==2"]\n# ///\n'})

@@ -58,7 +58,6 @@ def workspace(workspace, shared):
         yield workspace.write({"cargo/config.toml": config}).at(CARGO_HOME=workspace / "cargo", XDG_CACHE_HOME=shared.conda_cache)
 
 
-@pytest.mark.heavy
 def test_crate_from_git_is_built_at_commit_pinned_in_cargo_lock(project, asaman, repository):
     fork = repository("fork")
     # asaman fetches a crate's git repository only from well-known hosts. So the test uses a codeberg.org URL, which git redirects to a local path.
@@ -78,7 +77,6 @@ def test_crate_from_git_is_built_at_commit_pinned_in_cargo_lock(project, asaman,
     asaman(VERIFY_MACHINE_CODE)
 
 
-@pytest.mark.heavy
 @pytest.mark.parametrize(
     "version, code, text",
     [("1.0.2", 0, "Cargo chose helper-1.0.2"), ("1.0.1", 0, "Cargo chose helper-1.0.1"), ("1.0.0", 1, "at upload time: helper 1.0.0")],

@@ -207,7 +207,6 @@ def test_verify_checks_pip_environment_against_requirements_files(app_project):
     app_project.assert_verify_detects_drift_from_lock_file("requirements-dev.txt")
 
 
-@pytest.mark.heavy
 @IN_A_PATH_WITH_SPACES
 def test_verify_checks_virtualenv_against_pylock(app_project):
     app_project.write_package_source("hatchling")

@@ -6,7 +6,7 @@ import re
 import pytest
 from harness.packages import pack_wheel, read_archive
 
-pytestmark = [pytest.mark.conda, pytest.mark.heavy]
+pytestmark = [pytest.mark.conda]
 NATIVE_PACKAGE_PIN = "simplejson==3.20.1"
 
 
