@@ -1,11 +1,13 @@
 package org.asaman.engine.buildenv;
 
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
+import org.asaman.engine.source.sdist.SourceFileTimes;
 
 /// Overrides the default build conditions, such as the build directory or umask. Used to test
 /// reproducibility, and to imitate the build of a published wheel.
@@ -28,6 +30,7 @@ public record BuildVariant(
 
   private static final String UMASK_OPTION = "umask";
   private static final String CRATES_OPTION = "crates";
+  private static final String FRESH_PROCESSES_OPTION = "fresh_processes";
 
   public BuildVariant {
     variables = Collections.unmodifiableSortedMap(new TreeMap<>(variables));
@@ -77,6 +80,21 @@ public record BuildVariant(
 
   public String umask() {
     return String.valueOf(runnerOptions.getOrDefault(UMASK_OPTION, "022"));
+  }
+
+  /// Returns a copy that calls each hook of the build backend in a fresh process.
+  public BuildVariant withFreshProcesses() {
+    return withRunnerOption(FRESH_PROCESSES_OPTION, true);
+  }
+
+  public boolean usesFreshProcesses() {
+    return runnerOptions.containsKey(FRESH_PROCESSES_OPTION);
+  }
+
+  /// Returns a copy that gives the source files these times, counted back from `epoch`.
+  public BuildVariant withFileTimes(SourceFileTimes times, long epoch) {
+    return withRunnerOption(
+        "file_times", Map.of("newest", times.newestSecond(epoch), "ages", times.ages()));
   }
 
   /// Returns a copy that builds an sdist instead of a wheel.

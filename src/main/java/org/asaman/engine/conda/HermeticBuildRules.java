@@ -34,9 +34,13 @@ public enum HermeticBuildRules {
   /// - provides zlib-ng and 64-bit OpenBLAS under the file names that build scripts expect
   /// - prefers conda packages that do not need the large ICU library
   /// - sets environment variables for Cargo and jemalloc
-  THIRD("defaults.toml", "defaults-3.toml");
+  THIRD("defaults.toml", "defaults-3.toml"),
+  /// Revision 4 builds as pip does:
+  /// - each hook of the build backend gets a fresh process
+  /// - the source files keep the order of their modification times
+  FOURTH("defaults.toml", "defaults-3.toml");
 
-  public static final HermeticBuildRules NEWEST = THIRD;
+  public static final HermeticBuildRules NEWEST = FOURTH;
 
   @SuppressWarnings("ImmutableEnumChecker") // only lazily loaded, never modified
   private final Map<LinuxTargetPlatform, Supplier<BuiltInPackageSettings>> defaults =
@@ -122,6 +126,18 @@ public enum HermeticBuildRules {
     return compareTo(THIRD) >= 0;
   }
 
+  /// Returns true if each hook of a build backend runs in a fresh process. Under older rules, both
+  /// hooks of a build share one.
+  public boolean usesFreshProcesses() {
+    return compareTo(FOURTH) >= 0;
+  }
+
+  /// Returns true if the source files keep the order of their times in the sdist. Otherwise they
+  /// all get the same time.
+  public boolean keepsFileTimeOrder() {
+    return compareTo(FOURTH) >= 0;
+  }
+
   /// Returns the environment variables to set in every hermetic build for `platform`.
   Map<String, String> environmentVariables(LinuxTargetPlatform platform) {
     Map<String, String> variables = new HashMap<>();
@@ -148,6 +164,7 @@ public enum HermeticBuildRules {
       case FIRST -> "1";
       case SECOND -> "2";
       case THIRD -> "3";
+      case FOURTH -> "4";
     };
   }
 }

@@ -179,7 +179,9 @@ final class BuildComponentFactory {
     BuildEnvironmentFactory environmentFactory = new BuildEnvironmentFactory(indexes.uv(), python);
     actionRunner =
         new BuildActionRunner(system, remoteClient, sourceFetcher, environmentFactory, listener);
-    actionFactory = new BuildActionFactory(resources, system, settings, plan.request().sandbox());
+    actionFactory =
+        new BuildActionFactory(
+            resources, sourceFetcher, system, settings, plan.request().sandbox());
     logs =
         new BuildLogReporter(
             store,

@@ -119,6 +119,7 @@ public final class SourceArchiveReader {
     try (ZipArchive archive = ZipArchive.openSource(file, rules)) {
       for (ZipMember member : archive.members()) {
         try (InputStream content = archive.read(member)) {
+          sink.zipMetadata(member);
           if (member.isDirectory()) {
             sink.directory(member.name());
           } else if (member.isSymlink()) {

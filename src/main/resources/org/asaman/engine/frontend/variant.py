@@ -1,4 +1,4 @@
-"""What some builds do differently: those that see whether it matters, and those that imitate somebody else's.
+"""What some builds do differently: those that follow newer rules, those that see whether it matters, and those that imitate somebody else's.
 
 `runner.py` runs this file and takes `Variant` for its own `Build`.
 """
@@ -37,6 +37,9 @@ class Variant(Build):  # noqa: F821
         inside = self.inside(path)
         if inside in self.members:
             return self.members[inside][1]
+        if "file_times" in self.variant:
+            times = self.variant["file_times"]
+            return times["newest"] + self.variant.get("mtime_spread", 0) - times["ages"].get(inside, 0) / 1e6
         return self.request["epoch"] + zlib.crc32(os.fsencode(inside)) % (self.variant.get("mtime_spread", 0) + 1)
 
     def prepare(self):
@@ -54,6 +57,16 @@ class Variant(Build):  # noqa: F821
 
             work = pathlib.Path(self.out).parent
             runpy.run_path(str(work / "compiler.py"))["imitate"](work, **self.variant["compiler"])
+        if self.variant.get("fresh_processes"):
+            self.isolate_hooks()
+
+    def isolate_hooks(self):
+        hooks = {"__name__": "hooks", "__file__": os.path.join(os.path.dirname(self.out), "hooks.py")}
+        with open(hooks["__file__"], encoding="utf-8") as file:
+            exec(compile(file.read(), file.name, "exec"), hooks)
+        runner = Build.run.__globals__  # noqa: F821
+        load_backend = runner["load_backend"]
+        runner["load_backend"] = lambda name, paths: hooks["IsolatedBackend"](load_backend, name, paths)
 
     def run(self):
         if "sdist" in self.variant:
@@ -66,12 +79,6 @@ class Variant(Build):  # noqa: F821
             self.add_mypyc(self.variant["with_mypyc"])
         if "platform" in self.variant:
             self.repair(self.variant["platform"])
-
-    def write(self, name, value):
-        super().write(name, value)
-        # A hook has ended. extension-helpers sets this variable in each hook, and fails if it is set already.
-        if "EXTENSION_HELPERS_PY_LIMITED_API" in os.environ:
-            os.environ.pop("DIST_EXTRA_CONFIG", None)
 
     def sdist(self):
         """Makes the project's source distribution, and no wheel."""

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.buildenv.BuildEnvironmentVariables;
 import org.asaman.engine.buildenv.BuildVariant;
+import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
@@ -25,6 +26,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.crates.VendoredCrates;
+import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -57,13 +59,16 @@ public final class BuildActionFactory {
   private final String interpreterCacheKey;
 
   private final TargetSystem system;
+  private final SourceFetcher sourceFetcher;
 
   public BuildActionFactory(
       SharedBuildResources resources,
+      SourceFetcher sourceFetcher,
       TargetSystem system,
       BuildSettings settings,
       SandboxKind sandbox) {
     this.system = system;
+    this.sourceFetcher = sourceFetcher;
     this.store = resources.store();
     this.interpreter = system.python();
     Path python = settings.isolation() ? interpreter.binary() : interpreter.executable();
@@ -111,7 +116,8 @@ public final class BuildActionFactory {
       Optional<VendoredCrates> crates,
       Optional<List<String>> satisfiedRequirements,
       Goal goal,
-      BuildVariant variant) {
+      BuildVariant requestedVariant) {
+    BuildVariant variant = applyBuildRules(source, requestedVariant);
     String workingDirectory = BuildEnvironmentVariables.workingDirectory(source.release(), variant);
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     system.compilers().ifPresent(toolchain -> toolchain.get().addTo(inputRoot, workingDirectory));
@@ -123,6 +129,9 @@ public final class BuildActionFactory {
     inputRoot.addFile(workingDirectory + "/runner.py", store.putText(runnerScript));
     if (!variant.runnerOptions().isEmpty()) {
       addScript(inputRoot, workingDirectory, "variant.py");
+    }
+    if (variant.usesFreshProcesses()) {
+      addScript(inputRoot, workingDirectory, "hooks.py");
     }
     for (String scriptName : List.of("compiler", "with_mypyc")) {
       if (variant.runnerOptions().containsKey(scriptName)) {
@@ -162,6 +171,19 @@ public final class BuildActionFactory {
                 .with(SandboxExecutionSettings.NETWORK, "host")
             : executionProperties(source.pins(), variant),
         source.config().timeout().map(BuildTimeouts::of).orElse(timeouts));
+  }
+
+  /// Adds what the build rules ask of the script that calls the backend. Only a hermetic lock with
+  /// older rules keeps both hooks in one process, because its wheels must not change.
+  private BuildVariant applyBuildRules(SourcePackage source, BuildVariant variant) {
+    HermeticBuildRules rules = system.rules();
+    boolean isHermetic =
+        system.toolchain().filter(toolchain -> toolchain.spec().isHermetic()).isPresent();
+    BuildVariant newVariant =
+        !isHermetic || rules.usesFreshProcesses() ? variant.withFreshProcesses() : variant;
+    return rules.keepsFileTimeOrder() && !source.isLocalProject()
+        ? newVariant.withFileTimes(sourceFetcher.fileTimes(source), variables.epoch())
+        : newVariant;
   }
 
   /// Returns a copy of a build step whose cache key includes the system's compilers and libraries.

@@ -13,8 +13,9 @@
 /// `RemoteExecutor`. There, `runner.py` calls the backend. All scripts are in `engine/frontend`.
 ///
 /// Because `runner.py` is an input of every build, any change to it rebuilds every package. So it
-/// holds only what every build needs. A build gets `variant.py` only if its `BuildVariant` has
-/// options for it, such as imitating a release from Windows. Likewise, `compiler.py` imitates a
+/// stays as the first build rules need it. A build gets `variant.py` only if its `BuildVariant` has
+/// options for it, such as the file times of newer rules, or imitating a release from Windows.
+/// Likewise, `hooks.py` gives each hook of the backend a fresh process, `compiler.py` imitates a
 /// publisher's compiler options, and `with_mypyc.py` compiles modules with mypyc. On Windows,
 /// `windows.py` makes a backend write the bytes that it would write on Linux.
 ///

@@ -18,6 +18,7 @@ import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.PkgInfoReader;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.SdistReader;
+import org.asaman.engine.source.sdist.SourceFileTimes;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTreeEditor;
 import org.asaman.engine.source.sdist.UncompressedSdistTarball;
@@ -47,7 +48,7 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
             metadata.cargo().isEmpty() || MerkleTreeBuilder.isFullyCached(metadata.tree(), store))
         .filter(metadata -> config.changesSource() || hasMetadataFiles(metadata.tree()))
         .or(() -> config.changesSource() ? Optional.empty() : repackAsTarball(sdist))
-        .orElseGet(() -> unpack(sdist, config, settingsFile));
+        .orElseGet(() -> unpack(sdist, config, settingsFile).metadata());
   }
 
   /// Returns true if the metadata files extracted from an sdist, such as `pyproject.toml`, are
@@ -78,7 +79,7 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
       @Override
       public void storeFiles() {
         if (!source.isFolder() && !MerkleTreeBuilder.isFullyCached(source.tree(), store)) {
-          SdistMetadata _ = unpack(source.sdist(), source.config(), source.subject());
+          UnpackedSdist _ = unpack(source.sdist(), source.config(), source.subject());
         }
       }
 
@@ -87,6 +88,16 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
         return store.findDigest(tarKey(source.tree())).filter(store::has).map(TarArchive::new);
       }
     };
+  }
+
+  /// Returns the times that unpacking has cached, or unpacks the sdist again on a cache miss.
+  SourceFileTimes loadFileTimes(SourcePackage source) {
+    return JsonCache.find(store, fileTimesKey(source.sdist(), source.tree()), SourceFileTimes.class)
+        .orElseGet(() -> unpack(source.sdist(), source.config(), source.subject()).times());
+  }
+
+  private static Digest fileTimesKey(SdistFile sdist, Digest tree) {
+    return Digest.ofLines("file times 1", sdist.digest().toString(), tree.toString());
   }
 
   private static Digest tarKey(Digest tree) {
@@ -98,6 +109,7 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
         .map(tarball -> {
           Digest treeDigest = SourceFetcher.toMerkleTree(tarball.files()).storeTopLevel(store);
           store.putValue(tarKey(treeDigest), tarball.tar());
+          JsonCache.put(store, fileTimesKey(sdist, treeDigest), tarball.times());
           return parseAndCacheMetadata(
               sdist, PackageBuildConfig.NONE, tarball.files(), treeDigest, List.of());
         });
@@ -114,8 +126,12 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
             : "source 6\n" + sdist.digest());
   }
 
-  private SdistMetadata unpack(SdistFile sdist, PackageBuildConfig config, String settingsFile) {
-    SourceTreeEditor editor = new SourceTreeEditor(readTree(sdist.fileName(), sdist.digest()));
+  private record UnpackedSdist(SdistMetadata metadata, SourceFileTimes times) {}
+
+  private UnpackedSdist unpack(SdistFile sdist, PackageBuildConfig config, String settingsFile) {
+    SdistReader.Contents original =
+        SdistReader.readWithTimes(sdist.fileName(), sdist.digest(), store);
+    SourceTreeEditor editor = new SourceTreeEditor(original.tree());
     config.sources().forEach(source -> addExtraSource(editor, source, sdist, settingsFile));
     SourceTree tree = editor.build();
     List<PatchReport> reports = new ArrayList<>();
@@ -124,8 +140,11 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
       tree = result.tree();
       reports.add(result.report());
     }
-    return parseAndCacheMetadata(
-        sdist, config, tree, SourceFetcher.storeTree(tree, store), reports);
+    Digest treeDigest = SourceFetcher.storeTree(tree, store);
+    SourceFileTimes times = original.times().afterChange(original.tree(), tree);
+    JsonCache.put(store, fileTimesKey(sdist, treeDigest), times);
+    return new UnpackedSdist(
+        parseAndCacheMetadata(sdist, config, tree, treeDigest, reports), times);
   }
 
   private SdistMetadata parseAndCacheMetadata(

@@ -20,6 +20,7 @@ import org.asaman.engine.source.fetch.SourcePackage.Kind;
 import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
+import org.asaman.engine.source.sdist.SourceFileTimes;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -174,6 +175,12 @@ public record SourceFetcher(
   /// Returns the package's source tree as a directory that can be passed to a sandboxed build.
   public LazyBuildInputDirectory inputDirectory(SourcePackage source) {
     return unpacker().inputDirectory(source);
+  }
+
+  /// Returns the order of the file times in a package's sdist, with its patched files as the
+  /// newest.
+  public SourceFileTimes fileTimes(SourcePackage source) {
+    return unpacker().loadFileTimes(source);
   }
 
   private SdistUnpacker unpacker() {

@@ -3,6 +3,7 @@ package org.asaman.engine.source.sdist;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -50,14 +51,7 @@ public record SdistFileListing(SortedMap<String, Member> files, Set<String> syml
           new Member(
               Digest.copyAndHash(content, OutputStream.nullOutputStream()).hash(),
               header.map(metadata -> (int) (metadata.mode() & 0777)),
-              header.flatMap(metadata -> parseSeconds(metadata.mtime()))));
-    }
-
-    private static Optional<Long> parseSeconds(String time) {
-      String integerPart = time.replaceFirst("\\..*", "");
-      return integerPart.matches("\\d{1,11}")
-          ? Optional.of(Long.parseLong(integerPart))
-          : Optional.empty();
+              header.flatMap(TarMemberMetadata::modifiedTime).map(Instant::getEpochSecond)));
     }
 
     @Override

@@ -3,6 +3,10 @@ package org.asaman.engine.source.sdist;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -15,6 +19,8 @@ import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.SourceArchiveReader;
+import org.asaman.formats.archive.TarMemberMetadata;
+import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -31,9 +37,13 @@ public final class SdistReader implements ArchiveMemberSink {
     Digest write(String path, boolean executable, InputStream content) throws IOException;
   }
 
+  /// The files of an sdist, and the order of their modification times.
+  public record Contents(SourceTree tree, SourceFileTimes times) {}
+
   private final ContentWriter contentWriter;
   private final String displayName;
   private final SortedMap<String, Entry> entries = new TreeMap<>();
+  private final Map<String, Instant> timesByArchivePath = new HashMap<>();
   private String topFolder = "";
 
   private SdistReader(ContentWriter contentWriter, String displayName) {
@@ -47,10 +57,14 @@ public final class SdistReader implements ArchiveMemberSink {
   /// @param displayName the archive's name in error messages
   public static SourceTree read(
       String fileName, String displayName, Digest content, DiskCacheStore store) {
-    return read(fileName, displayName, content, store, (_, _, file) -> store.put(file));
+    return read(fileName, displayName, content, store, (_, _, file) -> store.put(file)).tree();
   }
 
-  static SourceTree read(
+  public static Contents readWithTimes(String fileName, Digest content, DiskCacheStore store) {
+    return read(fileName, fileName, content, store, (_, _, file) -> store.put(file));
+  }
+
+  static Contents read(
       String fileName,
       String displayName,
       Digest content,
@@ -58,7 +72,7 @@ public final class SdistReader implements ArchiveMemberSink {
       ContentWriter contentWriter) {
     SdistReader reader = new SdistReader(contentWriter, displayName);
     visitMembers(reader, fileName, displayName, content, store);
-    return reader.buildTree();
+    return new Contents(reader.buildTree(), reader.buildFileTimes());
   }
 
   /// Reads a cached Rust crate as a source tree. Accepts file names that differ only in case, such
@@ -81,6 +95,16 @@ public final class SdistReader implements ArchiveMemberSink {
       throw invalidArchive("", "holds no source");
     }
     return new SourceTree(entries);
+  }
+
+  private SourceFileTimes buildFileTimes() {
+    Map<String, Instant> times = new HashMap<>();
+    entries.forEach((path, entry) -> {
+      if (entry instanceof Entry.File) {
+        times.put(path, timesByArchivePath.getOrDefault(topFolder + "/" + path, Instant.EPOCH));
+      }
+    });
+    return SourceFileTimes.of(times);
   }
 
   /// Passes each member of a cached archive to `sink`.
@@ -151,6 +175,16 @@ public final class SdistReader implements ArchiveMemberSink {
     entries.put(
         requireRelativePath(path),
         Objects.requireNonNull(entries.get(requireRelativePath(target))));
+  }
+
+  @Override
+  public void tarMetadata(String path, TarMemberMetadata metadata) {
+    metadata.modifiedTime().ifPresent(time -> timesByArchivePath.put(path, time));
+  }
+
+  @Override
+  public void zipMetadata(ZipMember member) {
+    timesByArchivePath.put(member.name(), member.modifiedTime().toInstant(ZoneOffset.UTC));
   }
 
   private String requireRelativePath(String path) {

@@ -17,7 +17,7 @@ import org.asaman.formats.digest.Digest;
 ///
 /// @param files the paths and digests of the files in the archive. Only metadata files, such as
 ///   PKG-INFO, also have their own cache entries
-public record UncompressedSdistTarball(SourceTree files, Digest tar) {
+public record UncompressedSdistTarball(SourceTree files, SourceFileTimes times, Digest tar) {
   /// The files of an sdist that asaman parses. Each gets its own cache entry, so that it can be
   /// read without unpacking the tarball.
   public static final Set<String> METADATA_FILES =
@@ -42,16 +42,17 @@ public record UncompressedSdistTarball(SourceTree files, Digest tar) {
   /// - sdists with a hard link, or with a symlink in place of a metadata file such as PKG-INFO
   public static Optional<UncompressedSdistTarball> repack(
       String fileName, Digest sdist, DiskCacheStore store) {
-    List<SourceTree> treeHolder = new ArrayList<>();
+    List<SdistReader.Contents> contentsHolder = new ArrayList<>();
     try {
       Digest tar =
           store.write(out -> {
             Packer packer =
                 new Packer(new SandboxTarWriter(new BufferedOutputStream(out, 1 << 16)), store);
-            treeHolder.add(SdistReader.read(fileName, fileName, sdist, store, packer));
-            packer.finish(treeHolder.getFirst());
+            contentsHolder.add(SdistReader.read(fileName, fileName, sdist, store, packer));
+            packer.finish(contentsHolder.getFirst().tree());
           });
-      return Optional.of(new UncompressedSdistTarball(treeHolder.getFirst(), tar));
+      SdistReader.Contents contents = contentsHolder.getFirst();
+      return Optional.of(new UncompressedSdistTarball(contents.tree(), contents.times(), tar));
     } catch (CannotRepackException _) {
       return Optional.empty();
     }

@@ -205,6 +205,7 @@ public record PublisherBuildSettings(
   private BuildVariant createBuildVariant(SourcePackage source, SdistFileListing sdistListing) {
     BuildVariant variant =
         BuildVariant.NONE
+            .withFreshProcesses()
             .withUmask(umask)
             .withRunnerOption("members", collectModesAndTimestamps(sdistListing))
             .withRunnerOption("zip_system", zipSystem)
