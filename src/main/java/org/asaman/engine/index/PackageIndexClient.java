@@ -28,7 +28,6 @@ import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexOptions;
-import org.asaman.formats.archive.ZipListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.CodedReason;
@@ -41,6 +40,7 @@ import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelSummary;
 
 /// Lists and downloads wheels and sdists from package indexes and `--find-links` locations.
 ///
@@ -325,19 +325,19 @@ public final class PackageIndexClient {
     }
   }
 
-  /// Returns the names of the files inside a wheel, or empty if they cannot be read. The result is
+  /// Returns the files and the metadata of a wheel, or empty if they cannot be read. The result is
   /// unverified: usually only the end of the wheel is downloaded, so its hash cannot be checked.
-  public Optional<ZipListing> listWheelEntries(DistributionFile wheel, DiskCacheStore store) {
+  public Optional<WheelSummary> summarizeWheel(DistributionFile wheel, DiskCacheStore store) {
     Optional<Digest> cachedDigest = wheel.sha256().flatMap(store::findBySha256);
     if (cachedDigest.isPresent()) {
-      return ZipListing.read(store.verifiedPath(cachedDigest.get()));
+      return WheelSummary.read(store.verifiedPath(cachedDigest.get()));
     }
     try (ScratchFolder folder = store.createScratchFolder("listing")) {
-      return RemoteZipEntryLister.fetchEntryNames(wheel, httpClient.get(), folder.resolve("wheel"))
+      return RemoteZipEntryLister.fetchSummary(wheel, httpClient.get(), folder.resolve("wheel"))
           .or(() ->
               wheel.size().isPresent()
                   ? Optional.empty()
-                  : ZipListing.read(store.verifiedPath(download(wheel, List.of(), store))));
+                  : WheelSummary.read(store.verifiedPath(download(wheel, List.of(), store))));
     }
   }
 

@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import org.apache.commons.io.IOUtils;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.formats.archive.ZipListing;
+import org.asaman.formats.wheel.WheelSummary;
 
-/// Lists the entries of a remote ZIP archive. If the server supports range requests, only the end
-/// of the archive is downloaded.
+/// Lists the entries of a remote wheel, and reads its metadata. If the server supports range
+/// requests, only the end of the archive is downloaded.
 ///
 /// @param sparseCopy a local file that receives the downloaded bytes at their original offset
 /// @param tailBytes how many bytes to request from the end of the archive
@@ -25,18 +25,23 @@ record RemoteZipEntryLister(DistributionFile file, Path sparseCopy, long tailByt
   private static final long MAX_DOWNLOAD_BYTES = 256L << 20;
   private static final Pattern CONTENT_RANGE_PATTERN = Pattern.compile("bytes (\\d{1,10})-.*");
 
-  /// Returns the entry names, or empty if the archive is missing, corrupt or too large.
-  static Optional<ZipListing> fetchEntryNames(
+  /// Returns the wheel's summary, or empty if the wheel is missing, corrupt or too large. It asks
+  /// for longer and longer ends of the wheel, until one has the ZIP directory and the metadata.
+  static Optional<WheelSummary> fetchSummary(
       DistributionFile file, IndexHttpClient httpClient, Path sparseCopy) {
-    for (long tailBytes = 64 << 10; tailBytes < MAX_DOWNLOAD_BYTES; tailBytes *= 16) {
+    // The last request is worthwhile only if it gets the whole wheel.
+    long maxTailBytes =
+        file.size().orElse(0) <= MAX_DOWNLOAD_BYTES ? MAX_DOWNLOAD_BYTES : MAX_DOWNLOAD_BYTES / 16;
+    Optional<WheelSummary> summary = Optional.empty();
+    for (long tailBytes = 64 << 10; tailBytes <= maxTailBytes; tailBytes *= 16) {
       boolean isPartial =
           httpClient.get(file.url(), new RemoteZipEntryLister(file, sparseCopy, tailBytes));
-      Optional<ZipListing> names = ZipListing.read(sparseCopy);
-      if (names.isPresent() || !isPartial) {
-        return names;
+      summary = WheelSummary.read(sparseCopy);
+      if (!isPartial || summary.flatMap(WheelSummary::metadata).isPresent()) {
+        break;
       }
     }
-    return Optional.empty();
+    return summary;
   }
 
   @Override

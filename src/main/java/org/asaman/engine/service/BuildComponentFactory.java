@@ -23,6 +23,7 @@ import org.asaman.engine.build.output.MissingWheelFilesCheck;
 import org.asaman.engine.build.output.OutputFolder;
 import org.asaman.engine.build.output.PublishedWheelLister;
 import org.asaman.engine.build.output.ValidatingWheelWriter;
+import org.asaman.engine.build.output.WheelContentCheck;
 import org.asaman.engine.build.output.WheelSizeCheck;
 import org.asaman.engine.build.output.WheelWarningReporter;
 import org.asaman.engine.build.output.YankedReleaseCheck;
@@ -430,14 +431,17 @@ final class BuildComponentFactory {
 
   private ValidatingWheelWriter newWheelWriter(
       Path folder, CrossPythonWheelCache reusableWheels, boolean locked, boolean isAllOrNothing) {
+    PublishedWheelLister publishedWheels =
+        new PublishedWheelLister(store, indexes.sdistIndex(), system, listener);
     return new ValidatingWheelWriter(
         store,
         new OutputFolder(folder, settings.layout(), store),
         settings.layout(),
         isAllOrNothing,
         wheelBuilder,
-        new PublishedWheelLister(store, indexes.sdistIndex(), system, listener),
+        publishedWheels,
         new MissingWheelFilesCheck(store, system),
+        new WheelContentCheck(store, system, publishedWheels),
         new WheelSizeCheck(store, system),
         new BundledSystemLibraryCheck(store, system),
         wheelDownloader,

@@ -58,11 +58,14 @@ public final class WheelMetadataReader {
   }
 
   public static Optional<ZipMember> findDistInfoFile(ZipArchive archive, String fileName) {
-    String suffix = ".dist-info/" + fileName;
     return archive.members().stream()
-        .filter(member -> member.name().endsWith(suffix))
-        .filter(member -> member.name().matches("[^/]+" + Pattern.quote(suffix)))
+        .filter(member -> isDistInfoFile(member.name(), fileName))
         .findFirst();
+  }
+
+  static boolean isDistInfoFile(String path, String fileName) {
+    String suffix = ".dist-info/" + fileName;
+    return path.endsWith(suffix) && path.matches("[^/]+" + Pattern.quote(suffix));
   }
 
   /// Returns the paths listed in a wheel's RECORD file. Returns empty if the file is malformed, or

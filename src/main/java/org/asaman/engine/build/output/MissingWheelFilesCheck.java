@@ -1,11 +1,9 @@
 package org.asaman.engine.build.output;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -34,8 +32,8 @@ import org.asaman.formats.wheel.PublishedWheelFileList;
 public final class MissingWheelFilesCheck {
   private static final int MAX_LISTED_FILES = 8;
 
-  private final List<Omission> fileOmissions = new CopyOnWriteArrayList<>();
-  private final List<Omission> libraryOmissions = new CopyOnWriteArrayList<>();
+  private final List<WheelOmission> fileOmissions = new CopyOnWriteArrayList<>();
+  private final List<WheelOmission> libraryOmissions = new CopyOnWriteArrayList<>();
 
   private final DiskCacheStore store;
   private final TargetSystem system;
@@ -44,9 +42,6 @@ public final class MissingWheelFilesCheck {
     this.store = store;
     this.system = system;
   }
-
-  /// The files or libraries that one built wheel is missing for one reason.
-  record Omission(String subject, String names, Message diagnosis) {}
 
   /// Compares a built wheel with the wheel published on the index. Collects missing files and
   /// shared libraries for [#groupedMessages].
@@ -76,7 +71,7 @@ public final class MissingWheelFilesCheck {
                 Optional.empty(),
                 /* sourceIncomplete= */ true));
       }
-      fileOmissions.add(new Omission(wheel.subject(), names, diagnosis));
+      fileOmissions.add(new WheelOmission(wheel.subject(), names, diagnosis));
     }
     // A library from the system brings its own dependencies, so any of them may be left out.
     boolean usesSystemLibraries =
@@ -103,7 +98,7 @@ public final class MissingWheelFilesCheck {
                 library -> diagnoseMissingLibrary(wheel, paths, pinnedLibraries, library)))
         .forEach((diagnosis, names) ->
             libraryOmissions.add(
-                new Omission(
+                new WheelOmission(
                     wheel.subject(),
                     ProblemFormatter.abbreviateList(names, 3 * MAX_LISTED_FILES),
                     diagnosis)));
@@ -114,34 +109,10 @@ public final class MissingWheelFilesCheck {
   /// Returns warnings about missing files and notes about missing libraries, one for each cause.
   List<ProgressEvent> groupedMessages() {
     return Stream.<ProgressEvent>concat(
-            groupByCause(fileOmissions, "files").map(ProgressEvent.Warning::new),
-            groupByCause(libraryOmissions, "shared libraries").map(ProgressEvent.Note::new))
+            WheelOmission.groupByCause(fileOmissions, "files").map(ProgressEvent.Warning::new),
+            WheelOmission.groupByCause(libraryOmissions, "shared libraries")
+                .map(ProgressEvent.Note::new))
         .toList();
-  }
-
-  static Stream<Message> groupByCause(List<Omission> omissions, String noun) {
-    return omissions.stream()
-        .distinct()
-        .sorted(Comparator.comparing(Omission::subject))
-        .collect(
-            Collectors.groupingBy(
-                omission -> omission.diagnosis().summary(), TreeMap::new, Collectors.toList()))
-        .values()
-        .stream()
-        .map(group -> describeGroup(group, noun));
-  }
-
-  /// Lists every package of the group, and shows the hints for the first one as an example.
-  private static Message describeGroup(List<Omission> group, String noun) {
-    return Message.of(
-            group.size() == 1
-                ? "a built wheel is missing " + noun + " that the published wheel has"
-                : "%d built wheels are missing %s that the published wheels have"
-                    .formatted(group.size(), noun))
-        .withCause(group.getFirst().diagnosis())
-        .withDetails(
-            group.stream().map(omission -> omission.subject() + ": " + omission.names()).toList())
-        .withHints(Hint.onlyIf(group.size() > 1, "do the same for the other packages, if needed"));
   }
 
   /// Returns advice about a shared library that is in the published wheel but missing from the

@@ -1,5 +1,6 @@
 package org.asaman.engine.build.output;
 
+import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -15,7 +16,6 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.formats.archive.ZipListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -23,14 +23,16 @@ import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.PublishedWheelFileList;
+import org.asaman.formats.wheel.WheelSummary;
 
 /// Lists the files of the published wheel that a built wheel is compared with, usually without
 /// downloading it.
 public final class PublishedWheelLister {
-  private static final ZipListing UNKNOWN = new ZipListing(List.of(), 0);
+  /// A larger wheel is not downloaded just to compare the version that it reports.
+  private static final long MAX_DOWNLOAD_BYTES = 50_000_000;
 
   private final BestWheelSelector wheelSelector;
-  private final ComputeOnceMap<Digest, ZipListing> listingsBySdist = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Digest, WheelSummary> listingsBySdist = new ComputeOnceMap<>();
 
   /// True once a request to the package index has failed. Later packages then skip the request
   /// instead of waiting for it to fail again.
@@ -56,27 +58,42 @@ public final class PublishedWheelLister {
   }
 
   /// Returns a listing without files if there is no published wheel, or it cannot be read.
-  ZipListing list(SourcePackage source) {
+  WheelSummary list(SourcePackage source) {
     return source.kind() == SourcePackage.Kind.ARCHIVE
         ? listingsBySdist.get(source.sdist().digest(), () -> load(source))
-        : UNKNOWN;
+        : WheelSummary.UNKNOWN;
   }
 
   PublishedWheelFileList paths(SourcePackage source) {
-    return new PublishedWheelFileList(list(source).fileNames());
+    return list(source).paths();
+  }
+
+  /// Downloads the whole published wheel. Returns empty if it is too large or unavailable.
+  Optional<Path> download(SourcePackage source) {
+    if (list(source).size() > MAX_DOWNLOAD_BYTES || indexUnreachable.get()) {
+      return Optional.empty();
+    }
+    try {
+      return findPublishedWheel(source)
+          .map(wheel -> sdistIndex.download(wheel, wheel.hashes(), store))
+          .map(store::verifiedPath);
+    } catch (AsamanException | MachineSetupException _) {
+      onIndexFailure();
+      return Optional.empty();
+    }
   }
 
   /// Lists the package's published wheel, and caches the listing. If the index has no wheel, that
   /// answer is cached only until the end of the day, because a wheel may be uploaded later.
-  private ZipListing load(SourcePackage source) {
+  private WheelSummary load(SourcePackage source) {
     Digest listingKey =
         Digest.ofLines(
-            "published listing 1",
+            "published listing 2",
             source.sdist().digest().toString(),
             system.python().cacheTag(),
             system.python().platform(),
             system.python().libc());
-    Optional<ZipListing> cachedListing = JsonCache.find(store, listingKey, ZipListing.class);
+    Optional<WheelSummary> cachedListing = JsonCache.find(store, listingKey, WheelSummary.class);
     if (cachedListing.isPresent()) {
       return cachedListing.get();
     }
@@ -86,13 +103,15 @@ public final class PublishedWheelLister {
             sdistIndex.describeLocations(),
             LocalDate.now(ZoneOffset.UTC).toString());
     if (indexUnreachable.get() || store.findValue(noWheelKey).isPresent()) {
-      return UNKNOWN;
+      return WheelSummary.UNKNOWN;
     }
     try {
       Optional<DistributionFile> wheel = findPublishedWheel(source);
-      ZipListing listing =
-          wheel.flatMap(file -> sdistIndex.listWheelEntries(file, store)).orElse(UNKNOWN);
-      if (wheel.isPresent() && listing.fileNames().isEmpty()) {
+      WheelSummary listing =
+          wheel
+              .flatMap(file -> sdistIndex.summarizeWheel(file, store))
+              .orElse(WheelSummary.UNKNOWN);
+      if (wheel.isPresent() && listing.files().isEmpty()) {
         listener.verbose(
             Message.of("skipped checking " + source.subject() + " for missing files")
                 .withCause("the published wheel to compare with is too large or unreadable"));
@@ -103,12 +122,16 @@ public final class PublishedWheelLister {
       }
       return listing;
     } catch (AsamanException | MachineSetupException _) {
-      indexUnreachable.set(true);
-      listener.onEvent(new ProgressEvent.UncacheableRun());
-      reportSkippedOnce(
-          "a request to the index failed", Hint.of("test the wheels before you rely on them"));
-      return UNKNOWN;
+      onIndexFailure();
+      return WheelSummary.UNKNOWN;
     }
+  }
+
+  private void onIndexFailure() {
+    indexUnreachable.set(true);
+    listener.onEvent(new ProgressEvent.UncacheableRun());
+    reportSkippedOnce(
+        "a request to the index failed", Hint.of("test the wheels before you rely on them"));
   }
 
   /// Returns the published wheel of this release that best matches the current Python and platform.

@@ -50,6 +50,7 @@ public record ValidatingWheelWriter(
     WheelBuilder builder,
     PublishedWheelLister publishedWheels,
     MissingWheelFilesCheck incompleteCheck,
+    WheelContentCheck contentCheck,
     WheelSizeCheck sizeCheck,
     BundledSystemLibraryCheck bundlingCheck,
     PublishedWheelDownloader wheelDownloader,
@@ -103,6 +104,9 @@ public record ValidatingWheelWriter(
       return results;
     } finally {
       List<ProgressEvent> messages = new ArrayList<>(incompleteCheck.groupedMessages());
+      contentCheck.groupedWarnings().stream()
+          .map(ProgressEvent.Warning::new)
+          .forEach(messages::add);
       sizeCheck.groupedMessage().map(ProgressEvent.Note::new).ifPresent(messages::add);
       bundlingCheck.groupedMessage().map(ProgressEvent.Note::new).ifPresent(messages::add);
       for (ProgressEvent message : messages) {
@@ -209,11 +213,13 @@ public record ValidatingWheelWriter(
     yankedCheck.check(builtWheel);
     WheelCheckResults checks =
         incompleteCheck.check(builtWheel, publishedWheels.paths(builtWheel.source()));
+    List<String> generatedModules = contentCheck.check(builtWheel);
     sizeCheck.check(builtWheel, publishedWheels.list(builtWheel.source()));
     bundlingCheck.check(builtWheel);
     completedWheels.add(builtWheel.release(), builtWheel.digest());
     Optional<PackageBuildOutcome> outcome =
         WheelLoadChecker.needsTest(builtWheel, publishedWheels.paths(builtWheel.source()))
+                || !generatedModules.isEmpty()
             ? loadTestEarlyAndWrite(builtWheel, checks)
             : Optional.of(writeWheel(builtWheel, checks, builtWheel.startNanos()));
     if (outcome.isPresent()) {

@@ -12,13 +12,13 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
-import org.asaman.formats.archive.ZipListing;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.PublishedWheelFileList;
+import org.asaman.formats.wheel.WheelSummary;
 
 /// Finds the built wheels that are much larger than the published ones, and what makes them so.
 public final class WheelSizeCheck {
@@ -42,7 +42,7 @@ public final class WheelSizeCheck {
   record Finding(boolean isDueToLibraries, List<String> details) {}
 
   /// Collects the wheel for [#groupedMessage] if it is much larger than the published one.
-  void check(BuiltWheel wheel, ZipListing published) {
+  void check(BuiltWheel wheel, WheelSummary published) {
     if (!isMuchLarger(wheel.digest().size(), published)) {
       return;
     }
@@ -56,8 +56,8 @@ public final class WheelSizeCheck {
     }
   }
 
-  static boolean isMuchLarger(long size, ZipListing published) {
-    return !published.fileNames().isEmpty()
+  static boolean isMuchLarger(long size, WheelSummary published) {
+    return !published.files().isEmpty()
         && size >= Math.max(MIN_RATIO * published.size(), published.size() + MIN_EXTRA_BYTES);
   }
 
@@ -65,8 +65,8 @@ public final class WheelSizeCheck {
   ///
   /// @param sizesByPath the compressed size of each file in the built wheel
   static Finding explain(
-      String subject, long size, Map<String, Long> sizesByPath, ZipListing published) {
-    PublishedWheelFileList publishedPaths = new PublishedWheelFileList(published.fileNames());
+      String subject, long size, Map<String, Long> sizesByPath, WheelSummary published) {
+    PublishedWheelFileList publishedPaths = published.paths();
     List<String> libraries =
         new PublishedWheelFileList(List.copyOf(sizesByPath.keySet())).bundledLibraryPaths();
     Map<String, Long> addedSizes = new TreeMap<>();

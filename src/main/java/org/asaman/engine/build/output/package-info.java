@@ -4,9 +4,11 @@
 /// Start at [ValidatingWheelWriter].
 ///
 /// The writer compares a wheel's file names with those of the published wheel
-/// ([MissingWheelFilesCheck], [PublishedWheelLister]). It has `WheelLoadChecker` import the wheel
-/// once its dependencies are there. If that test misses a module, it is repeated after all builds,
-/// with the wheels that have the module.
+/// ([MissingWheelFilesCheck], [PublishedWheelLister]). [WheelContentCheck] compares the entry
+/// points, the requirements and the reported version, and finds the code that only the build has
+/// made. If the wheel has such code, or machine code, `WheelLoadChecker` imports it once its
+/// dependencies are there. If that test misses a module, it is repeated after all builds, with the
+/// wheels that have the module.
 ///
 /// Two checks tell the user what bundling libraries has changed:
 ///

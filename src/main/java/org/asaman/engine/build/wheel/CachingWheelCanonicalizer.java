@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -118,11 +117,7 @@ public record CachingWheelCanonicalizer(DiskCacheStore store, long epoch) {
             nativeFiles.isEmpty() || source.isFolder()
                 ? Set.of()
                 : SdistFileListing.read(source.sdist().fileName(), source.sdist().digest(), store)
-                    .files()
-                    .values()
-                    .stream()
-                    .map(SdistFileListing.Member::sha256)
-                    .collect(Collectors.toSet());
+                    .hashes();
         List<String> copied =
             nativeFiles.entrySet().stream()
                 .filter(file -> sdistHashes.contains(file.getValue().hash()))

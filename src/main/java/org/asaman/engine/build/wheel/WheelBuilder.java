@@ -69,9 +69,10 @@ public record WheelBuilder(
     return wheel;
   }
 
-  /// Returns `wheel`, or throws if it was built with another Python for a target that cannot use
-  /// it.
+  /// Returns `wheel`, or throws if its own Python cannot install it, or if it was built with
+  /// another Python for a target that cannot use it.
   public BuiltWheel requireFitsTargets(PackageBuildPlan plan, BuiltWheel wheel) {
+    WheelTagCheck.requireSupportedTag(wheel, system.python(), logs);
     for (LockedInterpreter target : plan.wheelTargets()) {
       Optional<String> mismatch =
           wheel.pure()

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveMemberSink;
@@ -31,6 +32,11 @@ public record SdistFileListing(SortedMap<String, Member> files, Set<String> syml
     MemberCollector members = new MemberCollector();
     SdistReader.visitMembers(members, fileName, fileName, content, store);
     return new SdistFileListing(members.files, members.symlinks);
+  }
+
+  /// Returns the SHA-256 of each file.
+  public Set<String> hashes() {
+    return files.values().stream().map(Member::sha256).collect(Collectors.toSet());
   }
 
   /// Returns the files' modification times, in seconds since the Unix epoch.

@@ -4,20 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import org.asaman.formats.archive.ZipListing;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.formats.wheel.WheelSummary;
 import org.junit.jupiter.api.Test;
 
 final class WheelSizeCheckTest {
-  private static final ZipListing PUBLISHED =
-      new ZipListing(List.of("a/a.so", "a.libs/libhdf5-1a2b3c4d.so.320"), 5_000_000);
+  private static final WheelSummary PUBLISHED =
+      summary(5_000_000, "a/a.so", "a.libs/libhdf5-1a2b3c4d.so.320");
 
   @Test
   void ignoresSmallDifferencesAndUnknownWheels() {
     assertThat(WheelSizeCheck.isMuchLarger(10_000_000, PUBLISHED)).isTrue();
     assertThat(WheelSizeCheck.isMuchLarger(9_000_000, PUBLISHED)).isFalse();
-    assertThat(WheelSizeCheck.isMuchLarger(900_000, new ZipListing(List.of("a.so"), 20_000)))
-        .isFalse();
-    assertThat(WheelSizeCheck.isMuchLarger(10_000_000, new ZipListing(List.of(), 0))).isFalse();
+    assertThat(WheelSizeCheck.isMuchLarger(900_000, summary(20_000, "a.so"))).isFalse();
+    assertThat(WheelSizeCheck.isMuchLarger(10_000_000, WheelSummary.UNKNOWN)).isFalse();
   }
 
   @Test
@@ -49,5 +52,11 @@ final class WheelSizeCheckTest {
             new WheelSizeCheck.Finding(
                 /* isDueToLibraries= */ false,
                 List.of("a 1: 19 MB instead of 5 MB", "  largest file: a/a.so (18 MB)")));
+  }
+
+  private static WheelSummary summary(long size, String... paths) {
+    SortedMap<String, WheelSummary.Checksum> files = new TreeMap<>();
+    Stream.of(paths).forEach(path -> files.put(path, new WheelSummary.Checksum(1, 1)));
+    return new WheelSummary(size, files, Optional.empty());
   }
 }

@@ -7,9 +7,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDateTime;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.formats.archive.CanonicalZipWriter;
@@ -40,6 +44,27 @@ class SdistReaderTest {
   @AfterEach
   void tearDown() {
     store.close();
+  }
+
+  @Test
+  void readsOrderOfFileTimesFromTarAndZip() throws Exception {
+    SourceTree _ = createAndReadTar("add('p-1/old', mtime=-5)\nadd('p-1/new', mtime=1700000000.5)");
+    Path zip = folder.resolve("p-1.zip");
+    try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(zip))) {
+      for (int second : List.of(0, 4)) {
+        ZipEntry entry = new ZipEntry("p-1/" + second);
+        entry.setTimeLocal(LocalDateTime.of(2024, 1, 1, 0, 0, second));
+        out.putNextEntry(entry);
+      }
+    }
+
+    assertThat(readAges(folder.resolve("p-1.tar.gz")))
+        .isEqualTo(Map.of("old", 120_000_000L, "new", 59_500_000L));
+    assertThat(readAges(zip)).isEqualTo(Map.of("0", 64_000_000L, "4", 60_000_000L));
+  }
+
+  private Map<String, Long> readAges(Path sdist) {
+    return SdistReader.readWithTimes(sdist.toString(), store.putFile(sdist), store).times().ages();
   }
 
   @Test

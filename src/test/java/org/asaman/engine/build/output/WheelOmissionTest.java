@@ -3,19 +3,18 @@ package org.asaman.engine.build.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.asaman.engine.build.output.MissingWheelFilesCheck.Omission;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.junit.jupiter.api.Test;
 
-final class MissingWheelFilesCheckTest {
+final class WheelOmissionTest {
   @Test
   void groupsPackagesByCauseAndShowsHintsOfFirstPackage() {
-    List<Omission> omissions =
+    List<WheelOmission> omissions =
         List.of(
             omission("c", "no compiler"), omission("b", "no plugin"), omission("a", "no compiler"));
 
-    assertThat(MissingWheelFilesCheck.groupByCause(omissions, "files"))
+    assertThat(WheelOmission.groupByCause(omissions, "files"))
         .containsExactly(
             Message.of("2 built wheels are missing files that the published wheels have")
                 .withCause("no compiler")
@@ -30,14 +29,15 @@ final class MissingWheelFilesCheckTest {
 
   @Test
   void listsRepeatedOmissionOnce() {
-    Omission omission = omission("a", "no compiler");
+    WheelOmission omission = omission("a", "no compiler");
 
-    assertThat(MissingWheelFilesCheck.groupByCause(List.of(omission, omission), "files"))
+    assertThat(WheelOmission.groupByCause(List.of(omission, omission), "files"))
         .flatExtracting(Message::details)
         .containsExactly("a 1.0: a.so");
   }
 
-  private static Omission omission(String name, String cause) {
-    return new Omission(name + " 1.0", name + ".so", Message.of(cause, Hint.of("fix " + name)));
+  private static WheelOmission omission(String name, String cause) {
+    return new WheelOmission(
+        name + " 1.0", name + ".so", Message.of(cause, Hint.of("fix " + name)));
   }
 }

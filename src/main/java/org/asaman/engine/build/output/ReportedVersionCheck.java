@@ -1,0 +1,96 @@
+package org.asaman.engine.build.output;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.NormalizedWheelFileList;
+import org.asaman.formats.wheel.WheelName;
+
+/// Finds out whether a built wheel reports another version than the published one. A build that
+/// asks git for the version often writes a fallback such as `0.0.0` into the package.
+///
+/// @param version the version of the release
+/// @param publishedWheel downloads the published wheel. That is needed only if one of the built
+///   wheel's changed files looks as if it stated another version
+record ReportedVersionCheck(Version version, Supplier<Optional<Path>> publishedWheel) {
+  /// Only this many bytes of each file are searched.
+  private static final int MAX_FILE_BYTES = 64 << 10;
+
+  private static final Pattern VERSION_FILE_PATTERN = Pattern.compile("(?i)(.*/)?_*version[^/]*");
+  private static final Pattern ASSIGNMENT_PATTERN =
+      Pattern.compile("(?i)version_*['\"]? ?(: ?str ?)?[=:] ?u?['\"]");
+
+  /// Returns a description of the first difference, or empty if there is none.
+  ///
+  /// @param changedFiles the files that differ from the published wheel, with their paths there
+  Optional<String> findMismatch(
+      WheelName name, Path builtWheel, SortedMap<String, Optional<String>> changedFiles) {
+    if (!name.version().equals(version)) {
+      return Optional.of("its metadata has the version " + name.version());
+    }
+    SortedMap<String, String> builtPaths = new TreeMap<>();
+    changedFiles.forEach((path, publishedPath) ->
+        publishedPath.ifPresent(otherPath -> builtPaths.put(otherPath, path)));
+    List<String> suspects =
+        findFiles(
+            builtWheel,
+            Set.copyOf(builtPaths.values()),
+            (path, text) ->
+                !hasVersion(text)
+                    && (VERSION_FILE_PATTERN.matcher(path).matches()
+                        || ASSIGNMENT_PATTERN.matcher(text).find()));
+    builtPaths.values().retainAll(Set.copyOf(suspects));
+    return (suspects.isEmpty() ? Optional.<Path>empty() : publishedWheel.get())
+        .flatMap(wheel ->
+            findFiles(wheel, builtPaths.keySet(), (_, text) -> hasVersion(text)).stream()
+                .findFirst())
+        .map(path -> "only the published wheel has " + version + " in " + path);
+  }
+
+  /// Returns true if the text has the version, and not just a longer one such as `1.0.dev1`.
+  private boolean hasVersion(String text) {
+    return Pattern.compile("(?<![\\d.])" + Pattern.quote(version.toString()) + "(?![\\w+]|\\.\\w)")
+        .matcher(text)
+        .find();
+  }
+
+  /// Returns those of the `paths` whose text passes `filter`. An unreadable wheel has none.
+  private static List<String> findFiles(
+      Path wheel, Set<String> paths, BiPredicate<String, String> filter) {
+    List<String> matchingPaths = new ArrayList<>();
+    if (paths.isEmpty()) {
+      return matchingPaths;
+    }
+    try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
+      for (ZipMember member : archive.members()) {
+        if (paths.contains(member.name())
+            && !NormalizedWheelFileList.isExtensionModule(member.name())) {
+          try (InputStream in = archive.read(member)) {
+            if (filter.test(member.name(), new String(in.readNBytes(MAX_FILE_BYTES), ISO_8859_1))) {
+              matchingPaths.add(member.name());
+            }
+          }
+        }
+      }
+    } catch (IOException | AsamanException _) {
+      return List.of();
+    }
+    return matchingPaths;
+  }
+}

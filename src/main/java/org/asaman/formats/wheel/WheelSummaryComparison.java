@@ -1,0 +1,120 @@
+package org.asaman.formats.wheel;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+
+/// Compares the contents of a built wheel with those of the published wheel of the same release.
+public record WheelSummaryComparison(WheelSummary built, WheelSummary published) {
+  private static final Pattern EXTRA_PATTERN =
+      Pattern.compile("extra *== *['\"]([\\w.-]{1,100})['\"]");
+
+  /// Matches the extras that only a package's developers install. Build scripts often read those
+  /// from files that the sdist lacks.
+  private static final Pattern DEVELOPMENT_EXTRA_PATTERN =
+      Pattern.compile("dev(el(op(ment)?)?)?|test(s|ing)?|doc(s|umentation)?|lint(ing)?");
+
+  /// An index could otherwise make the comparison take hours, as it evaluates each requirement for
+  /// each extra.
+  private static final int MAX_EXTRAS = 200;
+
+  /// Returns the published entry points that the built wheel lacks, or maps to another object.
+  public List<String> lostEntryPoints() {
+    Set<String> builtEntryPoints =
+        values(built, WheelSummary.Metadata::entryPoints)
+            .map(WheelSummaryComparison::normalizeEntryPoint)
+            .collect(Collectors.toSet());
+    return values(published, WheelSummary.Metadata::entryPoints)
+        .filter(line -> !builtEntryPoints.contains(normalizeEntryPoint(line)))
+        .distinct()
+        .toList();
+  }
+
+  /// Removes what differs between honest builds: the Python version in a name such as `pip3.12`,
+  /// and the extras after the target, which installers ignore.
+  private static String normalizeEntryPoint(String line) {
+    return EntryPoints.maskPythonMinorVersion(line).replaceFirst("\\[[^\\[]*]$", "");
+  }
+
+  /// Returns the packages that only the published wheel requires, such as `idna` or `redis (for the
+  /// extra cache)`. Other version bounds do not count, because backends rewrite those.
+  ///
+  /// @param markers the environment markers of the Python that gets the wheel
+  public List<String> lostRequirements(ProjectName project, Map<String, String> markers) {
+    List<Requirement> builtRequirements = requirements(built);
+    List<Requirement> publishedRequirements = requirements(published);
+    Stream<Optional<String>> extras =
+        values(published, WheelSummary.Metadata::requirements)
+            .flatMap(text -> EXTRA_PATTERN.matcher(text).results())
+            .map(match -> ProjectName.normalize(match.group(1)))
+            .filter(DEVELOPMENT_EXTRA_PATTERN.asMatchPredicate().negate())
+            .distinct()
+            .limit(MAX_EXTRAS)
+            .map(Optional::of);
+    SortedMap<ProjectName, String> descriptions = new TreeMap<>();
+    for (Optional<String> extra :
+        Stream.concat(Stream.of(Optional.<String>empty()), extras).toList()) {
+      Set<ProjectName> builtNames = requiredNames(builtRequirements, markers, extra);
+      // A package that requires its own extras may get their requirements from there.
+      if (extra.isEmpty() || !builtNames.contains(project)) {
+        requiredNames(publishedRequirements, markers, extra).stream()
+            .filter(name -> !builtNames.contains(name) && !name.equals(project))
+            .forEach(name ->
+                descriptions.putIfAbsent(
+                    name, name + extra.map(" (for the extra %s)"::formatted).orElse("")));
+      }
+    }
+    return List.copyOf(descriptions.values());
+  }
+
+  private static Set<ProjectName> requiredNames(
+      List<Requirement> requirements, Map<String, String> markers, Optional<String> extra) {
+    Set<String> extras = extra.map(Set::of).orElse(Set.of());
+    return requirements.stream()
+        .filter(requirement -> requirement.appliesTo(markers, extras))
+        .map(Requirement::name)
+        .collect(Collectors.toSet());
+  }
+
+  private static List<Requirement> requirements(WheelSummary wheel) {
+    return values(wheel, WheelSummary.Metadata::requirements)
+        .flatMap(text -> ExceptionTranslator.tryParse(() -> Requirement.parse(text)).stream())
+        .toList();
+  }
+
+  private static Stream<String> values(
+      WheelSummary wheel, Function<WheelSummary.Metadata, List<String>> field) {
+    return wheel.metadata().map(field).stream().flatMap(List::stream);
+  }
+
+  /// Finds the built wheel's modules and data that are not empty, and that the published wheel
+  /// lacks or has with other content.
+  ///
+  /// @return the path in the published wheel, if any, by the path in the built wheel
+  public SortedMap<String, Optional<String>> changedFiles() {
+    Map<String, String> publishedPaths =
+        NormalizedWheelFileList.of(published.paths().paths()).files();
+    SortedMap<String, Optional<String>> changedFiles = new TreeMap<>();
+    NormalizedWheelFileList.of(built.paths().paths())
+        .files()
+        .forEach((normalizedPath, path) -> {
+          Optional<String> publishedPath = Optional.ofNullable(publishedPaths.get(normalizedPath));
+          Optional.ofNullable(built.files().get(path))
+              .filter(checksum -> checksum.size() > 0)
+              .filter(checksum ->
+                  !publishedPath.map(published.files()::get).equals(Optional.of(checksum)))
+              .ifPresent(_ -> changedFiles.put(path, publishedPath));
+        });
+    return changedFiles;
+  }
+}

@@ -1,0 +1,103 @@
+package org.asaman.apps.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.asaman.testing.CliTestRunner;
+import org.asaman.testing.SdistBuilder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests how a build compares its wheel's contents with those of the published wheel.
+final class PublishedWheelContentTest {
+  private static final String METADATA = "Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n";
+
+  @TempDir Path tempDir;
+
+  @Test
+  void warnsAboutLostEntryPointsRequirementsAndVersion() throws IOException {
+    byte[] padding = new byte[200_000];
+    new Random(1).nextBytes(padding);
+    // The padding keeps the metadata out of the first range request.
+    Map<String, String> published = new LinkedHashMap<>();
+    published.put("demo-1.0.dist-info/METADATA", METADATA + "Requires-Dist: idna>=3\n");
+    published.put("demo-1.0.dist-info/entry_points.txt", "[pytest11]\ndemo = demo\n");
+    published.put("demo-1.0.dist-info/padding", HexFormat.of().formatHex(padding));
+    published.put("demo.py", "__version__ = '1.0'\n");
+
+    CliTestRunner.Result result =
+        build(
+            new SdistBuilder("demo", "1.0").file("module.py", "__version__ = '1.0.dev0'\n"),
+            published);
+
+    assertThat(result.exitCode()).isZero();
+    assertThat(result.err())
+        .containsSubsequence(
+            "missing entry points",
+            "demo 1.0: [pytest11] demo = demo",
+            "missing requirements",
+            "demo 1.0: idna",
+            "reports another version",
+            "only the published wheel has 1.0 in demo.py");
+  }
+
+  @Test
+  void doesNotImportCodeThatTheSdistHas() throws IOException {
+    CliTestRunner.Result result =
+        build(
+            new SdistBuilder("demo", "1.0").file("module.py", "1 / 0\n"),
+            Map.of("demo.py", "1 / 0\r\n"));
+
+    assertThat(result.exitCode()).isZero();
+    assertThat(result.err()).doesNotContain("ZeroDivisionError", "published wheel");
+  }
+
+  @Test
+  void importsCodeThatMatchesNeitherSdistNorPublishedWheel() throws IOException {
+    CliTestRunner.Result result =
+        build(
+            new SdistBuilder("demo", "1.0")
+                .appendToBackend("open('module.py', 'w').write('1 / 0')"),
+            Map.of("demo.py", "answer = 42\n"));
+
+    assertThat(result.err()).contains("import demo fails: ZeroDivisionError");
+  }
+
+  @Test
+  void refusesWheelThatItsPythonCannotInstall() throws IOException {
+    SdistBuilder sdist = new SdistBuilder("demo", "1.0");
+    sdist.file("backend/own.py", sdist.files().get("backend/own.py").replace("py3-", "py2-"));
+
+    CliTestRunner.Result result = build(sdist, Map.of("demo.py", "answer = 42\n"));
+
+    assertThat(result.exitCode()).isOne();
+    assertThat(result.err())
+        .contains("cannot install demo-1.0-py2-none-any.whl", "--only-binary demo");
+    assertThat(tempDir.resolve("wheels/demo-1.0-py2-none-any.whl")).doesNotExist();
+  }
+
+  private CliTestRunner.Result build(SdistBuilder sdist, Map<String, String> publishedFiles)
+      throws IOException {
+    ByteArrayOutputStream wheel = new ByteArrayOutputStream();
+    try (ZipOutputStream zip = new ZipOutputStream(wheel)) {
+      for (var file : publishedFiles.entrySet()) {
+        zip.putNextEntry(new ZipEntry(file.getKey()));
+        zip.write(file.getValue().getBytes(UTF_8));
+      }
+    }
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
+      fixture.writeRequirements(fixture.publishSdist(sdist, "demo", "1.0"));
+      fixture.index.add("demo", "demo-1.0-py3-none-any.whl", wheel.toByteArray());
+      return fixture.build();
+    }
+  }
+}

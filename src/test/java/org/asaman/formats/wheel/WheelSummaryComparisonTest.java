@@ -1,0 +1,64 @@
+package org.asaman.formats.wheel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.asaman.formats.requirements.ProjectName;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class WheelSummaryComparisonTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          idna>=3                       | IDNA (>=3.0,<4)                       | ``
+          idna                          | ``                                    | idna
+          idna                          | idna; extra == 'dns'                  | idna
+          idna; extra == 'dns'          | idna; extra == 'other'                | idna (for the extra dns)
+          idna; extra == 'all'          | demo[dns]; extra == 'all'             | ``
+          demo[dns]; extra == 'all'     | idna; extra == 'all'                  | ``
+          pytest; extra == 'test'       | ``                                    | ``
+          six; python_version < '3'     | ``                                    | ``
+          """)
+  void findsRequirementsThatOnlyThePublishedWheelHas(String published, String built, String lost) {
+    WheelSummaryComparison comparison =
+        new WheelSummaryComparison(summary(built, ""), summary(published, ""));
+
+    assertThat(
+            String.join(
+                ", ",
+                comparison.lostRequirements(
+                    ProjectName.of("demo"), Map.of("python_version", "3.14"))))
+        .isEqualTo(lost);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          [console_scripts] pip3.9 = a:b | [console_scripts] pip3.14 = a:b | 0
+          [console_scripts] a = a:b[cli] | [console_scripts] a = a:b       | 0
+          [console_scripts] a = a:b      | [console_scripts] a = a:c       | 1
+          [pytest11] a = a               | [console_scripts] a = a         | 1
+          """)
+  void findsEntryPointsThatOnlyThePublishedWheelHas(String published, String built, int lostCount) {
+    assertThat(
+            new WheelSummaryComparison(summary("", built), summary("", published))
+                .lostEntryPoints())
+        .hasSize(lostCount);
+  }
+
+  private static WheelSummary summary(String requirement, String entryPoint) {
+    return new WheelSummary(
+        1,
+        new TreeMap<>(),
+        Optional.of(new WheelSummary.Metadata(List.of(requirement), List.of(entryPoint))));
+  }
+}
