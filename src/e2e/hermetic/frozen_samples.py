@@ -4,7 +4,7 @@
 
 KIND is the build environment: `host`, `image` (a Debian root), `compilers` (pinned compilers) or `hermetic` (all tools pinned).
 Each .build.json has an `action` field: the hash of all build inputs. Only `hermetic` builds have the same hash on every machine.
-For the other kinds, `./check all` runs an earlier asaman version on this machine and compares the two hashes.
+For the other kinds, `./check all` runs an earlier asaman version on this machine and compares the wheels' hashes.
 """
 
 import json
@@ -49,8 +49,8 @@ def strip_machine_specific_fields(kind, records):
 
 
 def build_test_packages_and_get_hashes(project, kind, options):
-    """Builds the test packages. Returns, for each wheel, the hash of all build inputs and the `wheel` section of its .build.json."""
-    return [(record["run"]["action"], record["wheel"]) for record in lock_and_build_test_packages(project, kind, options)]
+    """Builds the test packages. Returns the `wheel` section of each .build.json, which has the wheel's hash."""
+    return [record["wheel"] for record in lock_and_build_test_packages(project, kind, options)]
 
 
 def assert_build_output_matches_snapshots(project, kind, options):

@@ -3,10 +3,29 @@
 import re
 
 import pytest
+from harness.packages import IN_TREE_BACKEND, format_metadata, read_archive
 from hermetic.frozen_samples import BUILD_LOCK, FROZEN_DIR, RELEASED_DIR, assert_build_output_matches_snapshots
 from hermetic.hermetic_projects import HERMETIC_OPTIONS, build_demo_package_for_publishing
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
+# The wheel's module lists three source files from old to new, counts their different times, and lists the earlier hooks of the process.
+REPORTING_BACKEND = """
+import base64, hashlib, os, zipfile
+calls = []
+def get_requires_for_build_wheel(settings):
+    calls.append("requires")
+    return []
+def build_wheel(folder, *_):
+    paths, info = ["bundle", "patched", "source"], "demo-1.0.dist-info/"
+    files = {"demo.py": repr((sorted(paths, key=os.path.getmtime), len(set(map(os.path.getmtime, paths))), calls)),
+             info + "METADATA": open("PKG-INFO").read(), info + "WHEEL": "Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\nTag: py3-none-any\\n"}
+    sums = {path: base64.urlsafe_b64encode(hashlib.sha256(text.encode()).digest()).decode().rstrip("=") for path, text in files.items()}
+    files[info + "RECORD"] = "".join(f"{path},sha256={sums[path]},{len(files[path])}\\n" for path in sums) + info + "RECORD,,\\n"
+    with zipfile.ZipFile(folder + "/demo-1.0-py3-none-any.whl", "w") as wheel:
+        for path, text in files.items():
+            wheel.writestr(path, text)
+    return "demo-1.0-py3-none-any.whl"
+"""
 
 
 @pytest.fixture
@@ -58,3 +77,22 @@ def test_lock_with_build_rules_version_2_or_3_builds_wheel_with_expected_hash(lo
     lock_from_earlier_asaman.write_text((FROZEN_DIR / "second-rules.toml").read_text().replace("build-rules = 2", f"build-rules = {rules}"))
     asaman("build --locked")
     project.run(["sha256sum", "-c", FROZEN_DIR / "second-rules.sha256"])
+
+
+@pytest.mark.parametrize(
+    ("rules", "expected"), [(3, "['bundle', 'patched', 'source'], 1, ['requires']"), (4, "['source', 'bundle', 'patched'], 3, []")]
+)
+def test_only_build_rules_4_keep_order_of_file_times_and_isolate_hooks(project, asaman, rules, expected):
+    project.write({
+        "demo-1.0/PKG-INFO": format_metadata("demo", "1.0"),
+        "demo-1.0/pyproject.toml": IN_TREE_BACKEND,
+        "demo-1.0/backend.py": REPORTING_BACKEND,
+        "fix.patch": "--- a/patched\n+++ b/patched\n@@ -1 +1 @@\n-old\n+new\n",
+        "requirements.txt": "./demo-1.0.tar.gz\n",
+        "asaman.toml": f'no-hash = true\n[sync."requirements.txt"]\npython = ["3.11"]\nbuild-rules = {rules}\n'
+        '[packages.demo]\npatches = ["fix.patch"]\n',
+    })
+    project.run("cd demo-1.0; echo old > patched; touch -d 2020-01-01 patched; touch -d 2021-01-01 source; touch -d 2199-01-01 bundle")
+    project.run("tar czf demo-1.0.tar.gz demo-1.0")
+    asaman("sync --no-install")
+    assert read_archive(project.find_one("wheels/demo-*.whl"))["demo.py"].decode() == f"({expected})"

@@ -89,7 +89,7 @@ def test_lock_and_build_metadata_match_frozen_snapshots(project, build_environme
 
 
 @pytest.mark.heavy
-def test_input_hashes_and_wheel_hashes_match_earlier_asaman_version(project, shared, build_environment_options):
+def test_wheel_hashes_match_earlier_asaman_version(project, shared, build_environment_options):
     release = shared.create_once("release", 'git -C "$CHECKOUT" archive dfaa0efc | tar -x; ./asaman --version')
     expected = build_test_packages_and_get_hashes(project.at("released", PATH=f"{release}:{project.env['PATH']}"), *build_environment_options)
     assert len(expected) == 2 and build_test_packages_and_get_hashes(project.at("current"), *build_environment_options) == expected

@@ -20,6 +20,7 @@
 ///   `portable.py`.
 /// - Revision 2 adds `defaults.toml`, `hardening.specs`, `rustc.sh` and `shipping.py`.
 /// - Revision 3 adds `defaults-3.toml`, `zlib.h` and `openblas64.ld`.
+/// - Revision 4 adds no file here. It changes how `BuildActionFactory` calls a backend.
 ///
 /// The default settings come from the revision and never from the lock, so an edited lock cannot
 /// add a setting. A better choice of pins needs no new revision, but `CondaPinValidator` must still

@@ -6,7 +6,10 @@ nothing of the package when it calls the hook that builds.
 This file is an input of builds. A change must not alter the wheels of a released revision of the build rules.
 """
 
+import atexit
+import contextlib
 import gc
+import io
 import itertools
 import json
 import os
@@ -26,7 +29,7 @@ SHARED_IMPORTS = {
     "hatchling.build": ["hatchling.builders.wheel"],
     "flit_core.buildapi": [],
     "poetry.core.masonry.api": [],
-    "pdm.backend": [],
+    "pdm.backend": ["pdm.backend.wheel"],
 }
 
 
@@ -69,11 +72,12 @@ class IsolatedBackend:
         return list(requirements)
 
     def call_in_fork(self, hook: str, settings: "Any") -> int:
-        gc.freeze()  # Otherwise the child's garbage collector would make the kernel copy all of the parent's memory.
         child = os.fork()
         if child == 0:
+            if hasattr(gc, "freeze"):
+                gc.freeze()  # This hides the parent's objects from the garbage collector, and so from the search for open files.
             write_answer(self.load_backend(self.name, self.paths), hook, settings)
-            sys.exit(0)  # A regular exit runs the build script's `atexit` functions, and flushes the files that it left open.
+            exit_quickly()
         status = os.waitpid(child, 0)[1]
         return 128 + os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
 
@@ -93,6 +97,17 @@ def write_answer(backend: "Any", hook: str, settings: "Any") -> None:
     next_temporary_name = next(vars(tempfile)["_name_sequence"]) if has_numbered_temporary_names() else None
     with open(ANSWER_FILE, "w", encoding="utf-8") as file:
         json.dump([requirements, next_temporary_name], file)
+
+
+def exit_quickly() -> None:
+    """Does what a build script can notice of a regular exit. Freeing all modules would take as long as many a hook."""
+    if "threading" in sys.modules:
+        sys.modules["threading"]._shutdown()
+    atexit._run_exitfuncs()
+    for stream in [value for value in gc.get_objects() if issubclass(type(value), io.IOBase)] + [sys.stdout, sys.stderr]:
+        with contextlib.suppress(Exception):
+            stream.flush()
+    os._exit(0)
 
 
 def main() -> None:

@@ -15,7 +15,7 @@ class RunnerScriptStabilityTest {
   private static final String FAILURE_MESSAGE =
       "runner.py is an input of every build: if it changes, every package is rebuilt, and two"
           + " builders with different versions of asaman no longer have equal inputs. Put what only"
-          + " some builds need into variant.py.";
+          + " newer rules or some builds need into variant.py.";
 
   @Test
   void buildRunnerScriptMatchesHardCodedHash() {
