@@ -101,6 +101,10 @@ public record BuildRequest(
         .withPythons(targets.stream().map(PythonBuildTarget::python).distinct().toList());
   }
 
+  public BuildRequest withFailedBuildPolicy(FailedBuildPolicy policy) {
+    return withRequirementsAndSettings(requirements, settings.withFailedBuildPolicy(policy));
+  }
+
   public BuildRequest withPackages(DependencySelectionOptions selection) {
     return copyWith(selection, noHash, bundle);
   }

@@ -30,7 +30,8 @@ public record BuildSettings(
     BuildDepsInstallMode buildDeps,
     OutputFolderLayout layout,
     WheelRepairSettings repair,
-    ToolchainOptions toolchain) {
+    ToolchainOptions toolchain,
+    FailedBuildPolicy failedBuilds) {
   /// The default `SOURCE_DATE_EPOCH`. It is a fixed date (29 June 2011), so that wheels do not
   /// depend on when they were built.
   public static final long DEFAULT_EPOCH = 1309379017L;
@@ -50,7 +51,8 @@ public record BuildSettings(
         BuildDepsInstallMode.BINARY,
         OutputFolderLayout.WHEELS,
         WheelRepairSettings.NONE,
-        ToolchainOptions.SYSTEM);
+        ToolchainOptions.SYSTEM,
+        FailedBuildPolicy.DELETE);
   }
 
   /// Parses a Unix timestamp in seconds or an ISO 8601 date, and returns seconds since the epoch.
@@ -78,7 +80,8 @@ public record BuildSettings(
         newBuildDeps,
         layout,
         newRepair,
-        toolchain);
+        toolchain,
+        failedBuilds);
   }
 
   /// Returns a copy that applies the project's `source-date-epoch`, `repair`, `plat` and `strip`
@@ -131,7 +134,14 @@ public record BuildSettings(
         buildDeps,
         layout,
         repair,
-        newToolchain);
+        newToolchain,
+        failedBuilds);
+  }
+
+  BuildSettings withFailedBuildPolicy(FailedBuildPolicy policy) {
+    return new BuildSettings(
+        epoch, output, jobs, cutoff, timeout, raw, isolation, buildDeps, layout, repair, toolchain,
+        policy);
   }
 
   public BuildSettings withEpoch(long newEpoch) {

@@ -246,11 +246,29 @@ public sealed interface Problem {
       List<String> logExcerpt,
       String logPath,
       Optional<SuggestedBuildSettings> suggestedSettings,
-      boolean sourceIncomplete)
+      boolean sourceIncomplete,
+      FailedBuildDirectory directory)
       implements Problem {
     public BuildFailed {
       // Copy the excerpt, because a sublist would keep the whole log in memory.
       logExcerpt = List.copyOf(logExcerpt);
+    }
+
+    public BuildFailed(
+        String subject,
+        Message message,
+        List<String> logExcerpt,
+        String logPath,
+        Optional<SuggestedBuildSettings> suggestedSettings,
+        boolean sourceIncomplete) {
+      this(
+          subject,
+          message,
+          logExcerpt,
+          logPath,
+          suggestedSettings,
+          sourceIncomplete,
+          FailedBuildDirectory.NotKept.NOT_APPLICABLE);
     }
 
     public BuildFailed(
@@ -265,6 +283,11 @@ public sealed interface Problem {
     public BuildFailed(
         String subject, String summary, List<String> logExcerpt, String logPath, Hint... hints) {
       this(subject, Message.of(summary, hints), logExcerpt, logPath, Optional.empty());
+    }
+
+    public BuildFailed withDirectory(FailedBuildDirectory newDirectory) {
+      return new BuildFailed(
+          subject, message, logExcerpt, logPath, suggestedSettings, sourceIncomplete, newDirectory);
     }
   }
 

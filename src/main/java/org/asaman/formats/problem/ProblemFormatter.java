@@ -146,10 +146,13 @@ public final class ProblemFormatter {
             p.seedHint());
       }
       case Problem.BuildFailed p ->
-          Message.of("cannot build " + p.subject())
-              .withCause(p.message())
-              .withOutput(p.logExcerpt())
-              .withDetails(p.logPath().isEmpty() ? List.of() : List.of("log: " + p.logPath()));
+          p.directory()
+              .addTo(
+                  Message.of("cannot build " + p.subject())
+                      .withCause(p.message())
+                      .withOutput(p.logExcerpt())
+                      .withDetails(
+                          p.logPath().isEmpty() ? List.of() : List.of("log: " + p.logPath())));
       case Problem.Bug p ->
           Message.of(
               p.subject() + ": a bug in asaman (" + p.cause().getClass().getSimpleName() + ")",

@@ -27,6 +27,9 @@ final class ProblemReportWording {
           Message.of(
               p.project() + ": is quarantined by the index" + quarantineReason(p),
               Hint.of("do not install it"));
+      case Problem.BuildFailed p when p.directory() == FailedBuildDirectory.NotKept.NOT_REQUESTED ->
+          ProblemFormatter.formatUnescaped(
+              p.withDirectory(FailedBuildDirectory.NotKept.NOT_APPLICABLE));
       case Problem.AtLine p -> format(p.problem()).at(p.file() + ":" + p.line());
       case Problem.BuildDependencyFailed p ->
           ProblemFormatter.asBuildDependency(p, format(p.problem()));

@@ -14,6 +14,7 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.FailedBuildDirectory;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -80,7 +81,7 @@ record FailureSummary(
             }
           });
     }
-    if (hints.isEmpty() && !details.isEmpty()) {
+    if (hints.stream().allMatch(FailedBuildDirectory.KEEP_HINT::equals) && !details.isEmpty()) {
       hints.add(Hint.of("lock another version of the package, or use another Python version"));
     }
     affected.forEach(failure ->

@@ -52,6 +52,7 @@ class HintsTest {
           mapFilesToCommands(
               "SdistFinder|PackageSelectionOptions", "sync build stress lock bundle"),
           mapFilesToCommands("CanonicaliseCommand", "canonicalize"),
+          mapFilesToCommands("FailedBuildDirectory|KeepFailedOption", "sync build stress lock"),
           mapFilesToCommands("WheelSizeCheck", "sync build"),
           mapFilesToCommands(
               "ReleaseBuildSummaryFormatter|WheelRepairOptions|WheelWithBuildRecord|WheelBuildService",

@@ -23,6 +23,7 @@ import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.BuildSettings;
+import org.asaman.engine.request.FailedBuildPolicy;
 import org.asaman.engine.request.LockUpdateOptions;
 import org.asaman.engine.request.OutputFolderLayout;
 import org.asaman.engine.request.ToolchainOptions;
@@ -103,7 +104,8 @@ final class BuildPlannerTest {
                 BuildDepsInstallMode.BINARY,
                 OutputFolderLayout.WHEELS,
                 WheelRepairSettings.NONE,
-                options));
+                options,
+                FailedBuildPolicy.DELETE));
   }
 
   private ToolchainPlanner toolchainPlanner(BuildRequest request) {

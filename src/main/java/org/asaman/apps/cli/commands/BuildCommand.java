@@ -96,6 +96,8 @@ public final class BuildCommand extends AbstractCliCommand {
 
   @Mixin WheelRepairOptions repairOptions = new WheelRepairOptions();
 
+  @Mixin KeepFailedOption keepFailedOption = new KeepFailedOption();
+
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
@@ -120,7 +122,7 @@ public final class BuildCommand extends AbstractCliCommand {
         "`--release` cannot be combined with `--raw` or `--no-isolation`",
         Hint.of("remove `--raw` and `--no-isolation`, so that others can reproduce the release"));
     repairOptions.checkUsage(keepRawWheels);
-    BuildRequest request = createRequest();
+    BuildRequest request = keepFailedOption.applyTo(createRequest());
     repairOptions.requireRepairForPlat(request, BuildLockOptions.DEFAULT);
     adaptHintsToProject(request);
     if (!commonOptions.quiet) {
@@ -141,13 +143,19 @@ public final class BuildCommand extends AbstractCliCommand {
       List<WheelReproducibilityResult> results =
           runWithBuildService(
               commonOptions,
-              (service, progress) -> checkRunner.run(service, request, true, progress));
+              keepFailedOption.wrap(
+                  (service, progress) -> checkRunner.run(service, request, true, progress),
+                  StressCommand::listProblems));
 
       return new ReproducibilityReportPrinter(console, commonOptions.quiet, reportWriter, List.of())
           .printResults(results);
     }
     BuildResult result =
-        runWithBuildService(commonOptions, (service, progress) -> service.run(request, progress));
+        runWithBuildService(
+            commonOptions,
+            keepFailedOption.wrap(
+                (service, progress) -> service.run(request, progress),
+                BuildResultPrinter::listProblems));
     key.ifPresent(_ -> signBuiltWheels(result, AttestationSigningOptions.createAuthor(key)));
     int exitCode =
         new BuildResultPrinter(console, commonOptions.quiet, jsonFile).printResult(result);

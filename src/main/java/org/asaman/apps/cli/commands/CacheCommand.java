@@ -55,7 +55,9 @@ public final class CacheCommand extends AbstractCliCommand {
           "saved",
           "copies of deleted wheels",
           "logs",
-          "build logs");
+          "build logs",
+          "failed",
+          "directories of failed builds");
 
   @Option(
       names = "--max-size",

@@ -20,6 +20,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.request.CommandLineIndexOptions;
+import org.asaman.engine.request.FailedBuildPolicy;
 import org.asaman.engine.request.OutputFolderLayout;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.engine.request.ToolchainOptions;
@@ -320,7 +321,8 @@ public final class CommonCommandOptions {
                 toolchainMirror,
                 inputOptions.toolchainOptions.hermetic
                     || !inputOptions.toolchainOptions.platforms.isEmpty(),
-                inputOptions.toolchainOptions.platforms)),
+                inputOptions.toolchainOptions.platforms),
+            FailedBuildPolicy.DELETE),
         pythons,
         sandbox,
         rootfs,

@@ -95,6 +95,8 @@ public final class LockCommand extends AbstractCliCommand {
 
   @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
 
+  @Mixin KeepFailedOption keepFailedOption = new KeepFailedOption();
+
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
@@ -126,12 +128,13 @@ public final class LockCommand extends AbstractCliCommand {
       inputOptions.requirementsFiles = List.of(inputPath);
     }
     BuildRequest request =
-        commonOptions.createRequest(
-            inputOptions,
-            isProjectDirectory
-                ? WheelRepairSettings.NONE
-                : WheelRepairOptions.readPlatSetting(inputPath),
-            remoteOptions.toServerOptions(console.environment()));
+        keepFailedOption.applyTo(
+            commonOptions.createRequest(
+                inputOptions,
+                isProjectDirectory
+                    ? WheelRepairSettings.NONE
+                    : WheelRepairOptions.readPlatSetting(inputPath),
+                remoteOptions.toServerOptions(console.environment())));
     adaptHintsToProject(request);
     LockUpdateOptions updateOptions =
         upgradeOption
@@ -150,7 +153,7 @@ public final class LockCommand extends AbstractCliCommand {
     WheelBuildService.LockResult lockResult =
         runWithBuildService(
             commonOptions,
-            (service, progress) -> {
+            keepFailedOption.wrap((service, progress) -> {
               WheelBuildService.LockResult result =
                   service.lock(withConfiguredPythons(request), updateOptions, progress);
               if (request.packages().syncSettings().isPresent()) {
@@ -162,7 +165,7 @@ public final class LockCommand extends AbstractCliCommand {
                 }
               }
               return result;
-            });
+            }));
     if (!commonOptions.quiet) {
       SyncChangeFormatter.formatChanges(changes, true).forEach(console::status);
       SyncChangeFormatter.formatLockDiff(lockResult.changes()).forEach(console::status);

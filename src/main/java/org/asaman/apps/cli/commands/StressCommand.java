@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.ReportFileWriter;
 import org.asaman.apps.cli.terminal.ReproducibilityReportPrinter;
@@ -24,6 +25,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.evidence.AttestationDirectory;
 import org.asaman.proof.reproducibility.BuildConditionVariation;
@@ -79,6 +81,8 @@ public final class StressCommand extends AbstractCliCommand {
 
   @Mixin WheelRepairOptions repairOptions = new WheelRepairOptions();
 
+  @Mixin KeepFailedOption keepFailedOption = new KeepFailedOption();
+
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
@@ -107,7 +111,7 @@ public final class StressCommand extends AbstractCliCommand {
         !remoteOptions.serverUrls.isEmpty() && (testWithoutAsaman || !variationNames.isEmpty()),
         "`--remote` cannot be combined with `--vary` or `--without-asaman`",
         Hint.of("remove `--remote` to rebuild on this machine"));
-    BuildRequest request = createRequest();
+    BuildRequest request = keepFailedOption.applyTo(createRequest());
     repairOptions.requireRepairForPlat(request, BuildLockOptions.DEFAULT);
     adaptHintsToProject(request);
     ReproducibilityCheckRunner checkRunner =
@@ -119,21 +123,27 @@ public final class StressCommand extends AbstractCliCommand {
     List<WheelReproducibilityResult> reproducibilityResults =
         runWithBuildService(
             commonOptions,
-            (service, progress) -> {
-              List<WheelReproducibilityResult> results =
-                  checkRunner.run(service, request, false, progress);
-              key.ifPresent(_ ->
-                  signReproducibleWheels(
-                      results,
-                      new AttestationDirectory(
-                          signingOptions.resolveDirectory(),
-                          AttestationSigningOptions.createAuthor(key)),
-                      service.store()));
-              return results;
-            });
+            keepFailedOption.wrap(
+                (service, progress) -> {
+                  List<WheelReproducibilityResult> results =
+                      checkRunner.run(service, request, false, progress);
+                  key.ifPresent(_ ->
+                      signReproducibleWheels(
+                          results,
+                          new AttestationDirectory(
+                              signingOptions.resolveDirectory(),
+                              AttestationSigningOptions.createAuthor(key)),
+                          service.store()));
+                  return results;
+                },
+                StressCommand::listProblems));
     return new ReproducibilityReportPrinter(
             console, commonOptions.quiet, reportWriter, inputOptions.projectDirectories)
         .printResults(reproducibilityResults);
+  }
+
+  static Stream<Problem> listProblems(List<WheelReproducibilityResult> results) {
+    return results.stream().flatMap(result -> result.problem().stream());
   }
 
   private BuildRequest createRequest() {

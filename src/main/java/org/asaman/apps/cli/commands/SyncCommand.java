@@ -145,6 +145,8 @@ public final class SyncCommand extends AbstractCliCommand {
   @Mixin PackageSelectionOptions packageOptions = new PackageSelectionOptions();
   @Mixin CompilerPinningOptions toolchainOptions = new CompilerPinningOptions();
   @Mixin WheelRepairOptions repairOptions = new WheelRepairOptions();
+  @Mixin KeepFailedOption keepFailedOption = new KeepFailedOption();
+
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
   @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
@@ -203,12 +205,12 @@ public final class SyncCommand extends AbstractCliCommand {
       DryRun result =
           runWithBuildService(
               commonOptions,
-              (service, progress) ->
+              keepFailedOption.wrap((service, progress) ->
                   DryRun.of(
                       createSyncRequest(projectLayout.get()),
                       redactCommandLine(),
                       service,
-                      event -> showProgressEvent(event, progress)));
+                      event -> showProgressEvent(event, progress))));
       SyncChangeFormatter.formatDryRun(result.preview()).forEach(console::printLine);
       if (!commonOptions.quiet) {
         result.notes().forEach(console::note);
@@ -221,7 +223,8 @@ public final class SyncCommand extends AbstractCliCommand {
     try {
       report =
           runWithBuildService(
-              commonOptions, (service, progress) -> run(service, progress, changes));
+              commonOptions,
+              keepFailedOption.wrap((service, progress) -> run(service, progress, changes)));
       finished = true;
     } finally {
       if (!commonOptions.quiet) {
@@ -256,7 +259,9 @@ public final class SyncCommand extends AbstractCliCommand {
             .run(
                 projectLayout.get(),
                 List.of(
-                    spec.commandLine().getParseResult().originalArgs(),
+                    spec.commandLine().getParseResult().originalArgs().stream()
+                        .filter(argument -> !argument.equals(KeepFailedOption.NAME))
+                        .toList(),
                     commonOptions.excludeNewer));
     if (!skippedChecks.isEmpty()) {
       progress.warn(
@@ -311,11 +316,12 @@ public final class SyncCommand extends AbstractCliCommand {
     SyncRequest request =
         new SyncRequest(
             layout,
-            commonOptions.createRequest(
-                inputOptions,
-                outputDirectory.orElseGet(layout::output),
-                repairOptions.toSettings(),
-                remoteOptions.toServerOptions(console.environment())),
+            keepFailedOption.applyTo(
+                commonOptions.createRequest(
+                    inputOptions,
+                    outputDirectory.orElseGet(layout::output),
+                    repairOptions.toSettings(),
+                    remoteOptions.toServerOptions(console.environment()))),
             upgradeOption.toLockUpdateOptions(buildDeps, List.of(), List.of()),
             BuildLockOptions.DEFAULT,
             locked

@@ -23,14 +23,7 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
 
   /// Prints the build result, writes the JSON report if requested, and returns the exit code.
   public int printResult(BuildResult result) {
-    List<Problem> problems =
-        result.outcomes().stream()
-            .flatMap(outcome ->
-                outcome instanceof PackageBuildOutcome.Failed failure
-                    ? Stream.of(failure.problem())
-                    : Stream.empty())
-            .distinct()
-            .toList();
+    List<Problem> problems = listProblems(result).toList();
     problems.forEach(problem -> console.printProblem(problem));
     if (!quiet) {
       printTable(result.interpreterResults());
@@ -43,6 +36,16 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
       }
     }
     return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  /// Returns the errors that [#printResult] prints.
+  public static Stream<Problem> listProblems(BuildResult result) {
+    return result.outcomes().stream()
+        .flatMap(outcome ->
+            outcome instanceof PackageBuildOutcome.Failed failure
+                ? Stream.of(failure.problem())
+                : Stream.empty())
+        .distinct();
   }
 
   private void printWheelNotes(List<PackageBuildOutcome> outcomes) {

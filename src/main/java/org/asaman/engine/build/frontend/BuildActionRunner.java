@@ -18,10 +18,12 @@ import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.request.FailedBuildPolicy;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.FailedBuildDirectory;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
@@ -35,6 +37,7 @@ public final class BuildActionRunner {
   private final Optional<RemoteBuildClient> executionCluster;
   private final SourceFetcher sourceFetcher;
   private final BuildEnvironmentFactory environmentFactory;
+  private final FailedBuildPolicy failedBuilds;
   private final ProgressListener listener;
   private final ActionResultCache cache;
   private final Supplier<SystemToolchain> systemToolchain;
@@ -44,11 +47,13 @@ public final class BuildActionRunner {
       Optional<RemoteBuildClient> cluster,
       SourceFetcher sourceFetcher,
       BuildEnvironmentFactory environmentFactory,
+      FailedBuildPolicy failedBuilds,
       ProgressListener listener) {
     this.system = system;
     this.executionCluster = cluster.filter(RemoteBuildClient::executesActions);
     this.sourceFetcher = sourceFetcher;
     this.environmentFactory = environmentFactory;
+    this.failedBuilds = failedBuilds;
     this.listener = listener;
     this.cache =
         new ActionResultCache(sourceFetcher.store(), cluster.map(RemoteBuildClient::actionCache));
@@ -93,16 +98,54 @@ public final class BuildActionRunner {
         .find(source.name())
         .ifPresent(duration ->
             listener.onEvent(new ProgressEvent.DurationEstimate(source.subject(), duration)));
-    BuildActionResult result =
-        executeWithObserver(
-            source,
-            action,
-            environment,
-            progressObserver(source.subject(), BuildActionExecutor.BUILD_PHASE));
+    BuildActionResult result = executeBackend(source, action, environment);
     if (result.exitCode() == 0) {
       durationCache.put(source.name(), Duration.ofSeconds(result.seconds()));
     }
     return result;
+  }
+
+  /// Asks a package's build backend for its requirements.
+  BuildActionResult executeQuery(
+      SourcePackage source, BuildAction action, Optional<PreparedEnvironment> environment)
+      throws InterruptedException {
+    listener.onEvent(new ProgressEvent.Phase(source.subject(), BuildActionExecutor.BUILD_PHASE));
+    return executeBackend(source, action, environment);
+  }
+
+  /// Calls a build backend. If it fails, the result says what became of its directory.
+  private BuildActionResult executeBackend(
+      SourcePackage source, BuildAction action, Optional<PreparedEnvironment> environment)
+      throws InterruptedException {
+    BuildActionExecutor.Observer observer =
+        progressObserver(source.subject(), BuildActionExecutor.BUILD_PHASE);
+    boolean isLocal = runsLocally(action);
+    if (failedBuilds == FailedBuildPolicy.KEEP && isLocal) {
+      LocalActionExecutor executor = localExecutor(source.pins());
+      registerInputs(executor, source, environment);
+      String label = source.isFolder() ? "sdist" : source.name() + "-" + source.release().version();
+      return executor.executeKeepingFailed(action, observer, label);
+    }
+    BuildActionResult result = executeWithObserver(source, action, environment, observer);
+    if (result.exitCode() == 0) {
+      return result;
+    }
+    // A sandbox that exceeds a limit is killed at once, and files in its memory are lost.
+    boolean canKeep =
+        isLocal
+            && result.exitCode() != BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED
+            && result.exitCode() != BuildActionExecutor.RESOURCE_LIMIT_EXCEEDED;
+    return switch (failedBuilds) {
+      case DELETE -> result;
+      case DELETE_WITH_HINT ->
+          canKeep ? result.withDirectory(FailedBuildDirectory.NotKept.NOT_REQUESTED) : result;
+      case KEEP -> result.withDirectory(FailedBuildDirectory.NotKept.REMOTE);
+    };
+  }
+
+  private boolean runsLocally(BuildAction action) {
+    return !executesRemotely()
+        || (action.executionProperties().hasNetwork() && system.rootfs().isPresent());
   }
 
   /// Runs a sandboxed command that needs neither a package's source nor its compilers.
@@ -177,7 +220,7 @@ public final class BuildActionRunner {
       if (!action.executionProperties().hasNetwork()) {
         return remoteExecutor.execute(action, observer);
       }
-      if (system.rootfs().isEmpty()) {
+      if (!runsLocally(action)) {
         throw new AsamanException(
             new Problem.SandboxUnavailable(
                 subject + " has the `allow-network` setting, but remote builds have no network",

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.FailedBuildDirectory;
 
 /// The result of one sandboxed build step. It corresponds to `ActionResult` in Bazel's Remote
 /// Execution API.
@@ -16,8 +17,14 @@ import org.asaman.formats.digest.Digest;
 /// @param log the digest of the combined stdout and stderr
 /// @param worker where the step ran: the name of a local sandbox, or [#REMOTE_WORKER]
 /// @param seconds the run time, or 0 if unknown
+/// @param directory what became of the working directory of a failed step. It is never cached
 public record BuildActionResult(
-    List<OutputFile> outputs, int exitCode, Digest log, String worker, long seconds) {
+    List<OutputFile> outputs,
+    int exitCode,
+    Digest log,
+    String worker,
+    long seconds,
+    FailedBuildDirectory directory) {
 
   /// The value of [#worker] for a build step that ran on another machine.
   public static final String REMOTE_WORKER = "remote";
@@ -26,6 +33,15 @@ public record BuildActionResult(
 
   public BuildActionResult {
     outputs = outputs.stream().sorted(Comparator.comparing(OutputFile::path)).toList();
+  }
+
+  public BuildActionResult(
+      List<OutputFile> outputs, int exitCode, Digest log, String worker, long seconds) {
+    this(outputs, exitCode, log, worker, seconds, FailedBuildDirectory.NotKept.NOT_APPLICABLE);
+  }
+
+  public BuildActionResult withDirectory(FailedBuildDirectory newDirectory) {
+    return new BuildActionResult(outputs, exitCode, log, worker, seconds, newDirectory);
   }
 
   public Optional<OutputFile> findOutput(String path) {

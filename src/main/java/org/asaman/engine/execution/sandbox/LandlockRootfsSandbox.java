@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
@@ -22,6 +23,8 @@ import org.asaman.formats.project.DirectoryLister;
 /// rather than copied.
 record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
   private static final String USR_DIRECTORY = "/usr";
+  private static final String FILES_DIRECTORY = "files";
+  private static final String ROOT_DIRECTORY = "root";
 
   @Override
   public String name() {
@@ -31,6 +34,11 @@ record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
   @Override
   public boolean hasNamespaces() {
     return false;
+  }
+
+  @Override
+  public Optional<Path> emulatedRoot(Path scratch) {
+    return Optional.of(scratch.resolve(FILES_DIRECTORY, ROOT_DIRECTORY));
   }
 
   @Override
@@ -45,10 +53,11 @@ record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
       Path scratch,
       UnaryOperator<Path> toAccessiblePath) {
     try {
-      Path folder = FilePermissions.createPublicFolder(scratch.resolve("files")).toRealPath();
+      Path folder =
+          FilePermissions.createPublicFolder(scratch.resolve(FILES_DIRECTORY)).toRealPath();
       FilePermissions.set(
           FilePermissions.createPublicFolder(folder.resolve("programs")), "rwxrwxrwx");
-      Path rootfs = FilePermissions.createPublicFolder(folder.resolve("root"));
+      Path rootfs = FilePermissions.createPublicFolder(folder.resolve(ROOT_DIRECTORY));
       Path workingDirectory = resolveInRootfs(rootfs, spec.workingDirectory());
       for (Path writableDirectory : List.of(rootfs.resolve("tmp"), workingDirectory)) {
         FilePermissions.set(createDirectories(writableDirectory), "rwxrwxrwx");

@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +24,7 @@ import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
+import org.asaman.engine.execution.failedbuild.FailedBuildCapture;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
@@ -40,6 +43,9 @@ import org.asaman.formats.problem.Hint;
 /// started it ends.
 public final class LocalActionExecutor implements BuildActionExecutor {
   private static final long POLL_INTERVAL_MILLIS = 500;
+
+  /// How long a sandbox that timed out may keep running, so that its files can be copied.
+  private static final Duration COPY_TIMEOUT = Duration.ofMinutes(2);
 
   private static final Map<String, String> UNUSUAL_ENVIRONMENT =
       Map.of(
@@ -133,7 +139,40 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   @Override
   public BuildActionResult execute(BuildAction action, Observer observer)
       throws InterruptedException {
-    return execute(action, "", observer);
+    return execute(action, "", observer, Optional.empty());
+  }
+
+  /// Like [#execute(BuildAction, Observer)], but copies the working directory of a step that fails.
+  /// The step's command must start Python, with a script as its last argument.
+  ///
+  /// @param label the start of the copy's name, such as `demo-1.0`
+  public BuildActionResult executeKeepingFailed(BuildAction action, Observer observer, String label)
+      throws InterruptedException {
+    try (FailedBuildCapture capture =
+        new FailedBuildCapture(store, label, listInputNames(action))) {
+      BuildActionResult result = execute(action, "", observer, Optional.of(capture));
+      return result.exitCode() == 0
+          ? result
+          : result.withDirectory(capture.stage(action.digest(), result.log()));
+    } catch (IOException e) {
+      throw store.ioError(e);
+    }
+  }
+
+  private Set<String> listInputNames(BuildAction action) throws IOException {
+    Reapi.Command command = Reapi.Command.parseFrom(store.read(action.command()));
+    return new MerkleTreeStore(store)
+        .readEntries(findInputDirectory(action, command.getWorkingDirectory()))
+        .keySet();
+  }
+
+  private Digest findInputDirectory(BuildAction action, String workingDirectory)
+      throws IOException {
+    if (new MerkleTreeStore(store).findNode(action.inputRoot(), workingDirectory).orElse(null)
+        instanceof Node.Folder(Digest inputDirectory)) {
+      return inputDirectory;
+    }
+    throw new IOException("the build's inputs have no directory " + workingDirectory);
   }
 
   /// Runs a build step with the given standard input.
@@ -141,10 +180,11 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   /// Pass credentials this way. Input files would end up in the cache, and command-line arguments
   /// are visible to other users.
   public BuildActionResult execute(BuildAction action, String stdin) throws InterruptedException {
-    return execute(action, stdin, _ -> {});
+    return execute(action, stdin, _ -> {}, Optional.empty());
   }
 
-  private BuildActionResult execute(BuildAction action, String stdin, Observer observer)
+  private BuildActionResult execute(
+      BuildAction action, String stdin, Observer observer, Optional<FailedBuildCapture> capture)
       throws InterruptedException {
     Path scratch = store.createTempFolder("action");
     try {
@@ -157,10 +197,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
           environment.merge("PATH", sysroot + "/bin", (path, rustBin) -> path + ":" + rustBin));
       String workingDirectory = command.getWorkingDirectory();
       String outputDirectory = command.getOutputPaths(0);
-      if (!(new MerkleTreeStore(store).findNode(action.inputRoot(), workingDirectory).orElse(null)
-          instanceof Node.Folder(Digest inputDirectory))) {
-        throw new IOException("the build's inputs have no directory " + workingDirectory);
-      }
+      Digest inputDirectory = findInputDirectory(action, workingDirectory);
       if (launcher.filter(sandboxLauncher -> sandboxLauncher.sandbox().hasMounts()).isEmpty()) {
         ParsedAction parsedAction =
             new ParsedAction(
@@ -170,13 +207,17 @@ public final class LocalActionExecutor implements BuildActionExecutor {
                 stdin,
                 inputDirectory,
                 outputDirectory,
-                observer);
+                observer,
+                capture);
         return executeInHostDirectory(parsedAction, "/" + workingDirectory, scratch);
       }
       SandboxInputMounts inputs =
           new SandboxInputMounts(
               store, lazyInputs, FilePermissions.createPublicFolder(scratch.resolve("inputs")));
       inputs.add(inputDirectory, workingDirectory);
+      // Only a sandbox with real mounts keeps its files in memory, where asaman cannot read them.
+      Optional<Path> emulatedRoot = launcher.orElseThrow().emulatedRoot(scratch);
+      Optional<FailedBuildCapture> sandboxCapture = capture.filter(_ -> emulatedRoot.isEmpty());
       SandboxSpec spec =
           new SandboxSpec(
               "/" + workingDirectory,
@@ -185,7 +226,10 @@ public final class LocalActionExecutor implements BuildActionExecutor {
               environment,
               command.getArgumentsList(),
               outputDirectory,
-              action.executionProperties());
+              action.executionProperties(),
+              sandboxCapture.isPresent()
+                  ? FailedBuildCapture.fileServerCommand(command.getArgumentsList())
+                  : List.of());
       Process process = sandboxedProcessBuilder(spec, scratch).start();
       SandboxOutputReader outputReader =
           new SandboxOutputReader(
@@ -194,14 +238,22 @@ public final class LocalActionExecutor implements BuildActionExecutor {
               process.getInputStream(),
               outputDirectory,
               limits,
-              store);
-      return awaitResult(
-          process,
-          outputReader,
-          stdin,
-          action,
-          observer,
-          () -> Optional.of(outputReader.awaitOutputs()));
+              store,
+              sandboxCapture);
+      BuildActionResult result =
+          awaitResult(
+              process,
+              outputReader,
+              stdin,
+              action,
+              observer,
+              () -> Optional.of(outputReader.awaitOutputs()));
+      if (result.exitCode() != 0 && capture.isPresent() && emulatedRoot.isPresent()) {
+        capture
+            .get()
+            .copyFromHost(emulatedRoot.get(), emulatedRoot.get().resolve(workingDirectory));
+      }
+      return result;
     } catch (IOException e) {
       throw AsamanException.badFile(
           scratch,
@@ -222,7 +274,8 @@ public final class LocalActionExecutor implements BuildActionExecutor {
       String stdin,
       Digest inputDirectory,
       String outputDirectory,
-      Observer observer) {}
+      Observer observer,
+      Optional<FailedBuildCapture> capture) {}
 
   /// Runs a build step in a directory on the host, under Landlock or without a sandbox.
   ///
@@ -286,16 +339,23 @@ public final class LocalActionExecutor implements BuildActionExecutor {
             InputStream.nullInputStream(),
             parsedAction.outputDirectory,
             limits,
-            store);
-    return awaitResult(
-        process,
-        outputReader,
-        parsedAction.stdin,
-        parsedAction.action,
-        parsedAction.observer,
-        () ->
-            buildDirectory.collectOutputs(
-                parsedAction.outputDirectory, limits.outputBytes(), store));
+            store,
+            Optional.empty());
+    BuildActionResult result =
+        awaitResult(
+            process,
+            outputReader,
+            parsedAction.stdin,
+            parsedAction.action,
+            parsedAction.observer,
+            () ->
+                buildDirectory.collectOutputs(
+                    parsedAction.outputDirectory, limits.outputBytes(), store));
+    if (result.exitCode() != 0) {
+      parsedAction.capture.ifPresent(
+          capture -> capture.copyFromHost(buildDirectory.folder(), buildDirectory.folder()));
+    }
+    return result;
   }
 
   private ProcessBuilder sandboxedProcessBuilder(SandboxSpec spec, Path scratch)
@@ -342,9 +402,14 @@ public final class LocalActionExecutor implements BuildActionExecutor {
       OutputCollector outputCollector)
       throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
-    ChildProcess.writeStdin(process, stdin);
+    if (!outputReader.hasFileServer()) {
+      ChildProcess.writeStdin(process, stdin);
+    }
     int exitCode = awaitExitCode(process, outputReader, action.timeouts(), observer);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+    if (exitCode != 0 && outputReader.hasFileServer()) {
+      outputReader.awaitCopy();
+    }
     Optional<List<OutputFile>> outputs =
         exitCode == 0 ? outputCollector.collect() : Optional.of(List.of());
     String sandboxName =
@@ -366,6 +431,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
         outputReader.progress().ifPresent(observer::onProgress);
         if (System.nanoTime() > deadline
             || outputReader.idleTime().compareTo(timeouts.idle()) > 0) {
+          copyFilesOfRunningBuild(process, outputReader);
           return TIMED_OUT;
         }
         if (outputReader.exceedsLimit()) {
@@ -379,6 +445,20 @@ public final class LocalActionExecutor implements BuildActionExecutor {
       return outputReader.exceedsLimit() ? OUTPUT_LIMIT_EXCEEDED : process.exitValue();
     } finally {
       ChildProcess.killTree(process);
+    }
+  }
+
+  private void copyFilesOfRunningBuild(Process process, SandboxOutputReader outputReader)
+      throws InterruptedException {
+    if (!outputReader.hasFileServer()) {
+      return;
+    }
+    outputReader.startFileServer();
+    long deadline = System.nanoTime() + COPY_TIMEOUT.toNanos();
+    while (!outputReader.isCopyFinished()
+        && System.nanoTime() < deadline
+        && !limits.areExceededBy(process)) {
+      Thread.sleep(POLL_INTERVAL_MILLIS);
     }
   }
 }

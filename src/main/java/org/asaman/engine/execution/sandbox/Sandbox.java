@@ -2,6 +2,7 @@ package org.asaman.engine.execution.sandbox;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /// A way to isolate a command without root privileges: bubblewrap, `unshare` or Landlock.
@@ -20,6 +21,13 @@ interface Sandbox {
   /// in a directory on the host, which the caller must create.
   default boolean hasMounts() {
     return true;
+  }
+
+  /// Returns the directory on the host that a build sees as `/`, if this sandbox emulates mounts.
+  ///
+  /// @param scratch the directory that was passed to [#commandLine]
+  default Optional<Path> emulatedRoot(Path scratch) {
+    return Optional.empty();
   }
 
   /// Returns true if this sandbox uses unprivileged Linux namespaces. Landlock does not.

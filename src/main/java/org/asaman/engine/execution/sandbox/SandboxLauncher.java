@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
@@ -122,7 +123,7 @@ record SandboxLauncher(
   /// Returns the full command line that launches `spec`. Writes helper files, such as the seccomp
   /// filter, into `folder`.
   List<String> commandLine(SandboxSpec spec, Path folder) throws IOException {
-    Path scratch = FilePermissions.createPublicFolder(folder.resolve("root"));
+    Path scratch = FilePermissions.createPublicFolder(sandboxScratch(folder));
     SandboxSystemMounts mounts =
         systemMounts.forSandbox(spec, FilePermissions.createPublicFolder(folder.resolve("system")));
     Path filterFile =
@@ -157,6 +158,15 @@ record SandboxLauncher(
             + UnshareSandbox.quote(sandboxCommand)
             + "\n");
     return command;
+  }
+
+  private static Path sandboxScratch(Path folder) {
+    return folder.resolve("root");
+  }
+
+  /// Returns [Sandbox#emulatedRoot] for the `folder` that was passed to [#commandLine].
+  Optional<Path> emulatedRoot(Path folder) {
+    return sandbox.emulatedRoot(sandboxScratch(folder));
   }
 
   SandboxLauncher withMounts(SandboxSystemMounts mounts) {

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.BuildStepProgress;
+import org.asaman.engine.execution.failedbuild.FailedBuildCapture;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.archive.ArchiveLimits;
@@ -23,6 +25,7 @@ import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.BulkReadInputStream;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Reads the output of a sandbox: the build log and a tar archive of the output directory.
 ///
@@ -40,6 +43,11 @@ final class SandboxOutputReader {
   private final LogTail logTail = new LogTail();
   private final BuildProgressParser progressParser = new BuildProgressParser();
   private volatile long lastOutputNanos = System.nanoTime();
+  private volatile boolean isCopyFinished;
+
+  /// The sandbox's stdin, if it stays open for requests to a file server.
+  private final Optional<OutputStream> sandboxInput;
+
   private final FutureTask<Long> logTask;
   private final FutureTask<List<OutputFile>> outputsTask;
 
@@ -47,22 +55,30 @@ final class SandboxOutputReader {
   ///
   /// @param archive a tar stream of the output files
   /// @param outputDirectory the folder name to prepend to each output file's name
+  /// @param capture present if the sandbox starts a file server when its build fails
   SandboxOutputReader(
       Process process,
       InputStream log,
       InputStream archive,
       String outputDirectory,
       SandboxLimits limits,
-      DiskCacheStore store) {
+      DiskCacheStore store,
+      Optional<FailedBuildCapture> capture) {
     this.store = store;
+    this.sandboxInput = capture.map(_ -> process.getOutputStream());
     this.logStream = new SizeLimitedStream(log, limits.logBytes());
     this.archiveStream = new SizeLimitedStream(archive, limits.outputBytes());
     this.logTask = ChildProcess.runInBackground(() -> readLog(process));
     this.outputsTask =
         ChildProcess.runInBackground(() -> {
           try {
-            return OutputFileSink.read(archiveStream, outputDirectory, store);
+            PushbackInputStream output = new PushbackInputStream(archiveStream);
+            return capture.isPresent()
+                    && capture.get().copyFromSandbox(process.getOutputStream(), output)
+                ? List.of()
+                : OutputFileSink.read(output, outputDirectory, store);
           } finally {
+            isCopyFinished = true;
             // Drain the pipe, or the sandbox would block and never exit.
             long _ = archiveStream.transferTo(OutputStream.nullOutputStream());
           }
@@ -86,6 +102,33 @@ final class SandboxOutputReader {
       }
     }
     return totalBytes;
+  }
+
+  boolean hasFileServer() {
+    return sandboxInput.isPresent();
+  }
+
+  /// Returns true if the sandbox's file server has sent all that asaman asked for.
+  boolean isCopyFinished() {
+    return isCopyFinished;
+  }
+
+  /// Starts the sandbox's file server while the build is still running.
+  void startFileServer() {
+    sandboxInput.ifPresent(input ->
+        ExceptionTranslator.runQuietly(() -> {
+          input.write('\n');
+          input.flush();
+        }));
+  }
+
+  /// Waits until the files that an ended sandbox has sent are written.
+  void awaitCopy() throws InterruptedException {
+    try {
+      var _ = outputsTask.get(1, TimeUnit.MINUTES);
+    } catch (TimeoutException | ExecutionException _) {
+      // The build's failure is reported in any case, and says if no copy was made.
+    }
   }
 
   Optional<BuildStepProgress> progress() {

@@ -16,6 +16,8 @@ import org.asaman.engine.execution.action.SandboxExecutionSettings;
 /// @param inputBinds mounts inside the working directory
 /// @param outputDirectory where the command writes its output files, relative to the working
 ///   directory; an empty string if there are no output files
+/// @param fileServer the command that lets asaman read the working directory if the build fails or
+///   times out; empty if the directory is not kept
 record SandboxSpec(
     String workingDirectory,
     List<BindMount> systemBinds,
@@ -23,7 +25,8 @@ record SandboxSpec(
     SortedMap<String, String> environment,
     List<String> arguments,
     String outputDirectory,
-    SandboxExecutionSettings settings) {
+    SandboxExecutionSettings settings,
+    List<String> fileServer) {
 
   /// Mounts the host file or directory `source` read-only at `target` in the sandbox.
   record BindMount(Path source, String target) {}
@@ -35,7 +38,7 @@ record SandboxSpec(
       List<String> arguments,
       SandboxExecutionSettings settings) {
     return new SandboxSpec(
-        workingDirectory, List.of(), List.of(), environment, arguments, "", settings);
+        workingDirectory, List.of(), List.of(), environment, arguments, "", settings, List.of());
   }
 
   SandboxSpec withSystemBinds(List<BindMount> systemBinds) {
@@ -46,7 +49,8 @@ record SandboxSpec(
         environment,
         arguments,
         outputDirectory,
-        settings);
+        settings,
+        fileServer);
   }
 
   /// The sandbox directory for inputs that are tar archives. Before the command starts,
@@ -72,6 +76,27 @@ record SandboxSpec(
       exit 0
       """;
 
+  /// Like [#RUN_SCRIPT], but calls the shell function `serve` if the command fails. A line on stdin
+  /// calls that function at once, which is how asaman reads the files of a build that timed out.
+  private static final String RUN_OR_SERVE_SCRIPT =
+      """
+      output=$1
+      shift
+      mkdir -p "$output"
+      exec 3<&0
+      { read -r line && trap '' TERM && serve; } <&3 &
+      exec 3<&-
+      : | "$@" >&2
+      status=$?
+      { kill $!; wait $!; } 2> /dev/null
+      if [ $status != 0 ]; then
+        serve
+        exit $status
+      fi
+      tar -C "$output" -cf - .
+      exit 0
+      """;
+
   /// Returns the shell command to run inside the sandbox. The shell extracts the input archives,
   /// runs the build, and writes the output files to stdout as a tar archive.
   List<String> innerCommand() {
@@ -85,11 +110,22 @@ record SandboxSpec(
                         UnshareSandbox.quote(archive.substring(ARCHIVE_DIRECTORY.length())),
                         UnshareSandbox.quote(archive)))
             .collect(Collectors.joining());
+    String runScript =
+        fileServer.isEmpty()
+            ? RUN_SCRIPT
+            : "serve() { %s 2> /dev/null; }\n"
+                    .formatted(UnshareSandbox.quote(withEnvironment(fileServer)))
+                + RUN_OR_SERVE_SCRIPT;
     List<String> command =
-        new ArrayList<>(
-            List.of("sh", "-c", extractScript + RUN_SCRIPT, "sh", outputDirectory, "env", "-i"));
+        new ArrayList<>(List.of("sh", "-c", extractScript + runScript, "sh", outputDirectory));
+    command.addAll(withEnvironment(arguments));
+    return command;
+  }
+
+  private List<String> withEnvironment(List<String> program) {
+    List<String> command = new ArrayList<>(List.of("env", "-i"));
     environment.forEach((name, value) -> command.add(name + "=" + value));
-    command.addAll(arguments);
+    command.addAll(program);
     return command;
   }
 

@@ -49,6 +49,7 @@ public final class CacheCleaner {
     ENTRY_DEPTH_BY_SECTION.put("cas", 2);
     ENTRY_DEPTH_BY_SECTION.put("ac", 2);
     ENTRY_DEPTH_BY_SECTION.put("logs", 1);
+    ENTRY_DEPTH_BY_SECTION.put(FailedBuildCache.FOLDER, 1);
     ENTRY_DEPTH_BY_SECTION.put("trees", 1);
     ENTRY_DEPTH_BY_SECTION.put("roots", 1);
     ENTRY_DEPTH_BY_SECTION.put("git", 1);

@@ -54,6 +54,7 @@ public final class DiskCacheStore implements AutoCloseable {
   private final Optional<Path> unsafeAncestor;
   private final PerRunTempDirectory tempDirectory;
   private final CacheUsageTracker usageTracker;
+  private final FailedBuildCache failedBuilds;
   private final PerKeyMutex<ProjectName> fetchLocks = new PerKeyMutex<>();
   private volatile boolean offline;
 
@@ -62,6 +63,7 @@ public final class DiskCacheStore implements AutoCloseable {
     this.unsafeAncestor = directory.unsafeAncestor();
     this.tempDirectory = tempDirectory;
     this.usageTracker = new CacheUsageTracker(root.resolve("lock"));
+    this.failedBuilds = new FailedBuildCache(root, tempDirectory);
   }
 
   /// Opens the cache at `root`, creating it if the folder is missing or empty.
@@ -89,6 +91,10 @@ public final class DiskCacheStore implements AutoCloseable {
 
   public Path root() {
     return root;
+  }
+
+  public FailedBuildCache failedBuilds() {
+    return failedBuilds;
   }
 
   /// Returns a parent folder whose permissions let other users replace the cache directory, if

@@ -17,6 +17,7 @@
 /// - `git/` holds partial clones of repositories.
 /// - `uv/` is uv's own cache, which [CacheCleaner] leaves alone.
 /// - `logs/` holds the log of each build.
+/// - `failed/` holds the directories of failed builds that `--keep-failed` has kept.
 /// - `tmp/` has a directory for each run, which is locked until the run ends. The next run removes
 ///   those of killed runs.
 ///

@@ -356,7 +356,8 @@ final class HostileBuildTest {
             new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
             List.of("sh", "-c", script),
             /* outputDirectory= */ "",
-            SandboxExecutionSettings.DEFAULT);
+            SandboxExecutionSettings.DEFAULT,
+            /* fileServer= */ List.of());
     command.addAll(
         new SandboxLauncher(
                 SandboxSystemMounts.forHost(List.of()), candidates.getFirst(), limits, mode.asRoot)

@@ -1,0 +1,80 @@
+package org.asaman.apps.cli.commands;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.apps.cli.commands.AbstractCliCommand.BuildServiceTask;
+import org.asaman.apps.cli.terminal.CommandHelpFormatter;
+import org.asaman.apps.cli.terminal.ProgressDisplay;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.FailedBuildPolicy;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.FailedBuildDirectory;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import picocli.CommandLine.Option;
+
+/// The `--keep-failed` option. Of all builds that fail in a run, it keeps the directories of those
+/// that the command reports.
+final class KeepFailedOption {
+  static final String NAME = "--keep-failed";
+
+  @Option(
+      names = NAME,
+      order = CommandHelpFormatter.BUILD_SECTION,
+      description =
+          "Keep the directory of a failed build in the cache, and print its path. Builds"
+              + " that run on a `--remote` server cannot be kept.")
+  boolean keepFailed;
+
+  BuildRequest applyTo(BuildRequest request) {
+    return request.withFailedBuildPolicy(
+        keepFailed ? FailedBuildPolicy.KEEP : FailedBuildPolicy.DELETE_WITH_HINT);
+  }
+
+  /// Returns a task that runs `task`, and publishes the directories that its error names.
+  <T> BuildServiceTask<T> wrap(BuildServiceTask<T> task) {
+    return wrap(task, _ -> Stream.empty());
+  }
+
+  /// Like [#wrap(BuildServiceTask)], for a task whose result can contain failures too.
+  <T> BuildServiceTask<T> wrap(BuildServiceTask<T> task, Function<T, Stream<Problem>> failures) {
+    if (!keepFailed) {
+      return task;
+    }
+    return (service, progress) -> {
+      try {
+        T result = task.run(service, progress);
+        failures.apply(result).forEach(problem -> publish(problem, service.store(), progress));
+        return result;
+      } catch (AsamanException e) {
+        publish(e.problem(), service.store(), progress);
+        throw e;
+      }
+    };
+  }
+
+  private static void publish(Problem problem, DiskCacheStore store, ProgressDisplay progress) {
+    switch (problem.rootCause()) {
+      case Problem.PackagesFailed failures ->
+          failures.problems().forEach(failure -> publish(failure, store, progress));
+      case Problem.Multiple failures ->
+          failures.problems().forEach(failure -> publish(failure, store, progress));
+      case Problem.BuildFailed failure
+          when failure.directory() instanceof FailedBuildDirectory.Kept(Path path, _) -> {
+        try {
+          store.failedBuilds().publish(path);
+        } catch (IOException e) {
+          progress.warn(
+              Message.of("failed to keep the build directory " + path)
+                  .withCause(ProblemFormatter.describe(e))
+                  .withHints(DiskCacheStore.ioErrorHints()));
+        }
+      }
+      default -> {}
+    }
+  }
+}

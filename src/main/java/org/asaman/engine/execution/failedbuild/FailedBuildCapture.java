@@ -1,0 +1,106 @@
+package org.asaman.engine.execution.failedbuild;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.commons.io.function.IOSupplier;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.FailedBuildDirectory;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.resource.ClasspathResources;
+
+/// Copies what one build wrote into its working directory. The build's inputs, such as its virtual
+/// environment, compilers and crates, are left out.
+public final class FailedBuildCapture implements AutoCloseable {
+  private final DiskCacheStore store;
+  private final String label;
+  private final Set<String> inputNames;
+  private final ScratchFolder folder;
+
+  /// The result so far. If it is `Kept`, its path is that of the temporary `folder`.
+  private volatile FailedBuildDirectory outcome =
+      new FailedBuildDirectory.Lost("the sandbox ended before its files could be copied");
+
+  /// @param label the start of the kept directory's name, such as `demo-1.0`
+  /// @param inputNames the names of the inputs in the working directory
+  public FailedBuildCapture(DiskCacheStore store, String label, Set<String> inputNames) {
+    this.store = store;
+    this.label = label;
+    this.inputNames = inputNames;
+    this.folder = store.createScratchFolder("failed");
+  }
+
+  /// Returns the command that serves a sandbox's files to [#copyFromSandbox].
+  ///
+  /// @param buildCommand a command that starts Python, with a script as its last argument
+  public static List<String> fileServerCommand(List<String> buildCommand) {
+    return Stream.concat(
+            buildCommand.stream().limit(buildCommand.size() - 1L),
+            Stream.of("-ISc", ClasspathResources.text("engine/exec/file_server.py")))
+        .toList();
+  }
+
+  /// Waits for a sandbox's first output, and copies the sandbox's files if its file server has
+  /// started. Otherwise returns false, and leaves the output unread.
+  public boolean copyFromSandbox(OutputStream stdin, PushbackInputStream stdout)
+      throws IOException {
+    int firstByte = stdout.read();
+    if (firstByte != SandboxFileClient.GREETING) {
+      if (firstByte >= 0) {
+        stdout.unread(firstByte);
+      }
+      return false;
+    }
+    copy(new SandboxFileClient(stdin, stdout)::workingDirectory);
+    // The file server exits when its input ends.
+    ExceptionTranslator.runQuietly(stdin::close);
+    return true;
+  }
+
+  /// Copies a working directory on the host, after every process of the build has ended.
+  ///
+  /// @param root the outermost directory that the build could write to
+  public void copyFromHost(Path root, Path workingDirectory) {
+    copy(() -> HostBuildFile.openDirectory(root, workingDirectory));
+  }
+
+  private void copy(IOSupplier<BuildFile> directory) {
+    try {
+      outcome =
+          new FailedBuildDirectory.Kept(
+              folder.path(),
+              FailedBuildCopier.copy(
+                  directory.get(), inputNames, folder.path(), FailedBuildCopier.Limits.DEFAULT));
+    } catch (IOException e) {
+      outcome = new FailedBuildDirectory.Lost(ProblemFormatter.describe(e));
+    }
+  }
+
+  /// Hands the copy to the cache, under a name that is specific to this failure.
+  public FailedBuildDirectory stage(Digest action, Digest log) {
+    FailedBuildDirectory directory = outcome;
+    if (!(directory instanceof FailedBuildDirectory.Kept copy)) {
+      return directory;
+    }
+    String hash = Digest.ofLines(action.toString(), log.toString()).hash().substring(0, 8);
+    try {
+      return new FailedBuildDirectory.Kept(
+          store.failedBuilds().stage(copy.path(), label + "-" + hash), copy.omissions());
+    } catch (IOException e) {
+      return new FailedBuildDirectory.Lost(ProblemFormatter.describe(e));
+    }
+  }
+
+  /// Deletes the copy, unless [#stage] has moved it.
+  @Override
+  public void close() {
+    folder.close();
+  }
+}

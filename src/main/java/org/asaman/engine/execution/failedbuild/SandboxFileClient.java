@@ -1,0 +1,165 @@
+package org.asaman.engine.execution.failedbuild;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the files in a running sandbox, by sending requests to `file_server.py`. A build can
+/// answer in that script's place, so every answer is checked.
+final class SandboxFileClient {
+  /// The first byte that the script sends. No tar archive of a build's outputs starts with it.
+  static final int GREETING = 1;
+
+  private static final int END_OF_ANSWER = 0;
+  private static final int UNREADABLE = -1;
+  private static final int MAX_CHUNK_BYTES = 1 << 16;
+  private static final int MAX_NAME_BYTES = 255;
+
+  /// A directory entry starts with its mode and size, which its name follows.
+  private static final int NAME_OFFSET = Integer.BYTES + Long.BYTES;
+
+  // These are the bits of `st_mode` in stat(2).
+  private static final int TYPE_MASK = 0xf000;
+  private static final int DIRECTORY_TYPE = 0x4000;
+  private static final int REGULAR_FILE_TYPE = 0x8000;
+  private static final int OWNER_EXECUTE = 0x40;
+
+  private final OutputStream requests;
+  private final DataInputStream answers;
+
+  SandboxFileClient(OutputStream requests, InputStream answers) {
+    this.requests = requests;
+    this.answers = new DataInputStream(answers);
+  }
+
+  BuildFile workingDirectory() {
+    return new SandboxFile(null, ".".getBytes(US_ASCII), BuildFile.Kind.DIRECTORY, 0);
+  }
+
+  private interface ChunkConsumer {
+    void accept(byte[] chunk) throws IOException;
+  }
+
+  /// Sends a request, and passes on the answer. Returns false if the file is unreadable.
+  private boolean request(String operation, String hexPath, long limit, ChunkConsumer consumer)
+      throws IOException {
+    requests.write((operation + " " + hexPath + " " + limit + "\n").getBytes(US_ASCII));
+    requests.flush();
+    try {
+      for (int length = answers.readInt(); length != END_OF_ANSWER; length = answers.readInt()) {
+        if (length == UNREADABLE) {
+          return false;
+        }
+        requireValid(length > 0 && length <= MAX_CHUNK_BYTES);
+        byte[] chunk = new byte[length];
+        answers.readFully(chunk);
+        consumer.accept(chunk);
+      }
+      return true;
+    } catch (EOFException e) {
+      throw new IOException("the sandbox ended too early", e);
+    }
+  }
+
+  private static void requireValid(boolean condition) throws IOException {
+    if (!condition) {
+      throw new IOException("the sandbox sent an invalid answer");
+    }
+  }
+
+  private final class SandboxFile implements BuildFile {
+    private final @Nullable SandboxFile parent;
+
+    /// The name as bytes, because it need not be valid UTF-8.
+    private final byte[] rawName;
+
+    private final Kind kind;
+    private final long size;
+
+    SandboxFile(@Nullable SandboxFile parent, byte[] rawName, Kind kind, long size) {
+      this.parent = parent;
+      this.rawName = rawName;
+      this.kind = kind;
+      this.size = size;
+    }
+
+    @Override
+    public String name() {
+      return new String(rawName, UTF_8);
+    }
+
+    @Override
+    public Kind kind() {
+      return kind;
+    }
+
+    @Override
+    public long size() {
+      return size;
+    }
+
+    private String hexPath() {
+      HexFormat hex = HexFormat.of();
+      return (parent == null ? "" : parent.hexPath() + hex.toHexDigits((byte) '/'))
+          + hex.formatHex(rawName);
+    }
+
+    @Override
+    public Optional<List<BuildFile>> list(int maxEntries) throws IOException {
+      List<BuildFile> entries = new ArrayList<>();
+      ChunkConsumer collector =
+          chunk -> {
+            requireValid(entries.size() < maxEntries);
+            entries.add(parseEntry(chunk));
+          };
+      return request("list", hexPath(), maxEntries, collector)
+          ? Optional.of(entries)
+          : Optional.empty();
+    }
+
+    private SandboxFile parseEntry(byte[] chunk) throws IOException {
+      requireValid(chunk.length > NAME_OFFSET && chunk.length <= NAME_OFFSET + MAX_NAME_BYTES);
+      ByteBuffer fields = ByteBuffer.wrap(chunk);
+      int mode = fields.getInt();
+      long entrySize = fields.getLong();
+      requireValid(entrySize >= 0);
+      byte[] entryName = Arrays.copyOfRange(chunk, NAME_OFFSET, chunk.length);
+      return switch (mode & TYPE_MASK) {
+        case REGULAR_FILE_TYPE ->
+            new SandboxFile(
+                this,
+                entryName,
+                (mode & OWNER_EXECUTE) == 0 ? Kind.FILE : Kind.EXECUTABLE,
+                entrySize);
+        case DIRECTORY_TYPE -> new SandboxFile(this, entryName, Kind.DIRECTORY, 0);
+        default -> new SandboxFile(this, entryName, Kind.SPECIAL, 0);
+      };
+    }
+
+    @Override
+    public boolean copyTo(OutputStream out) throws IOException {
+      long[] remainingBytes = {size};
+      return request(
+          "read",
+          hexPath(),
+          size,
+          chunk -> {
+            remainingBytes[0] -= chunk.length;
+            requireValid(remainingBytes[0] >= 0);
+            out.write(chunk);
+          });
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package org.asaman.engine.host.cache;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.asaman.engine.host.files.WindowsFileOperationRetrier;
+
+/// The directories that `--keep-failed` keeps, in the cache's `failed` folder.
+///
+/// A run does not report every failed build, because a retry may follow. So each directory is first
+/// staged among the run's temporary files, and is deleted with them unless it is published.
+public final class FailedBuildCache {
+  static final String FOLDER = "failed";
+
+  private final Path folder;
+  private final PerRunTempDirectory tempDirectory;
+
+  /// Maps the path at which a directory would be published to its temporary path.
+  private final Map<Path, Path> stagedPaths = new HashMap<>();
+
+  FailedBuildCache(Path cacheRoot, PerRunTempDirectory tempDirectory) {
+    this.folder = cacheRoot.resolve(FOLDER);
+    this.tempDirectory = tempDirectory;
+  }
+
+  /// Takes over a temporary directory, and returns the path that it will have after [#publish].
+  public synchronized Path stage(Path directory, String name) throws IOException {
+    Path target = Files.createDirectories(folder).resolve(name);
+    Path stagedPath = tempDirectory.newFilePath();
+    WindowsFileOperationRetrier.move(directory, stagedPath);
+    Path previousPath = stagedPaths.put(target, stagedPath);
+    if (previousPath != null) {
+      tempDirectory.delete(previousPath);
+    }
+    return target;
+  }
+
+  /// Moves a staged directory to `target`, where it replaces that of an earlier run. Does nothing
+  /// if the directory is already published.
+  public synchronized void publish(Path target) throws IOException {
+    Path stagedPath = stagedPaths.remove(target);
+    if (stagedPath == null) {
+      return;
+    }
+    if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+      WindowsFileOperationRetrier.move(target, tempDirectory.newFilePath());
+    }
+    WindowsFileOperationRetrier.move(stagedPath, target);
+  }
+}

@@ -1,0 +1,45 @@
+package org.asaman.formats.problem;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/// What became of the directory in which a build failed.
+public sealed interface FailedBuildDirectory {
+  Hint KEEP_HINT = Hint.of("to keep the build's directory and examine it, pass `--keep-failed`");
+
+  /// The directory was not copied.
+  enum NotKept implements FailedBuildDirectory {
+    /// The error does not mention the directory, as `--keep-failed` is unavailable or cannot help.
+    NOT_APPLICABLE,
+    /// The user did not pass `--keep-failed`, which would have kept the directory.
+    NOT_REQUESTED,
+    /// The user passed `--keep-failed`, but the build ran on a build server.
+    REMOTE
+  }
+
+  /// The directory has a copy at `path`.
+  ///
+  /// @param omissions a line for each kind of file that the copy lacks
+  record Kept(Path path, List<String> omissions) implements FailedBuildDirectory {}
+
+  /// The user passed `--keep-failed`, but the directory could not be copied.
+  record Lost(String reason) implements FailedBuildDirectory {}
+
+  /// Adds what the user should know about the directory to the error of its build.
+  default Message addTo(Message error) {
+    String lostPrefix = "the build's directory was not kept: ";
+    return switch (this) {
+      case NotKept.NOT_APPLICABLE -> error;
+      case NotKept.NOT_REQUESTED -> error.withHints(KEEP_HINT);
+      case NotKept.REMOTE ->
+          error
+              .withDetail(lostPrefix + "the build ran on a build server")
+              .withHints(Hint.of("to build on this machine and keep it, remove `--remote`"));
+      case Kept(Path path, List<String> omissions) ->
+          error
+              .withDetail("build directory: " + path)
+              .withDetails(omissions.stream().map("  "::concat).toList());
+      case Lost(String reason) -> error.withDetail(lostPrefix + reason);
+    };
+  }
+}
