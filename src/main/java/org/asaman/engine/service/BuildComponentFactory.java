@@ -179,7 +179,13 @@ final class BuildComponentFactory {
 
     BuildEnvironmentFactory environmentFactory = new BuildEnvironmentFactory(indexes.uv(), python);
     actionRunner =
-        new BuildActionRunner(system, remoteClient, sourceFetcher, environmentFactory, listener);
+        new BuildActionRunner(
+            system,
+            remoteClient,
+            sourceFetcher,
+            environmentFactory,
+            settings.failedBuilds(),
+            listener);
     actionFactory =
         new BuildActionFactory(
             resources, sourceFetcher, system, settings, plan.request().sandbox());

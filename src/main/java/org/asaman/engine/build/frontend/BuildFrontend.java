@@ -17,7 +17,6 @@ import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironme
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.action.BuildAction;
-import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.crates.VendoredCrates;
@@ -381,7 +380,7 @@ public record BuildFrontend(
         cachedResult.isPresent()
             ? cachedResult.get()
             : request.isQueryOnly()
-                ? runner.execute(source, BuildActionExecutor.BUILD_PHASE, action, environment)
+                ? runner.executeQuery(source, action, environment)
                 : runner.executeBuild(source, action, environment);
     return new Attempt(
         pureAction,

@@ -120,7 +120,8 @@ public record BuildLogReporter(
             explanation.lines(),
             save(source, result).toString(),
             explanation.hint().suggestedSettings(),
-            explanation.sourceIncomplete()));
+            explanation.sourceIncomplete(),
+            result.directory()));
   }
 
   /// Returns the error for a build that succeeded but produced a wheel for the wrong platform.
