@@ -32,6 +32,7 @@ final class ReproducibilityCheck {
           && !planned.line().wheelHashes().containsAll(listed.hashesOf(wheel.release()))
           && !planned.usesOwnTool()
           && !plan.changesBuildTag(planned)
+          && !plan.project().changesToolFiles(planned.target(), planned.lockedRelease())
           && hasSameInputs(plan.project(), planned, wheel)) {
         Problem problem = hashMismatch(wheel, plan.request());
         failures.add(PackageBuildOutcome.Failed.rejected(planned.lockedRelease(), problem));

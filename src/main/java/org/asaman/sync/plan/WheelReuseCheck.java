@@ -167,6 +167,7 @@ public final class WheelReuseCheck {
     SyncRequest request = project.request();
     return request.locked()
         || ((!planned.usesOwnTool() || !request.sources().mayBuild())
+            && !project.changesToolFiles(planned.target(), planned.lockedRelease())
             && planned.target().status().orElseThrow().isUpToDate(planned.entry().orElseThrow()));
   }
 

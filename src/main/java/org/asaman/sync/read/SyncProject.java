@@ -52,6 +52,23 @@ public record SyncProject(
     return newLock.isEmpty() && (!outdated.isEmpty() || request.upgrade().isUpgrade());
   }
 
+  /// Whether the updated lock pins other files of a package's build tools than the committed one,
+  /// though their versions are the same.
+  public boolean changesToolFiles(SyncTarget target, Release release) {
+    return newLock.isPresent()
+        && committedLock
+            .flatMap(lock -> lock.find(target.key()))
+            .filter(old -> old.hasOtherToolFiles(release, target.lock()))
+            .isPresent();
+  }
+
+  /// The same for any target that builds this release.
+  public boolean changesToolFiles(Release release) {
+    return targets.stream()
+        .anyMatch(target ->
+            changesToolFiles(target, release) || changesToolFiles(target, release.withoutLocal()));
+  }
+
   /// Explains why asaman's lock is out of date, with one message for each reason.
   public List<String> lockDifferences() {
     return outdated.stream().map(BuildLockStalenessReport.Difference::message).distinct().toList();

@@ -200,7 +200,11 @@ record WheelFolderUpdate(
   }
 
   private void warnOfReplacing(WheelFile old, WheelFile wheel) {
-    if ((old.inputs().equals(wheel.inputs()) && (old.isOwn() || !ownership.wrote(old)))
+    boolean hasNewToolFiles =
+        project.listed().has(old) && project.changesToolFiles(wheel.release());
+    if ((old.inputs().equals(wheel.inputs())
+            && !hasNewToolFiles
+            && (old.isOwn() || !ownership.wrote(old)))
         || (old.record().isEmpty() && old.hasRecordFile() && !wasInterrupted(old, wheel))) {
       String problem = old.file() + " differs from the wheel that its locked inputs produce";
       if (project.request().locked()) {

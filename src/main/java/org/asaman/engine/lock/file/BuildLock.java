@@ -30,6 +30,7 @@ import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SyncedProjectHints;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -349,6 +350,27 @@ public record BuildLock(
       }
     }
     return toolchain.equals(other.toolchain) && fromSource == other.fromSource;
+  }
+
+  /// Returns true if `other` pins other files for the same version of a tool that builds `release`.
+  /// [#canonicalPinsText] does not show that.
+  public boolean hasOtherToolFiles(Release release, BuildLock other) {
+    if (builders.containsKey(release) || other.builders.containsKey(release)) {
+      return builderOf(release).hasOtherToolFiles(release, other.builderOf(release));
+    }
+    return sourceBuildEntries(release)
+        .anyMatch(entry -> {
+          LockedPackage otherEntry = other.packages.get(entry.release());
+          return otherEntry != null
+              && entry.buildRequirements().equals(otherEntry.buildRequirements())
+              && !toolHashes(entry).equals(other.toolHashes(otherEntry));
+        });
+  }
+
+  private Set<Hash> toolHashes(LockedPackage entry) {
+    return toolPins(entry).stream()
+        .flatMap(pin -> pin.hashes().stream())
+        .collect(Collectors.toSet());
   }
 
   /// Returns a text listing of the pinned inputs that affect a package's wheel.
