@@ -34,6 +34,8 @@ class SystemPathsTest {
               Map.entry("frontend.BuildActionFactory", "what stands for /proc where there is none"),
               Map.entry("buildenv.BuildEnvironmentVariables", "paths inside the sandbox"),
               Map.entry("install.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
+              Map.entry("frontend.InstalledCondaPackages", "paths in a root file system"),
+              Map.entry("frontend.SystemPackageAdvisor", "paths inside the sandbox"),
               Map.entry("toolchain.RootfsInfoReader", "paths in a root file system"),
               Map.entry(
                   "platform.DistroPackageLookup", "tells distributions apart, if it is there"),

@@ -58,7 +58,7 @@ class HintsTest {
               "ReleaseBuildSummaryFormatter|WheelRepairOptions|WheelWithBuildRecord|WheelBuildService",
               "build"),
           mapFilesToCommands(
-              "BuildInputOptions|AuditwheelDownloader|BuildFixAdvisor|DistroPackageLookup|RequirementsFileBuildPlanner|LocalProjectBuildPlanner",
+              "BuildInputOptions|AuditwheelDownloader|Build(?:Fix|Requirement|Python)Advisor|DistroPackageLookup|RequirementsFileBuildPlanner|LocalProjectBuildPlanner",
               "build stress"),
           mapFilesToCommands(
               "ToolchainPlanner|TargetSystemFactory|CompilerPinningOptions", "build stress lock"),

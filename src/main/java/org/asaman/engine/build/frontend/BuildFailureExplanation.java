@@ -2,6 +2,8 @@ package org.asaman.engine.build.frontend;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 
 /// An excerpt from a failed build's log, with a hint on how to fix the failure if its cause is
@@ -11,64 +13,63 @@ import java.util.regex.Matcher;
 public record BuildFailureExplanation(
     List<String> lines, BuildFailureHint hint, boolean sourceIncomplete) {
 
-  private static final String CARGO_PROGRESS_PREFIX = "    Building [";
-  private static final int MAX_EXCERPT_LINES = 12;
+  /// Only the first real error and the tail of a log are scanned, so that huge build output cannot
+  /// keep the regular expressions running for hours.
+  private static final int MAX_SCANNED_CHARS = 1 << 20;
 
-  /// Only the tail of a log is scanned, so that huge build output cannot keep the regular
-  /// expressions running for hours.
-  private static final int MAX_LOG_CHARS = 1 << 20;
-
-  private static final int MAX_LINE_LENGTH = 1000;
-
-  /// Searches the end of a build log for a known error, such as a missing header. Returns a
-  /// suggested fix and a log excerpt without terminal escape sequences.
+  /// Searches a build log for a known error, such as a missing header. Returns a suggested fix and
+  /// a log excerpt without terminal escape sequences.
   ///
   /// If several errors match, prefers one whose fix is not yet in the user's settings.
-  static BuildFailureExplanation fromLog(String log, BuildFixAdvisor advisor) {
-
-    List<String> logLines =
-        log.substring(Math.max(0, log.length() - MAX_LOG_CHARS))
-            .lines()
-            .map(line -> line.substring(0, Math.min(line.length(), MAX_LINE_LENGTH)))
-            .map(line -> line.replaceAll("\u001b\\[[0-9;?]*[ -/]*[@-~]", "").stripTrailing())
-            .filter(line -> !line.isEmpty() && !line.startsWith(CARGO_PROGRESS_PREFIX))
-            .toList();
+  static BuildFailureExplanation fromLog(String text, BuildFixAdvisor advisor) {
+    BuildLog log = BuildLog.parse(text);
+    List<String> lines = log.lines();
+    List<Integer> scannedLines = selectLines(log);
     List<BuildFailureExplanation> fallbacks = new ArrayList<>();
     for (BuildFailurePattern pattern : BuildFailurePattern.ALL) {
-      // Search backwards, because the last matching line is closest to the failure.
-      for (int lineIndex = logLines.size() - 1; lineIndex >= 0; lineIndex--) {
+      for (int index : scannedLines) {
         String nextLine =
-            lineIndex + 1 < logLines.size() ? " " + logLines.get(lineIndex + 1).strip() : "";
-        Matcher matcher = pattern.regex().matcher(logLines.get(lineIndex) + nextLine);
-        if (matcher.find()) {
-          BuildFailureExplanation explanation =
-              new BuildFailureExplanation(
-                  excerpt(logLines, lineIndex),
-                  pattern.createHint(matcher, logLines, lineIndex, advisor),
-                  pattern.isMissingFile());
-          if (explanation.hint().equals(BuildFailureHint.UNKNOWN)) {
-            break;
-          }
-          if (!explanation.hint().isAlreadyApplied()) {
-            return explanation;
-          }
-          fallbacks.add(explanation);
-          break;
+            index + 1 < lines.size() && !log.isSurvivedError(index + 1)
+                ? " " + lines.get(index + 1).strip()
+                : "";
+        Matcher matcher = pattern.regex().matcher(lines.get(index) + nextLine);
+        if ((pattern.isLoose() && log.isSurvived(index)) || !matcher.find()) {
+          continue;
         }
+        BuildFailureHint hint = pattern.createHint(matcher, lines, index, advisor);
+        if (hint.equals(BuildFailureHint.UNKNOWN)) {
+          continue;
+        }
+        BuildFailureExplanation explanation =
+            new BuildFailureExplanation(
+                log.excerpt(OptionalInt.of(index)), hint, pattern.isMissingFile());
+        if (!hint.isAlreadyApplied()) {
+          return explanation;
+        }
+        fallbacks.add(explanation);
+        break;
       }
     }
     return fallbacks.isEmpty()
         ? new BuildFailureExplanation(
-            excerpt(logLines, logLines.size()),
+            log.excerpt(OptionalInt.empty()),
             BuildFailureHint.UNKNOWN,
             /* sourceIncomplete= */ false)
         : fallbacks.getFirst();
   }
 
-  /// Returns the log lines to show to the user, normally the last ones. If the error at
-  /// `causeIndex` is further up, the excerpt starts there instead.
-  private static List<String> excerpt(List<String> log, int causeIndex) {
-    int start = Math.max(0, Math.min(causeIndex, log.size() - MAX_EXCERPT_LINES));
-    return log.subList(start, Math.min(log.size(), start + MAX_EXCERPT_LINES));
+  /// Returns the indexes of the lines to scan. They run backwards, because the last matching line
+  /// is closest to the failure.
+  private static List<Integer> selectLines(BuildLog log) {
+    TreeSet<Integer> indexes = new TreeSet<>();
+    log.firstError().ifPresent(indexes::add);
+    int chars = 0;
+    for (int index = log.lines().size() - 1; index >= 0 && chars < MAX_SCANNED_CHARS; index--) {
+      chars += log.lines().get(index).length() + 1;
+      if (!log.isSurvivedError(index)) {
+        indexes.add(index);
+      }
+    }
+    return List.copyOf(indexes.reversed());
   }
 }

@@ -54,6 +54,11 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
   /// first version that supports both the 2024 edition and `Cargo.lock` version 4.
   private static final String DEFAULT_REQUIRED_RUST = "1.85";
 
+  /// Whether the pattern also matches the notices of a build that goes on without a program.
+  boolean isLoose() {
+    return kind.equals("tool") || kind.equals("command");
+  }
+
   boolean isMissingFile() {
     return kind.equals("file");
   }
@@ -66,16 +71,17 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
         match.groupCount() > 0 ? argument.replace("$1", capturedText) : argument;
     return switch (kind) {
       case "do" -> BuildFailureHint.of(parseDiagnosis(capturedText), Optional.empty());
-      case "requires" -> advisor.suggestBuildRequirement(expandedArgument);
-      case "bound" -> advisor.suggestVersionBound(Requirement.parse(argument));
-      case "older" -> advisor.suggestOlderProgram(argument);
-      case "removed" -> advisor.explainRemovedFeature(capturedText, argument);
-      case "exception" -> advisor.suggestOlderPython();
-      case "link" -> advisor.suggestLinkerFlag(argument);
-      case "folder" -> advisor.suggestIncludePath(capturedText, argument);
+      case "requires" -> advisor.buildRequirements().suggestBuildRequirement(expandedArgument);
+      case "bound" -> advisor.buildRequirements().suggestVersionBound(Requirement.parse(argument));
+      case "older" -> advisor.systemPackages().suggestOlderProgram(argument);
+      case "removed" -> advisor.pythons().explainRemovedFeature(capturedText, argument);
+      case "exception" -> advisor.pythons().suggestOlderPython();
+      case "link" -> advisor.systemPackages().suggestLinkerFlag(argument);
+      case "folder" -> advisor.systemPackages().suggestIncludePath(capturedText, argument);
       case "fetch" ->
           advisor.explainDownload(
               match.groupCount() > 0 ? expandedArgument : describeDownload(log, lineIndex));
+      case "command" -> advisor.systemPackages().suggestSystemPackage(Kind.PROGRAM, capturedText);
       case "network" -> advisor.explainDownload(expandedArgument);
       case "wrap" ->
           advisor.explainDownload(
@@ -102,10 +108,19 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
               "since version 4, CMake refuses this old project",
               "CMAKE_POLICY_VERSION_MINIMUM",
               "3.5");
+      case "tool" ->
+          advisor.systemPackages().suggestKnownProgram(capturedText.toLowerCase(Locale.ROOT));
+      case "cargo" ->
+          advisor.distro().equals(DistroPackageLookup.CONDA_FORGE)
+              ? advisor.systemPackages().suggestSystemPackage(Kind.PROGRAM, "cargo")
+              : BuildFailureHint.of(
+                  "it needs a Rust compiler",
+                  Hint.of("install Rust so that cargo and rustc are on PATH"));
       case "rust" -> rustUpgradeHint(log, advisor.distro());
       default ->
-          advisor.suggestSystemPackage(
-              Kind.valueOf(kind.toUpperCase(Locale.ROOT)), expandedArgument);
+          advisor
+              .systemPackages()
+              .suggestSystemPackage(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), expandedArgument);
     };
   }
 

@@ -7,18 +7,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageBuildConfig;
-import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.resource.ClasspathResources;
 
-/// Suggests package settings that may fix a failed build.
+/// Suggests package settings that may fix a failed build. It holds the facts about that build, and
+/// leaves three topics to [SystemPackageAdvisor], [BuildRequirementAdvisor] and
+/// [BuildPythonAdvisor].
 ///
 /// The build log is untrusted, so a setting that `--fix` saves never quotes the log. Suggested
 /// packages come only from asaman's built-in tables or the application's dependencies.
@@ -27,6 +28,7 @@ import org.asaman.formats.resource.ClasspathResources;
 /// @param declaredRequirements the package's `build-system.requires`
 /// @param applicationPackages the application's dependencies, each with its allowed versions
 /// @param olderPythons the values of `build-python` that could build this package, oldest first
+/// @param installed what the build already had from conda-forge
 record BuildFixAdvisor(
     Release release,
     PackageBuildConfig config,
@@ -35,19 +37,16 @@ record BuildFixAdvisor(
     BuildToolSource toolSource,
     DistroPackageLookup distro,
     Map<ProjectName, VersionSpecifierSet> applicationPackages,
-    List<String> olderPythons) {
+    List<String> olderPythons,
+    InstalledCondaPackages installed) {
   /// Python's default compiler flags. When asaman suggests a `CFLAGS` value to the user, it must
   /// include these flags, because setuptools drops them once `CFLAGS` is set.
   static final String PYTHON_DEFAULT_CFLAGS = "-O3 -fwrapv -DNDEBUG";
 
   private static final String PRETEND_VERSION_VARIABLE = "SETUPTOOLS_SCM_PRETEND_VERSION";
 
-  /// The last Python with `distutils`, `imp` and `SafeConfigParser`. Nearly every old build script
-  /// runs on it, so most projects need to download only this one.
-  private static final String PREFERRED_BUILD_PYTHON = "3.11";
-
   /// Maps modules that build scripts often import to the projects that provide them.
-  private static final Map<String, ProjectName> PROJECTS_BY_MODULE =
+  static final Map<String, ProjectName> PROJECTS_BY_MODULE =
       ClasspathResources.lines("engine/frontend/build-modules.tsv")
           .map(line -> line.split("\t", -1))
           .collect(Collectors.toMap(row -> row[0], row -> ProjectName.of(row[1])));
@@ -63,26 +62,40 @@ record BuildFixAdvisor(
     INTERPRETER
   }
 
-  /// Returns the location of the package's settings for use in a message, such as
-  /// `[tool.asaman.packages.demo] of pyproject.toml`.
-  private String describeSettingsTable() {
-    return "[" + config.file().tableName(projectName()) + "] of " + config.file().path();
+  SystemPackageAdvisor systemPackages() {
+    return new SystemPackageAdvisor(this);
   }
 
-  private Hint settingHint(String purpose, String key, Object value) {
+  BuildRequirementAdvisor buildRequirements() {
+    return new BuildRequirementAdvisor(this);
+  }
+
+  BuildPythonAdvisor pythons() {
+    return new BuildPythonAdvisor(this);
+  }
+
+  Hint settingHint(String purpose, String key, Object value) {
     return config.file().packageHint(purpose, projectName(), key, value);
   }
 
-  private Hint checkSettingsHint(String settings) {
-    return Hint.of("check " + settings + " in " + describeSettingsTable());
+  /// Points to the user's settings for the package. Without any, the setting is built in or only
+  /// being tried.
+  Hint checkSettingsHint(String settings) {
+    return config.file().hasTable()
+        ? Hint.of("check " + settings + " for " + projectName() + " in " + config.file().path())
+        : Hint.of(
+            "use another version of the package, or fix its source with the `patches` setting");
   }
 
-  private String projectName() {
-    return toolSource == BuildToolSource.PROJECT ? "YOUR-PROJECT" : release.name().value();
+  String projectName() {
+    return toolSource == BuildToolSource.PROJECT
+            && release.name().equals(SourcePackage.PLACEHOLDER_RELEASE.name())
+        ? "YOUR-PROJECT"
+        : release.name().value();
   }
 
   /// Returns the name of the table for settings that suit only this version, such as `demo==1.0`.
-  private String releaseTable() {
+  String releaseTable() {
     return isVersionUnknown() ? projectName() : release.toString();
   }
 
@@ -95,170 +108,6 @@ record BuildFixAdvisor(
         .equals(SourcePackage.PLACEHOLDER_RELEASE.version().toString());
   }
 
-  /// Whether the application requires one version, so that a table for it applies before the
-  /// download.
-  private boolean hasExactVersion() {
-    return applicationPackages
-        .getOrDefault(release.name(), VersionSpecifierSet.ANY)
-        .pinnedVersion()
-        .isPresent();
-  }
-
-  /// Suggests the system or conda package that provides a missing header, library, pkg-config
-  /// module or program.
-  BuildFailureHint suggestSystemPackage(DistroPackageLookup.Kind kind, String name) {
-    String message = "it needs " + kind.describe(name);
-    if (!distro.equals(DistroPackageLookup.CONDA_FORGE)) {
-      return BuildFailureHint.of(message, distro.installHints(kind, name));
-    }
-    Optional<String> condaPackage =
-        DistroPackageLookup.findCondaPackage(kind, name)
-            .or(() -> findCondaPackageByStem(kind, name));
-    if (condaPackage.isEmpty()) {
-      return BuildFailureHint.of(
-          message,
-          settingHint(
-              "if a conda-forge package provides it", "libraries", List.of("CONDA-PACKAGE")),
-          Hint.of("if it is the package's own file, ask the maintainers to add it to the sdist"));
-    }
-    return isLibraryConfigured(condaPackage.get())
-        ? BuildFailureHint.alreadyApplied(
-            message + ", which conda-forge's " + condaPackage.get() + " provides",
-            checkSettingsHint("`libraries` and `environment`"))
-        : toHint(
-            message,
-            new SuggestedBuildSettings(
-                projectName(),
-                "the build needs " + kind.noun() + " of " + condaPackage.get(),
-                Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(condaPackage.get())),
-                Map.of()));
-  }
-
-  /// Finds the conda package for a library, ignoring a `lib` prefix or `-config` suffix. For
-  /// example, `libgsl` and `gsl-config` both have the stem `gsl`, and usually come from the same
-  /// package.
-  private static Optional<String> findCondaPackageByStem(
-      DistroPackageLookup.Kind kind, String name) {
-    String stem = name.replaceFirst("^lib", "").replaceFirst("[-_]config$", "");
-    boolean refersToLibrary =
-        kind != DistroPackageLookup.Kind.HEADER
-            && (kind != DistroPackageLookup.Kind.PROGRAM || name.endsWith("config"));
-    return Stream.of(DistroPackageLookup.Kind.DEPENDENCY, DistroPackageLookup.Kind.LIBRARY)
-        .filter(_ -> refersToLibrary)
-        .flatMap(lookupKind ->
-            Stream.of(stem, "lib" + stem)
-                .flatMap(candidate ->
-                    DistroPackageLookup.findCondaPackage(lookupKind, candidate).stream()))
-        .findFirst();
-  }
-
-  /// Returns true if the user's `libraries` setting explicitly includes (`zlib`) or excludes
-  /// (`!zlib`) a library. An empty list excludes all libraries.
-  private boolean isLibraryConfigured(String library) {
-    return config
-        .libraries()
-        .filter(libraries ->
-            libraries.isEmpty()
-                || libraries.stream()
-                    .map(PackageBuildConfig::libraryName)
-                    .anyMatch(library::equals))
-        .isPresent();
-  }
-
-  /// Suggests downgrading a program that is too new for the build.
-  ///
-  /// @param requirement the requirement to suggest, such as `swig<4.4`. Never pass text from the
-  ///   build log, because a malicious package could then choose what the user installs
-  BuildFailureHint suggestOlderProgram(String requirement) {
-    String message = "the build needs " + requirement;
-    return distro.equals(DistroPackageLookup.CONDA_FORGE)
-            && !isLibraryConfigured(PackageBuildConfig.libraryName(requirement))
-        ? toHint(
-            new SuggestedBuildSettings(
-                releaseTable(),
-                message,
-                Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(requirement)),
-                Map.of()))
-        : BuildFailureHint.alreadyApplied(
-            message,
-            distro.equals(DistroPackageLookup.CONDA_FORGE)
-                ? checkSettingsHint("`libraries`")
-                : Hint.of("install a matching version so that it is first on PATH"));
-  }
-
-  /// Explains that the build uses something that Python has removed, and suggests `build-python`.
-  ///
-  /// @param name what the build uses. It comes from the log, and goes only into the message
-  /// @param lastPython the last minor version that has it
-  BuildFailureHint explainRemovedFeature(String name, String lastPython) {
-    String message = "the build script uses " + name + ", which Python removed after " + lastPython;
-    List<String> pythons =
-        olderPythons.stream()
-            .filter(python -> PythonVersionName.OLDEST_FIRST.compare(python, lastPython) <= 0)
-            .toList();
-    return preferredPython(pythons)
-        .or(() -> pythons.stream().findFirst())
-        .map(python -> suggestBuildPython(message, python))
-        .orElseGet(() ->
-            BuildFailureHint.of(
-                message,
-                Hint.of(
-                    "use a newer version of the package, or pass an older Python with `--python`")));
-  }
-
-  /// Suggests `build-python` for an exception in the build script that has no known cause.
-  BuildFailureHint suggestOlderPython() {
-    return preferredPython(olderPythons)
-        .map(
-            python -> suggestBuildPython("the build script may be too old for this Python", python))
-        .orElse(BuildFailureHint.UNKNOWN);
-  }
-
-  private static Optional<String> preferredPython(List<String> pythons) {
-    return pythons.stream()
-        .filter(
-            python -> PythonVersionName.OLDEST_FIRST.compare(python, PREFERRED_BUILD_PYTHON) >= 0)
-        .findFirst();
-  }
-
-  private BuildFailureHint suggestBuildPython(String message, String python) {
-    return toHint(
-        message,
-        new SuggestedBuildSettings(
-            hasExactVersion() ? releaseTable() : projectName(),
-            "the build script needs an older Python",
-            Map.of(),
-            Map.of(),
-            Optional.of(python)));
-  }
-
-  /// Suggests `LDFLAGS` for code that calls a library without linking against it.
-  ///
-  /// @param library a name such as `iconv`. It ends up in the linker's command line, so never take
-  ///   it from the untrusted build log
-  BuildFailureHint suggestLinkerFlag(String library) {
-    // The linker sees LDFLAGS before the object files that call the library. With Python's default
-    // flags, it would therefore drop the library as unused. --no-as-needed prevents that.
-    Map<String, String> variables =
-        appendMissingFlags(
-            "", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
-    Map<SuggestedBuildSettings.Setting, List<String>> libraries =
-        DistroPackageLookup.findCondaPackage(DistroPackageLookup.Kind.LIBRARY, library)
-            .filter(condaPackage ->
-                distro.equals(DistroPackageLookup.CONDA_FORGE)
-                    && !isLibraryConfigured(condaPackage)
-                    && !variables.isEmpty())
-            .map(condaPackage ->
-                Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(condaPackage)))
-            .orElse(Map.of());
-    return toHint(
-        new SuggestedBuildSettings(
-            projectName(),
-            "the build calls lib" + library + ", and does not link it",
-            libraries,
-            variables));
-  }
-
   BuildFailureHint suggestCompilerFlags(String reason, String flags, String... variableNames) {
     return toHint(
         new SuggestedBuildSettings(
@@ -268,26 +117,11 @@ record BuildFixAdvisor(
             appendMissingFlags(PYTHON_DEFAULT_CFLAGS + " ", flags, variableNames)));
   }
 
-  /// Suggests an `-I` flag for a subfolder of `/usr/include`, which the compiler does not search by
-  /// default.
-  BuildFailureHint suggestIncludePath(String header, String folder) {
-    Map<String, String> variables = appendMissingFlags("", "-I/usr/include/" + folder, "CPPFLAGS");
-    BuildFailureHint libraryHint = suggestSystemPackage(DistroPackageLookup.Kind.HEADER, header);
-    return variables.isEmpty() || !distro.equals(DistroPackageLookup.CONDA_FORGE)
-        ? libraryHint
-        : toHint(
-            new SuggestedBuildSettings(
-                projectName(),
-                "the build needs the headers in " + folder,
-                libraryHint.suggestedSettings().map(SuggestedBuildSettings::lists).orElse(Map.of()),
-                variables));
-  }
-
   /// Returns new values for the named environment variables, with `flags` appended. A variable that
   /// already contains the flags is left out.
   ///
   /// @param defaultValue the value to append to if a variable is not set
-  private Map<String, String> appendMissingFlags(
+  Map<String, String> appendMissingFlags(
       String defaultValue, String flags, String... variableNames) {
     return Stream.of(variableNames)
         .filter(name -> !environment.getOrDefault(name, "").contains(flags))
@@ -314,16 +148,32 @@ record BuildFixAdvisor(
         "the source distribution is missing " + name,
         toolSource == BuildToolSource.PROJECT
             ? Hint.of("include the file in your sdist, for example with MANIFEST.in")
-            : settingHint("to supply the file yourself", "sources", BuildHints.SOURCES_TEMPLATE));
+            : settingHint(
+                "to supply the file yourself",
+                "sources",
+                ConfigReader.isSafeRelativePath(name)
+                    ? BuildHints.sourcesWith("to", name)
+                    : BuildHints.SOURCES_TEMPLATE));
   }
 
   /// Returns the hint for a build that tried to use the network.
   BuildFailureHint explainDownload(String description, Hint... preferredHints) {
+    if (config.allowsNetwork()) {
+      return BuildFailureHint.alreadyApplied(
+          "it failed to download " + description,
+          Hint.of("check this machine's network access, and try again"));
+    }
     return BuildFailureHint.of(
         Message.of("builds have no network access, but it downloads " + description, preferredHints)
             .withHints(
                 settingHint(
-                    "to supply the download in advance", "sources", BuildHints.SOURCES_TEMPLATE)),
+                    "to supply the download in advance",
+                    "sources",
+                    description.matches("https?://\\S+(?<!\\.git|\\.git/)")
+                        ? BuildHints.sourcesWith("url", description)
+                        : BuildHints.SOURCES_TEMPLATE),
+                settingHint(
+                    "or, to let the build download anything, unchecked", "allow-network", true)),
         Optional.empty());
   }
 
@@ -362,192 +212,12 @@ record BuildFixAdvisor(
                     : Map.of(PRETEND_VERSION_VARIABLE, release.version().toString())));
   }
 
-  /// Suggests adding an undeclared build dependency, such as numpy, to `extra-build-requires`. If
-  /// the user's application also depends on it, the suggestion uses the application's version
-  /// specifier.
-  ///
-  /// @param name the missing module or package
-  BuildFailureHint suggestBuildRequirement(String name) {
-    String message = "the build needs " + name;
-    Optional<BuildFailureHint> manualHint = findManualFixHint(message);
-    if (manualHint.isPresent()) {
-      return manualHint.get();
-    }
-    if (isDeclared(name)) {
-      // A tool can resolve to an ancient version if the dependencies of its newer ones have no
-      // wheel for this Python.
-      String cause = "the selected version of " + name + " lacks a module that the build needs";
-      return preferredPython(olderPythons)
-          .map(python -> suggestBuildPython(cause, python))
-          .orElseGet(() ->
-              BuildFailureHint.of(
-                  cause,
-                  settingHint(
-                      "to select another version",
-                      "extra-build-requires",
-                      List.of("PACKAGE>=VERSION"))));
-    }
-    ProjectName tool =
-        findProjectForModule(name).filter(project -> !project.equals(release.name())).orElse(null);
-    if (tool == null) {
-      return BuildFailureHint.of(
-          message + ", which the package does not declare",
-          settingHint(
-              "to install the package that provides it",
-              "extra-build-requires",
-              List.of("PACKAGE")));
-    }
-    return configuredRequirements().anyMatch(requirement -> requirement.name().equals(tool))
-        ? BuildFailureHint.alreadyApplied(
-            message + ", which this version of " + tool + " does not provide",
-            checkSettingsHint("the version of " + tool))
-        : toHint(
-            new SuggestedBuildSettings(
-                projectName(),
-                "the build needs " + tool + ", which the package does not declare",
-                Map.of(
-                    SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
-                    List.of(
-                        tool.value()
-                            + applicationPackages.getOrDefault(tool, VersionSpecifierSet.ANY))),
-                Map.of()));
-  }
-
-  /// Whether the build always installs a package with this module's name.
-  private boolean isDeclared(String module) {
-    return config.buildRequires().orElse(declaredRequirements).stream()
-        .filter(text -> !text.contains(";"))
-        .map(Requirement::parse)
-        .anyMatch(requirement -> requirement.name().value().equals(ProjectName.normalize(module)));
-  }
-
-  private Optional<ProjectName> findProjectForModule(String module) {
-    String normalizedName = ProjectName.normalize(module);
-    return Optional.ofNullable(PROJECTS_BY_MODULE.get(module))
-        .or(() ->
-            Stream.of(
-                    normalizedName,
-                    "python-" + normalizedName,
-                    "py" + normalizedName,
-                    normalizedName + "-python",
-                    normalizedName + "-py",
-                    "django-" + normalizedName)
-                .flatMap(name -> knownProjects().filter(project -> project.value().equals(name)))
-                .findFirst());
-  }
-
-  private Stream<ProjectName> knownProjects() {
+  Stream<ProjectName> knownProjects() {
     return Stream.concat(
         PROJECTS_BY_MODULE.values().stream(), applicationPackages.keySet().stream());
   }
 
-  /// Suggests restricting a build tool's version. The suggestion applies only to the package
-  /// version that failed to build, because later versions may need other tool versions.
-  ///
-  /// @param bound the restriction, such as `cython<3`. It may be written to the user's settings, so
-  ///   it must not come from the untrusted build log
-  BuildFailureHint suggestVersionBound(Requirement bound) {
-    String message = "the build needs " + bound;
-    return findManualFixHint(message)
-        .orElseGet(() -> {
-          List<Requirement> requirements =
-              config.buildRequires().orElse(declaredRequirements).stream()
-                  .map(Requirement::parse)
-                  .toList();
-          List<Requirement> compatibleRequirements =
-              requirements.stream()
-                  .filter(requirement -> !areIncompatible(requirement, bound))
-                  .toList();
-          if (configuredRequirements()
-              .anyMatch(requirement ->
-                  requirement.equals(bound) || areIncompatible(requirement, bound))) {
-            return BuildFailureHint.alreadyApplied(
-                message, checkSettingsHint("the build requirements"));
-          }
-          if (compatibleRequirements.size() == requirements.size()) {
-            return toHint(
-                new SuggestedBuildSettings(
-                    releaseTable(),
-                    message,
-                    Map.of(
-                        SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
-                        List.of(bound.toString())),
-                    Map.of()));
-          }
-          String reason = message + ", but declares a conflicting requirement";
-          return compatibleRequirements.stream().allMatch(this::isSafeToCopy)
-              ? toHint(
-                  new SuggestedBuildSettings(
-                      releaseTable(),
-                      reason,
-                      Map.of(
-                          SuggestedBuildSettings.Setting.BUILD_REQUIRES,
-                          Stream.concat(compatibleRequirements.stream(), Stream.of(bound))
-                              .map(Requirement::toString)
-                              .toList()),
-                      Map.of()))
-              : BuildFailureHint.of(
-                  reason,
-                  settingHint(
-                      "to replace all its build requirements",
-                      "build-requires",
-                      List.of(bound.toString(), "EACH-OTHER-REQUIREMENT")));
-        });
-  }
-
-  /// Returns true if a build requirement from an untrusted sdist is safe to copy into the user's
-  /// settings. A safe requirement:
-  /// - names a well-known build tool or a dependency of the user's application
-  /// - has no URL and no environment marker
-  /// - has no extra except `toml`, as in `setuptools-scm[toml]>=8`
-  private boolean isSafeToCopy(Requirement requirement) {
-    return knownProjects().anyMatch(requirement.name()::equals)
-        && requirement
-            .toString()
-            .substring(requirement.name().value().length())
-            .matches("(\\[toml])?[<>=!~,.*0-9]*");
-  }
-
-  private Stream<Requirement> configuredRequirements() {
-    return config.allBuildRequires().stream().map(Requirement::parse);
-  }
-
-  /// Returns true if two requirements conflict, as `cython<3` and `cython>=3.1` do.
-  ///
-  /// They conflict if no sample version satisfies both. The samples are each version that the
-  /// requirements mention, and a version just above it. For open-ended ranges, versions 0 and 99999
-  /// are tried too.
-  private static boolean areIncompatible(Requirement first, Requirement second) {
-    VersionSpecifierSet intersection = first.specifier().and(second.specifier());
-    return first.name().equals(second.name())
-        && Stream.concat(
-                Stream.of("0", "99999"),
-                intersection.clauses().stream()
-                    .map(clause -> clause.version().replace(".*", ""))
-                    .flatMap(boundary -> Stream.of(boundary, boundary + ".0.0.1")))
-            .noneMatch(intersection::contains);
-  }
-
-  /// Returns a hint on how to add a missing build tool by hand. This applies to the user's own
-  /// project and to builds with `--no-isolation`. Returns empty for other builds, because the
-  /// `extra-build-requires` setting can add the tool there.
-  private Optional<BuildFailureHint> findManualFixHint(String message) {
-    return switch (toolSource) {
-      case PACKAGE -> Optional.empty();
-      case PROJECT ->
-          Optional.of(
-              BuildFailureHint.of(
-                  message + ", which the project does not declare",
-                  Hint.of("add it to `requires` in [build-system] of pyproject.toml")));
-      case INTERPRETER ->
-          Optional.of(
-              BuildFailureHint.of(
-                  message + ", but `--no-isolation` installs no build dependencies",
-                  Hint.of("install it yourself, or remove `--no-isolation`")));
-    };
-  }
-
-  private BuildFailureHint toHint(SuggestedBuildSettings suggestion) {
+  BuildFailureHint toHint(SuggestedBuildSettings suggestion) {
     return toHint(suggestion.reason(), suggestion);
   }
 
@@ -557,11 +227,10 @@ record BuildFixAdvisor(
   /// `asaman sync --fix` adds the settings automatically only for the application's dependencies
   /// and for the well-known packages in [#PROJECTS_BY_MODULE]. Otherwise a malicious sdist could
   /// change the user's settings by requiring a package whose build fails.
-  private BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
+  BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
     return suggestion.isEmpty()
         ? BuildFailureHint.alreadyApplied(
-            message + " (your settings already have the usual fix)",
-            checkSettingsHint("the settings"))
+            message + " (the build already had the usual fix)", checkSettingsHint("your settings"))
         : BuildFailureHint.of(
             Message.of(message, config.file().suggestionHint("to fix that", suggestion)),
             Optional.of(suggestion).filter(_ -> knownProjects().anyMatch(release.name()::equals)));

@@ -36,6 +36,11 @@ public final class BuildHints {
 
   private BuildHints() {}
 
+  /// Returns [#SOURCES_TEMPLATE] with one placeholder filled in.
+  public static List<Map<String, Object>> sourcesWith(String key, String value) {
+    return List.of(PackageBuildConfig.mergeMaps(SOURCES_TEMPLATE.getFirst(), Map.of(key, value)));
+  }
+
   /// Returns a value for the `libraries` setting, in which each of the `requirements` replaces the
   /// entry for the same package.
   public static List<String> replaceLibraries(List<String> libraries, List<String> requirements) {

@@ -7,14 +7,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.engine.conda.CondaPackage;
+import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -27,6 +33,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Saves build logs, and turns failed builds into errors with a log excerpt and a hint.
 ///
+/// @param rootfs gives the root file system of a build with these pins
 /// @param isolation false if the user passed `--no-isolation`
 /// @param applicationPackages the application's dependencies and their allowed versions. If a build
 ///   lacks one of these packages, the hint suggests those versions
@@ -34,6 +41,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 public record BuildLogReporter(
     DiskCacheStore store,
     Supplier<DistroPackageLookup> distro,
+    Function<PackagePins, Optional<RootfsProgramRunner>> rootfs,
     boolean isolation,
     Supplier<Map<ProjectName, VersionSpecifierSet>> applicationPackages,
     NativeOrCrossBuildStrategy buildStrategy,
@@ -54,7 +62,7 @@ public record BuildLogReporter(
     return BuildFailureExplanation.fromLog(
         log,
         new BuildFixAdvisor(
-            source.release(),
+            namedRelease(source),
             source.config(),
             source.environment(),
             source.buildSystem().requires(),
@@ -65,7 +73,22 @@ public record BuildLogReporter(
                     : BuildFixAdvisor.BuildToolSource.PACKAGE,
             distro.get(),
             applicationPackages.get(),
-            olderPythons(source)));
+            olderPythons(source),
+            new InstalledCondaPackages(
+                source.pins().packages().stream()
+                    .map(CondaPackage::name)
+                    .collect(Collectors.toSet()),
+                () -> rootfs.apply(source.pins()).map(RootfsProgramRunner::rootfs))));
+  }
+
+  /// Returns the release, with the name that a project directory declares in place of the
+  /// placeholder.
+  private Release namedRelease(SourcePackage source) {
+    return source.isFolder()
+        ? new Release(
+            new NativeDependencyScanner(source, store).declaredName().orElse(source.name()),
+            source.version())
+        : source.release();
   }
 
   /// Returns the Pythons that `build-python` may name for this package, oldest first. A package

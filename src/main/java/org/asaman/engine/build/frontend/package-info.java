@@ -19,6 +19,9 @@
 /// publisher's compiler options, and `with_mypyc.py` compiles modules with mypyc. On Windows,
 /// `windows.py` makes a backend write the bytes that it would write on Linux.
 ///
+/// After a failure, [BuildLog] finds the first real error, [BuildFailurePattern] recognizes a
+/// cause, and [BuildFixAdvisor] suggests settings.
+///
 /// [UnoptimizedBuildDetector] uses the [CompilerCommands] in a log to notice that a variable such
 /// as `CFLAGS` has turned off optimization.
 package org.asaman.engine.build.frontend;

@@ -211,10 +211,20 @@ public final class BuildRequirementResolver {
               + String.join(", ", urlRequirements),
           PackageSettingsFile.DEFAULT.packageHint(
               "to use versions from an index instead",
-              "PACKAGE",
+              packageLabel.matches("[\\w.-]+ \\d\\S*") ? packageLabel.split(" ", -1)[0] : "PACKAGE",
               "build-requires",
-              List.of("EACH-BUILD-REQUIREMENT")),
-          Hint.of("list everything in the package's `build-system.requires`, without the URLs"));
+              requirements.stream()
+                  .map(requirement ->
+                      new Requirement(
+                              requirement.name(),
+                              requirement.extras(),
+                              requirement.specifier(),
+                              requirement.marker(),
+                              Optional.empty())
+                          .toString())
+                  .toList()),
+          Hint.of(
+              "first check that the packages with these names on the index are the same projects"));
     }
   }
 

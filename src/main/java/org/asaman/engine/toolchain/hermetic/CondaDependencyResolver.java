@@ -69,6 +69,7 @@ public record CondaDependencyResolver(
     reportNewerDefaults(source);
     List<CondaPackage> packages = solveUntilConsistent(collector, tools, libraries).packages();
     warnAboutIgnoredExclusions(collector, packages);
+    collector.reportReasons(libraries, packages, listener);
     return new PackagePins(
         packages.stream().filter(pkg -> !sharedToolchain.packages().contains(pkg)).toList(),
         needsCompiler ? scanner.findSpeedupFlags() : List.of());
@@ -138,7 +139,7 @@ public record CondaDependencyResolver(
         source.subject(),
         Message.of("failed to resolve its native libraries from conda-forge")
             .withCause("they still required more packages after " + MAX_SOLVE_ROUNDS + " attempts")
-            .withHints(librariesSettingHints(source)));
+            .withHints(librariesSettingHints(source, requirements)));
   }
 
   /// Removes an old package such as `sqlite` if it conflicts with its successor, `libsqlite`. Keeps
@@ -179,7 +180,7 @@ public record CondaDependencyResolver(
                               .buildStrategy()
                               .describeFailure("a compatible set of compilers and libraries"),
                       notFound.location(),
-                      List.of(librariesSettingHints(source)),
+                      List.of(librariesSettingHints(source, requirements)),
                       Optional.empty(),
                       notFound.cause(),
                       Optional.empty())),
@@ -244,12 +245,25 @@ public record CondaDependencyResolver(
     }
   }
 
-  private static Hint[] librariesSettingHints(SourcePackage source) {
-    return new Hint[] {
-      Hint.of("check the names and versions in the package's `libraries` setting, if it has one"),
-      source.settingsHint(
-          "to build without one of the libraries", Map.of("libraries", List.of("!CONDA-PACKAGE")))
-    };
+  private static Hint[] librariesSettingHints(
+      SourcePackage source, Set<CondaRequirement> requirements) {
+    List<String> exclusions =
+        requirements.stream()
+            .filter(requirement -> requirement.kind() == CondaRequirement.Kind.FOUND)
+            .flatMap(CondaRequirement::names)
+            .distinct()
+            .map("!"::concat)
+            .toList();
+    Hint checkHint =
+        Hint.of("check the names and versions in the package's `libraries` setting, if it has one");
+    return exclusions.isEmpty()
+        ? new Hint[] {checkHint}
+        : new Hint[] {
+          checkHint,
+          source.settingsHint(
+              "to build without some or all of the detected libraries",
+              Map.of("libraries", exclusions))
+        };
   }
 
   private void reportSolution(
@@ -274,22 +288,6 @@ public record CondaDependencyResolver(
               .withDetails(unmetRequirements);
       listener.onEvent(new ProgressEvent.VerboseMessage(new ProgressEvent.Warning(message)));
     }
-    libraries.stream()
-        .filter(library -> library.kind() == CondaRequirement.Kind.GUESSED)
-        .flatMap(library ->
-            library
-                .names()
-                .filter(name ->
-                    libraryCheck.packages().keySet().stream()
-                        .anyMatch(pin ->
-                            pin.name().equals(name) && !sharedToolchain.packages().contains(pin)))
-                .limit(1))
-        .forEach(name ->
-            listener.verbose(
-                source.subject()
-                    + ": using conda-forge's "
-                    + name
-                    + ", because the build scripts mention that library"));
     List<String> missingModules = libraryCheck.findMissingModules(libraries);
     if (!missingModules.isEmpty()) {
       listener.verbose(

@@ -96,9 +96,9 @@ public final class CondaPinValidator {
     List<CondaPackage> unneededPackages;
     try {
       unneededPackages =
-          findUnneeded(pinFile, collector, toolchain, CachePolicy.USE).isEmpty()
+          findUnneeded(pinFile, collector, toolchain, CachePolicy.USE, listener).isEmpty()
               ? List.of()
-              : findUnneeded(pinFile, collector, toolchain, CachePolicy.REFRESH);
+              : findUnneeded(pinFile, collector, toolchain, CachePolicy.REFRESH, listener);
       if (unneededPackages.isEmpty() && isLock) {
         checkVersionConstraints(pinFile, collector, toolchain);
       }
@@ -179,7 +179,8 @@ public final class CondaPinValidator {
       PinnedBuildInputsFile pinFile,
       CondaRequirementCollector collector,
       PinnedToolchain toolchain,
-      CachePolicy cachePolicy) {
+      CachePolicy cachePolicy,
+      ProgressListener listener) {
     // Count `git` as needed if the pins come from a `.build.json` file or a recipe (a file of build
     // instructions). The wheel may have been built from a local project, which needs git, and
     // `.build.json` does not record whether it was.
@@ -207,6 +208,7 @@ public final class CondaPinValidator {
         requirements.addAll(collector.detectUnmappedLibraries(condaForgeLibraries));
       }
     }
+    collector.reportReasons(libraries, toolchain.packages(), listener);
     // A conda package can require further packages in its pkg-config (.pc) files. Add those
     // requirements until no new ones appear. Ignore the .pc files of `unneededPackages`, or a
     // package that an attacker pinned could declare itself as required.

@@ -6,13 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.conda.CondaPackage;
 import org.asaman.engine.conda.CondaRequirement;
 import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.conda.ToolchainSpec;
 import org.asaman.engine.conda.ToolchainSpec.Component;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -121,24 +124,70 @@ record CondaRequirementCollector(
                         .names()
                         .map(CondaLibraryConsistencyCheck::baseName)
                         .noneMatch(declaredBaseNames::contains));
-    Stream<CondaRequirement> impliedLibraries =
-        Stream.of(
-                // Add the libraries that asaman's defaults.toml lists for this package. Even a
-                // build lock file written before asaman had these defaults may pin these libraries,
-                // so always add them.
-                release.flatMap(sourceRelease ->
+    return removeOverridden(
+        Stream.of(declaredLibraries.stream(), impliedLibraries(), scannedLibraries)
+            .flatMap(Function.identity()));
+  }
+
+  private Stream<CondaRequirement> impliedLibraries() {
+    return Stream.of(
+            // Add the libraries that asaman's defaults.toml lists for this package. Even a
+            // build lock file written before asaman had these defaults may pin these libraries,
+            // so always add them.
+            release()
+                .flatMap(sourceRelease ->
                     HermeticBuildRules.SECOND
                         .defaults(LinuxTargetPlatform.BUILD_HOST)
                         .forRelease(sourceRelease)
                         .libraries()),
-                KnownNativeDependencies.CRATE.findPackages(scanner::hasLockedCrate),
-                KnownNativeDependencies.WORD.findPackages(scanner::needsExternalProgram))
-            .flatMap(Optional::stream)
-            .flatMap(List::stream)
-            .map(CondaRequirement.Kind.FOUND::of);
-    return removeOverridden(
-        Stream.of(declaredLibraries.stream(), impliedLibraries, scannedLibraries)
-            .flatMap(Function.identity()));
+            KnownNativeDependencies.CRATE.findPackages(scanner::hasLockedCrate),
+            KnownNativeDependencies.WORD.findPackages(scanner::needsExternalProgram))
+        .flatMap(Optional::stream)
+        .flatMap(List::stream)
+        .map(CondaRequirement.Kind.FOUND::of);
+  }
+
+  /// Tells `--verbose` why the build gets each of these libraries. It leaves out those that are not
+  /// among the pinned packages.
+  void reportReasons(
+      List<CondaRequirement> libraries, List<CondaPackage> packages, ProgressListener listener) {
+    Map<String, CondaRequirement> librariesByName = new TreeMap<>();
+    for (CondaRequirement library : libraries) {
+      library
+          .names()
+          .filter(name -> packages.stream().anyMatch(pin -> pin.name().equals(name)))
+          .findFirst()
+          .ifPresent(name -> librariesByName.putIfAbsent(name, library));
+    }
+    librariesByName.forEach((name, library) ->
+        listener.verbose(
+            source.subject()
+                + ": using conda-forge's "
+                + name
+                + ", because "
+                + describeReason(library)));
+  }
+
+  private String describeReason(CondaRequirement library) {
+    if (library.kind() == CondaRequirement.Kind.NAMED) {
+      return "the `libraries` setting or asaman's defaults name it";
+    }
+    if (scanner.scan().byHeaders().stream()
+        .flatMap(CondaRequirementCollector::applyLibraryMapping)
+        .anyMatch(library::equals)) {
+      return "the source includes one of its headers";
+    }
+    if (impliedLibraries().anyMatch(library::equals)) {
+      return "asaman knows that this package, or a crate or program that it uses, needs it";
+    }
+    if (scanner.readExternalRequirements(markers).isPresent()) {
+      return "the package declares it in `[external]`";
+    }
+    return scanner.scan().byScripts().stream()
+            .flatMap(CondaRequirementCollector::applyLibraryMapping)
+            .anyMatch(library::equals)
+        ? "the build scripts mention that library"
+        : "conda-forge's own build of the package uses it";
   }
 
   /// Returns requirements for the packages that provide these pkg-config modules.

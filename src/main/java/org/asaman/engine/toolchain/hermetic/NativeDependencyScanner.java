@@ -173,7 +173,7 @@ public final class NativeDependencyScanner {
   }
 
   /// Returns `project.name` from `pyproject.toml`, without running the build backend.
-  Optional<ProjectName> declaredName() {
+  public Optional<ProjectName> declaredName() {
     return readPyproject().tableOrEmpty("project").parseOptional("name", ProjectName::of);
   }
 

@@ -40,7 +40,8 @@ final class BuildFailureExplanationTest {
             toolSource,
             distro,
             Map.of(),
-            List.of()));
+            List.of(),
+            InstalledCondaPackages.NONE));
   }
 
   @Test
@@ -209,6 +210,64 @@ final class BuildFailureExplanationTest {
     assertThat(diagnose(log.replace("\\n", "\n")))
         .startsWith("builds have no network access, but it downloads " + expectedDownload + ";")
         .contains("[tool.asaman.packages.demo");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          main.go:3:8: example.org/w@v1.0.0: Get "https://example.org/w.zip": dial tcp: lookup example.org | Go modules
+          npm error code EAI_AGAIN | npm packages
+          [ERROR] Could not transfer artifact a:b:pom:1 from/to central | Maven or Gradle packages
+          ERROR: An error occurred during the fetch of repository 'zlib': | Bazel repositories
+          fatal: clone of 'https://example.org/a' into submodule path '/tmp/a' failed | a git submodule
+          """)
+  void namesBothSettingsForToolThatDownloadsModules(String log, String download) {
+    assertThat(diagnose(log))
+        .contains("it downloads " + download + ";", "sources = ", "allow-network = true");
+  }
+
+  @Test
+  void fillsInThePlaceholdersThatItKnows() {
+    assertThat(diagnose("ModuleNotFoundError: No module named 'some_tool'"))
+        .contains("[\"some-tool\"]");
+    assertThat(diagnose("error: downloading 'https://example.org/a.zip' failed"))
+        .contains("url = \"https://example.org/a.zip\"");
+    assertThat(diagnose("OSError: Readme file does not exist: README.md"))
+        .contains("to = \"README.md\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "gen.h:3:1: error: expected ';' before '}' token",
+        "a.c:(.text+0x1d): undefined reference to `frob'",
+        "/usr/bin/ld: a.o: bad value",
+        "error[E0308]: mismatched types",
+        "demo/core.pyx:3:9: undeclared name not builtin: x",
+        "CMake Error at CMakeLists.txt:3 (message):",
+        "../meson.build:2:0: ERROR: Unknown variable \"x\".",
+        "make: *** No rule to make target 'a.o', needed by 'all'.  Stop.",
+        "./main.go:5:2: undefined: x",
+        "npm error Missing script: \"build\"",
+        "demo.i:4: Error: Syntax error in input(1).",
+        "ZeroDivisionError: division by zero"
+      })
+  void quotesFirstRealErrorOfLongLog(String error) {
+    String log =
+        "check.c:1:10: fatal error: zlib.h: No such file or directory\nbuilding 'demo' extension\n"
+            + "conftest.c:2:1: error: probe\n  context\n"
+            + error
+            + "\nb.c:1:1: warning: unused variable\n".repeat(200)
+            + "b.c:9:1: error: later\nerror: command 'gcc' failed with exit code 1\n";
+    BuildFailureExplanation explanation = explain(log, DEBIAN, BuildToolSource.PACKAGE);
+
+    assertThat(explanation.lines())
+        .contains(error)
+        .noneMatch(line -> line.matches(".*(warning|zlib|later).*"));
+    assertThat(diagnosisOf(explanation)).isEmpty();
   }
 
   @Test

@@ -11,11 +11,13 @@ import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.toml.TomlEdit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,16 +57,19 @@ final class BuildFixAdvisorTest {
                     BuildFixAdvisor.BuildToolSource.PACKAGE,
                     DistroPackageLookup.CONDA_FORGE,
                     applicationPackages,
-                    olderPythons))
+                    olderPythons,
+                    InstalledCondaPackages.NONE))
             .hint();
     assertThat(hint.diagnosis().map(Message::oneLine).orElse("")).doesNotContain("...");
     return hint.suggestedSettings();
   }
 
   private static String applyFix(String log, String settings, String... declaredRequirements) {
-    return PackageSettingsFile.withTable(SETTINGS_FILE.toString())
-        .toEdit(suggestFix(log, settings, declaredRequirements).orElseThrow())
-        .applyTo(SETTINGS_FILE, settings);
+    return TomlEdit.applyAll(
+        PackageSettingsFile.withTable(SETTINGS_FILE.toString())
+            .toEdits(suggestFix(log, settings, declaredRequirements).orElseThrow(), settings),
+        SETTINGS_FILE,
+        settings);
   }
 
   @Test
@@ -88,14 +93,20 @@ final class BuildFixAdvisorTest {
             BuildFixAdvisor.BuildToolSource.PACKAGE,
             DistroPackageLookup.CONDA_FORGE,
             Map.of(DEMO_RELEASE.name(), VersionSpecifierSet.ANY),
-            List.of("3.11"));
+            List.of("3.11"),
+            InstalledCondaPackages.NONE);
 
     assertThat(advisor.suggestVersionOverride().suggestedSettings()).isEmpty();
     assertThat(
-            advisor.suggestOlderPython().suggestedSettings().map(SuggestedBuildSettings::packages))
+            advisor
+                .pythons()
+                .suggestOlderPython()
+                .suggestedSettings()
+                .map(SuggestedBuildSettings::packages))
         .contains("demo");
     assertThat(
             advisor
+                .systemPackages()
                 .suggestOlderProgram("swig<4.4")
                 .suggestedSettings()
                 .map(SuggestedBuildSettings::packages))
@@ -150,7 +161,18 @@ final class BuildFixAdvisorTest {
           demo.so has the undefined symbol libiconv | -liconv
           a.c:3:5: error: implicit declaration of function 'f' [-Wimplicit-function-declaration] | CFLAGS = "-O3 -fwrapv -DNDEBUG -fpermissive"
           ld: b.o:(.bss+0x0): multiple definition of `x'; a.o:(.bss+0x0): first defined here | -fcommon
-          ModuleNotFoundError: No module named 'django' | extra-build-requires = ["django==5.2"]
+          ModuleNotFoundError: No module named 'django' | extra-build-requires = [{ requirement = "django", match-runtime = true }]
+          FileNotFoundError: [Errno 2] No such file or directory: 'npm' | libraries = ["nodejs"]
+          /bin/sh: line 1: gperf: command not found | libraries = ["gperf"]
+          make[1]: re2c: No such file or directory | libraries = ["re2c"]
+          /usr/bin/env: 'ruby': No such file or directory | libraries = ["ruby"]
+          Can't exec "aclocal": No such file or directory at FileUtils.pm line 326. | libraries = ["automake"]
+          configure: error: bison is required | libraries = ["bison"]
+          RuntimeError: CMake must be installed to build the following extensions | libraries = ["cmake"]
+          RuntimeError: Cannot find the pandoc executable | libraries = ["pandoc"]
+          ~  Could NOT find Doxygen (missing: DOXYGEN_EXECUTABLE)~ | libraries = ["doxygen"]
+          meson.build:2:0: ERROR: Program 'flex win_flex' not found or not executable | libraries = ["flex"]
+          error: can't find Rust compiler | libraries = ["rust"]
           ModuleNotFoundError: No module named 'slugify' | extra-build-requires = ["python-slugify"]
           ModuleNotFoundError: No module named 'Cython.Build' | extra-build-requires = ["cython"]
           ModuleNotFoundError: No module named 'pkg_resources' | extra-build-requires = ["setuptools<81"]
@@ -221,6 +243,28 @@ final class BuildFixAdvisorTest {
             # Since version 14, GCC refuses this old C code.
             environment = { CFLAGS = "-O3 -fpermissive" }
             """);
+  }
+
+  @Test
+  void replacesCopyOfLockedVersionAndKeepsOtherRequirements() {
+    String settings =
+        "[packages.demo]\nextra-build-requires = ['six', 'numpy==1.0', { requirement = 'torch', match-runtime = true }]\n";
+    SuggestedBuildSettings suggestion =
+        new SuggestedBuildSettings(
+            "demo",
+            "why",
+            Map.of(SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES, List.of("numpy==2.0")),
+            Map.of());
+    String edited =
+        TomlEdit.applyAll(
+            PackageSettingsFile.withTable(SETTINGS_FILE.toString()).toEdits(suggestion, settings),
+            SETTINGS_FILE,
+            settings);
+
+    ProjectConfig.PackageEntry entry =
+        ConfigReader.parse(SETTINGS_FILE, edited).packageEntries().getFirst();
+    assertThat(entry.settings().extraBuildRequires()).containsExactly("six", "torch", "numpy");
+    assertThat(entry.runtimeMatches()).map(Object::toString).containsExactly("torch", "numpy");
   }
 
   @Test

@@ -1,0 +1,197 @@
+package org.asaman.engine.build.frontend;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The lines of a failed build's log, without terminal escape sequences, and the first real error
+/// among them.
+///
+/// Builds often test the compiler with small programs that may fail. An error is not real if it is
+/// in such a probe, or if the build went on to its next step.
+///
+/// @param firstError the index of the first real error of a compiler or another tool
+/// @param stepStart the index at which the step with that error begins; 0 without an error
+record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
+  private static final int MAX_EXCERPT_LINES = 12;
+  private static final int CLOSING_LINES = 2;
+  private static final int MAX_LOG_CHARS = 16 << 20;
+  private static final int MAX_LINE_LENGTH = 1000;
+  private static final String CARGO_PROGRESS_PREFIX = "    Building [";
+  private static final Pattern ESCAPE_PATTERN = Pattern.compile("\u001b\\[[0-9;?]*+[ -/]*+[@-~]");
+
+  private static final Pattern TOOL_ERROR_PATTERN =
+      Pattern.compile(
+          String.join(
+              "|",
+              // GCC, Clang, the assembler, SWIG, Bison and Meson
+              "\\s*+\\S++(?<=:) (?:fatal |internal compiler )?(?:error|Error|ERROR)(?: TS\\d++)?:",
+              // The linker
+              "(?:\\S++ ){1,3}(?:undefined reference to|multiple definition of|cannot find -l|relocation \\S++ against)",
+              "\\S{0,200}\\bld(?:\\.\\w++)?: (?!warning|.*in function)",
+              // Cython and Go
+              "\\S{1,300}\\.(?:pyx|pxd|pxi|py|go):\\d++:\\d++: (?!warning|note)",
+              "go: (?!downloading|finding|extracting|found|warning)",
+              // rustc and Cargo
+              "\\s*+error(?:\\[E\\d++\\])?: (?!\\[Errno|[Cc]ommand |subprocess|`?cargo )",
+              // gfortran, CMake, Meson, make, npm, Yarn, Maven and shells
+              "(?:Fatal )?Error: |CMake Error|ERROR: |ninja: error|npm (?:ERR!|error)|error (?:An|Error)|\\[ERROR\\]",
+              "(?:g?make(?:\\[\\d++\\])?|\\S{0,200}akefile:\\d++): (?:\\*\\*\\* (?!Waiting)|\\S++ (?:No such file|Command not found))",
+              "\\S++ (?:line \\d++: |\\d++: )\\S++ (?:command )?not found"));
+
+  private static final Pattern EXCEPTION_PATTERN =
+      Pattern.compile("[\\w.]{0,100}(?:Error|Exception)(?:: |$)");
+
+  /// Python's last words if a program has failed.
+  private static final Pattern FAILED_COMMAND_PATTERN =
+      Pattern.compile(
+          "CalledProcessError|CompileError|LinkError|non-zero exit|exit (?:code|status)|(?i:\\bfail(?:ed|ure))|Error \\d");
+
+  private static final Pattern NEXT_STEP_PATTERN =
+      Pattern.compile(
+          "running \\w++$|building '|checking |config\\.status: |-- (?:Configuring|Generating) done|Build targets in project");
+  private static final Pattern PROBE_PATTERN =
+      Pattern.compile(
+          "conftest|_configtest|CMakeTmp|CMakeScratch|TryCompile|meson-private|(?:^|/)(?:tmp\\w{8}|flagcheck|(?:\\w{1,30}_)?probe\\w{0,30})\\.(?:c|cc|cpp|cxx)\\b");
+  private static final Pattern WARNING_PATTERN =
+      Pattern.compile(
+          "(?i)\\bwarning\\b[:\\[ ]|Warning: |npm warn|: In (?:member )?function|^In file included");
+  private static final Pattern SOURCE_FILE_PATTERN =
+      Pattern.compile("-c',? '([^']{1,300}\\.(?:c|cc|cpp|cxx))'");
+
+  static BuildLog parse(String text) {
+    List<String> lines =
+        text.substring(Math.max(0, text.length() - MAX_LOG_CHARS))
+            .lines()
+            .map(line -> line.substring(0, Math.min(line.length(), MAX_LINE_LENGTH)))
+            .map(line -> ESCAPE_PATTERN.matcher(line).replaceAll("").stripTrailing())
+            .filter(line -> !line.isEmpty() && !line.startsWith(CARGO_PROGRESS_PREFIX))
+            .toList();
+    List<String> closingLines =
+        lines.subList(Math.max(0, lines.size() - CLOSING_LINES), lines.size());
+    boolean hasFailedCommand = closingLines.stream().anyMatch(FAILED_COMMAND_PATTERN.asPredicate());
+    int stepEnd = lines.size();
+    for (int start = lines.size() - 1; start >= 0; start--) {
+      if (start == 0 || NEXT_STEP_PATTERN.matcher(lines.get(start)).lookingAt()) {
+        OptionalInt error = findError(lines, start, stepEnd, hasFailedCommand, closingLines);
+        if (error.isPresent()) {
+          return new BuildLog(lines, error, start);
+        }
+        // Only extensions are built concurrently, so that another one may begin after the error.
+        if (!hasFailedCommand || !lines.get(start).startsWith("building '")) {
+          break;
+        }
+        stepEnd = start;
+      }
+    }
+    return new BuildLog(lines, OptionalInt.empty(), 0);
+  }
+
+  private static OptionalInt findError(
+      List<String> lines, int start, int end, boolean hasFailedCommand, List<String> closingLines) {
+    List<Integer> errors =
+        IntStream.range(start, end)
+            .filter(
+                i -> isToolError(lines.get(i)) || (hasFailedCommand && endsToolTraceback(lines, i)))
+            .filter(i -> !PROBE_PATTERN.matcher(lines.get(i)).find())
+            .boxed()
+            .toList();
+    // If the failed command names its source file, the errors in other files were survived, unless
+    // that file includes them.
+    int fileStart =
+        closingLines.stream()
+            .flatMap(line -> SOURCE_FILE_PATTERN.matcher(line).results())
+            .flatMap(match ->
+                IntStream.range(start, end)
+                    .filter(i -> lines.get(i).contains(match.group(1)))
+                    .boxed())
+            .findFirst()
+            .orElse(start);
+    return Stream.concat(errors.stream().filter(i -> i >= fileStart), errors.stream())
+        .mapToInt(i -> i)
+        .findFirst();
+  }
+
+  private static boolean isToolError(String line) {
+    return TOOL_ERROR_PATTERN.matcher(line).lookingAt();
+  }
+
+  /// Whether this line is the exception of a Python program that the build ran. One that Python
+  /// goes on to chain to another has been handled.
+  private static boolean endsToolTraceback(List<String> lines, int index) {
+    return index > 0
+        && index + CLOSING_LINES < lines.size()
+        && lines.get(index - 1).startsWith(" ")
+        && EXCEPTION_PATTERN.matcher(lines.get(index)).lookingAt()
+        && !lines.get(index + 1).matches("(During handling of the above|The above exception).*");
+  }
+
+  /// Whether a line belongs to a step or a probe that ended before the real error.
+  boolean isSurvived(int index) {
+    return firstError.isPresent() && index < stepStart;
+  }
+
+  /// Whether a line is a tool's error that did not stop the build.
+  boolean isSurvivedError(int index) {
+    return firstError.isPresent() && index < firstError.getAsInt() && isToolError(lines.get(index));
+  }
+
+  /// Returns the lines to show to the user: the first real error with its details, and the end of
+  /// the log. Without such an error, they are the last lines, or begin at the cause.
+  ///
+  /// @param cause the index of the line that the diagnosis rests on
+  List<String> excerpt(OptionalInt cause) {
+    if (firstError.isEmpty()) {
+      int start =
+          Math.max(0, Math.min(cause.orElse(lines.size()), lines.size() - MAX_EXCERPT_LINES));
+      return lines.subList(start, Math.min(lines.size(), start + MAX_EXCERPT_LINES));
+    }
+    int error = firstError.getAsInt();
+    TreeSet<Integer> shown = new TreeSet<>(List.of(error, lines.size() - 1));
+    cause.ifPresent(shown::add);
+    // Cython, gfortran and Python print the source before their message.
+    if (lines.get(error).matches("\\S+\\.(pyx|pxd|pxi|py):\\d.*|(Fatal )?Error: .*")
+        || EXCEPTION_PATTERN.matcher(lines.get(error)).lookingAt()) {
+      IntStream.range(Math.max(0, error - 3), error).forEach(shown::add);
+    }
+    for (int i = error + 1;
+        i < lines.size()
+            && shown.size() < MAX_EXCERPT_LINES - CLOSING_LINES
+            && !endsDetails(lines.get(i));
+        i++) {
+      shown.add(i);
+    }
+    // An error at the very end may only sum up what an unknown tool has printed before it.
+    for (int i = error - 1;
+        error >= lines.size() - CLOSING_LINES
+            && i >= stepStart
+            && shown.size() < MAX_EXCERPT_LINES
+            && isContext(i);
+        i--) {
+      shown.add(i);
+    }
+    List<String> excerpt = new ArrayList<>();
+    for (int index : shown) {
+      if (index > shown.first() && !shown.contains(index - 1)) {
+        excerpt.add("...");
+      }
+      excerpt.add(lines.get(index));
+    }
+    return excerpt;
+  }
+
+  private boolean isContext(int index) {
+    String line = lines.get(index);
+    return !isSurvivedError(index)
+        && !WARNING_PATTERN.matcher(line).find()
+        && !line.matches(" *+\\d*+ *+\\|.*");
+  }
+
+  private static boolean endsDetails(String line) {
+    return line.startsWith("Traceback (most recent") || WARNING_PATTERN.matcher(line).find();
+  }
+}

@@ -1,0 +1,75 @@
+package org.asaman.engine.build.frontend;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.SuggestedBuildSettings;
+import org.asaman.formats.requirements.VersionSpecifierSet;
+
+/// Suggests `build-python` for a build script that is too old for the current Python.
+record BuildPythonAdvisor(BuildFixAdvisor build) {
+  /// The last Python with `distutils`, `imp` and `SafeConfigParser`. Nearly every old build script
+  /// runs on it, so most projects need to download only this one.
+  private static final String PREFERRED_BUILD_PYTHON = "3.11";
+
+  /// Explains that the build uses something that Python has removed, and suggests `build-python`.
+  ///
+  /// @param name what the build uses. It comes from the log, and goes only into the message
+  /// @param lastPython the last minor version that has it
+  BuildFailureHint explainRemovedFeature(String name, String lastPython) {
+    String message = "the build script uses " + name + ", which Python removed after " + lastPython;
+    List<String> pythons =
+        build.olderPythons().stream()
+            .filter(python -> PythonVersionName.OLDEST_FIRST.compare(python, lastPython) <= 0)
+            .toList();
+    return preferredPython(pythons)
+        .or(() -> pythons.stream().findFirst())
+        .map(python -> suggestBuildPython(message, python))
+        .orElseGet(() ->
+            BuildFailureHint.of(
+                message,
+                Hint.of(
+                    "use a newer version of the package, or pass an older Python with `--python`")));
+  }
+
+  /// Suggests `build-python` for an exception in the build script that has no known cause.
+  BuildFailureHint suggestOlderPython() {
+    return suggestOlderPython("the build script may be too old for this Python")
+        .orElse(BuildFailureHint.UNKNOWN);
+  }
+
+  /// Returns empty if no older Python can build the package.
+  Optional<BuildFailureHint> suggestOlderPython(String cause) {
+    return preferredPython(build.olderPythons()).map(python -> suggestBuildPython(cause, python));
+  }
+
+  private static Optional<String> preferredPython(List<String> pythons) {
+    return pythons.stream()
+        .filter(
+            python -> PythonVersionName.OLDEST_FIRST.compare(python, PREFERRED_BUILD_PYTHON) >= 0)
+        .findFirst();
+  }
+
+  private BuildFailureHint suggestBuildPython(String message, String python) {
+    return build.toHint(
+        message,
+        new SuggestedBuildSettings(
+            hasExactVersion() ? build.releaseTable() : build.projectName(),
+            "the build script needs an older Python",
+            Map.of(),
+            Map.of(),
+            Optional.of(python)));
+  }
+
+  /// Whether the application requires one version, so that a table for it applies before the
+  /// download.
+  private boolean hasExactVersion() {
+    return build
+        .applicationPackages()
+        .getOrDefault(build.release().name(), VersionSpecifierSet.ANY)
+        .pinnedVersion()
+        .isPresent();
+  }
+}
