@@ -14,11 +14,8 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.requirements.Version;
 
 /// The requirements from a file such as `requirements.txt` or `uv.lock`, filtered for one Python
 /// interpreter.
@@ -71,7 +68,9 @@ public record InterpreterFilteredRequirements(
     return tablesOf(line)
         .anyMatch(entry ->
             !entry.settings().patches().isEmpty()
-                && exactVersion(line).map(entry.versions()::contains).orElse(true));
+                && PackageManagerBuildConfig.exactVersion(line)
+                    .map(entry.versions()::contains)
+                    .orElse(true));
   }
 
   /// Returns the `build-python` setting of this requirement. The Python is chosen before any
@@ -79,7 +78,7 @@ public record InterpreterFilteredRequirements(
   public Optional<String> buildPython(RequirementLine line) {
     return tablesOf(line)
         .filter(entry ->
-            exactVersion(line)
+            PackageManagerBuildConfig.exactVersion(line)
                 .map(entry.versions()::contains)
                 .orElse(entry.versions().clauses().isEmpty()))
         .flatMap(entry -> entry.settings().buildPython().stream())
@@ -89,16 +88,6 @@ public record InterpreterFilteredRequirements(
   private Stream<ProjectConfig.PackageEntry> tablesOf(RequirementLine line) {
     return config.packageEntries().stream()
         .filter(entry -> line.project().equals(Optional.of(entry.name())));
-  }
-
-  private static Optional<Version> exactVersion(RequirementLine line) {
-    return switch (line.target()) {
-      case RequirementTarget.Named(Requirement requirement) ->
-          requirement.specifier().pinnedVersion();
-      case RequirementTarget.Archive archive -> archive.version();
-      case RequirementTarget.Git git -> git.version();
-      default -> Optional.empty();
-    };
   }
 
   InterpreterFilteredRequirements withLines(List<RequirementLine> newLines) {

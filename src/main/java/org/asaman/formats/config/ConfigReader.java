@@ -393,10 +393,9 @@ public record ConfigReader(Path folder) {
     }
     TomlTableReader table = packages.table(key);
     table.rejectUnknownKeys(allowedKeys);
+    PackageSettingsParser parser = new PackageSettingsParser(table, this);
     return new ProjectConfig.PackageEntry(
-        requirement.name(),
-        requirement.specifier(),
-        new PackageSettingsParser(table, this).parse());
+        requirement.name(), requirement.specifier(), parser.parse(), parser.parseRuntimeMatches());
   }
 
   /// Throws IllegalArgumentException if an environment variable for a build is malformed or
@@ -432,7 +431,7 @@ public record ConfigReader(Path folder) {
 
   /// Returns true for a relative path that cannot escape its base folder: it has no empty, `.` or
   /// `..` segment, no backslash and no control character.
-  static boolean isSafeRelativePath(String text) {
+  public static boolean isSafeRelativePath(String text) {
     return ArchiveMemberPaths.hasOnlyPlainSegments(text)
         && text.chars().noneMatch(c -> c < 0x20 || c == '\\');
   }

@@ -33,7 +33,10 @@ public record InstallerBuildSettings(List<Setting> entries) {
     EXCLUDE_NEWER,
     /// Excludes recent releases of one build tool. An example value is `setuptools=1 week`.
     EXCLUDE_NEWER_PACKAGE,
-    NO_BINARY_PACKAGE;
+    NO_BINARY_PACKAGE,
+    /// The version of a build tool that the application runs with, such as `numpy==2.2.6`. It comes
+    /// from `match-runtime` in asaman's settings, and replaces every other bound on that tool.
+    MATCH_RUNTIME;
 
     @Override
     public String toString() {
@@ -44,6 +47,7 @@ public record InstallerBuildSettings(List<Setting> entries) {
     /// variable or a config setting. All other settings only restrict the choice of build tools.
     public boolean addsBuildInput() {
       return this == EXTRA_BUILD_DEPENDENCIES
+          || this == MATCH_RUNTIME
           || this == EXTRA_BUILD_VARIABLES
           || this == CONFIG_SETTINGS_PACKAGE;
     }
@@ -61,7 +65,7 @@ public record InstallerBuildSettings(List<Setting> entries) {
     public Setting {
       switch (kind) {
         case BUILD_CONSTRAINT_DEPENDENCIES -> Constraint.parse(value);
-        case EXTRA_BUILD_DEPENDENCIES -> Requirement.parse(value);
+        case EXTRA_BUILD_DEPENDENCIES, MATCH_RUNTIME -> Requirement.parse(value);
         case EXTRA_BUILD_VARIABLES ->
             ConfigReader.validateVariable(pairKey(value), pairValue(value));
         case CONFIG_SETTINGS_PACKAGE -> pairKey(value);
@@ -81,7 +85,7 @@ public record InstallerBuildSettings(List<Setting> entries) {
     }
 
     private String name() {
-      return kind == Kind.EXTRA_BUILD_DEPENDENCIES
+      return kind == Kind.EXTRA_BUILD_DEPENDENCIES || kind == Kind.MATCH_RUNTIME
           ? Requirement.parse(value).name().value() + Requirement.parse(value).extras()
           : pairKey(value);
     }
@@ -92,7 +96,11 @@ public record InstallerBuildSettings(List<Setting> entries) {
     /// them would change which value the build uses.
     private String sortKey() {
       return switch (kind) {
-        case BUILD_CONSTRAINT_DEPENDENCIES, EXTRA_BUILD_DEPENDENCIES, NO_BINARY_PACKAGE -> value;
+        case BUILD_CONSTRAINT_DEPENDENCIES,
+            EXTRA_BUILD_DEPENDENCIES,
+            NO_BINARY_PACKAGE,
+            MATCH_RUNTIME ->
+            value;
         case EXTRA_BUILD_VARIABLES, CONFIG_SETTINGS_PACKAGE -> pairKey(value);
         case EXCLUDE_NEWER_PACKAGE -> ProjectName.normalize(pairKey(value));
         case EXCLUDE_NEWER -> "";
@@ -161,7 +169,51 @@ public record InstallerBuildSettings(List<Setting> entries) {
   }
 
   public List<String> extraRequires() {
-    return values(Kind.EXTRA_BUILD_DEPENDENCIES).toList();
+    return Stream.concat(values(Kind.EXTRA_BUILD_DEPENDENCIES), values(Kind.MATCH_RUNTIME))
+        .toList();
+  }
+
+  /// Returns the requirement that `match-runtime` gives this build tool, if any.
+  public Optional<Requirement> findRuntimeMatch(ProjectName tool) {
+    return values(Kind.MATCH_RUNTIME)
+        .map(Requirement::parse)
+        .filter(match -> match.name().equals(tool))
+        .findFirst();
+  }
+
+  /// Returns a build requirement with the version that `match-runtime` gives its tool, or else
+  /// unchanged. `oldest-supported-numpy` counts as a requirement on numpy, as all it does is pin
+  /// that.
+  public Requirement withRuntimeVersion(Requirement requirement) {
+    ProjectName tool =
+        requirement.name().value().equals("oldest-supported-numpy")
+            ? ProjectName.of("numpy")
+            : requirement.name();
+    return findRuntimeMatch(tool)
+        .map(match ->
+            new Requirement(
+                tool,
+                requirement.extras(),
+                match.specifier(),
+                requirement.marker(),
+                Optional.empty()))
+        .orElse(requirement);
+  }
+
+  /// Applies [#withRuntimeVersion] to each requirement. The others keep their exact text, which
+  /// build locks store.
+  public List<String> withRuntimeVersions(List<String> requirements) {
+    if (values(Kind.MATCH_RUNTIME).findAny().isEmpty()) {
+      return requirements;
+    }
+    return requirements.stream()
+        .map(text -> {
+          Requirement requirement = Requirement.parse(text);
+          Requirement matched = withRuntimeVersion(requirement);
+          return matched.equals(requirement) ? text : matched.toString();
+        })
+        .distinct()
+        .toList();
   }
 
   /// Returns the extra environment variables for the build. If a variable is set twice, the first

@@ -50,7 +50,7 @@ public final class PackageSettings {
           "extra-build-requires",
           Stage.BUILD,
           List.of(),
-          PackageSettingsParser::parseRequirements,
+          PackageSettingsParser::parseExtraRequirements,
           PackageSettings::append,
           new Locked<>(
               requirements -> requirements.stream().map("extra-build-requires "::concat),

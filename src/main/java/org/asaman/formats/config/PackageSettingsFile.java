@@ -1,5 +1,6 @@
 package org.asaman.formats.config;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,8 +10,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SuggestedBuildSettings;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlEdit;
+import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlValueFormatter;
+import org.tomlj.MutableTomlTable;
 
 /// The `pyproject.toml` or `asaman.toml` that holds a package's settings. When asaman suggests a
 /// new setting, this record formats the suggestion for that file.
@@ -28,13 +33,69 @@ public record PackageSettingsFile(String path, boolean hasTable) {
     return new PackageSettingsFile(path, /* hasTable= */ false);
   }
 
-  /// Returns the dotted name of a package's table, such as `tool.asaman.packages.lxml`.
-  public String tableName(String project) {
-    return String.join(".", keyPath("packages", project));
+  /// Returns the TOML edits that add the suggested settings to this file.
+  ///
+  /// A suggested build requirement with an exact version stands for the application's locked
+  /// version. A copy of that version would go stale, so it is written as `match-runtime`, and
+  /// replaces the table's other entries for that tool.
+  ///
+  /// @param text the file's content before these edits
+  public List<TomlEdit> toEdits(SuggestedBuildSettings suggestion, String text) {
+    TomlEdit edit = toEdit(suggestion);
+    List<ProjectName> tools = runtimeMatches(suggestion);
+    if (tools.isEmpty()) {
+      return List.of(edit);
+    }
+    TomlTableReader table =
+        TomlTableReader.parse(
+            path, edit.applyTo(Path.of(path), text), Hint.of("correct the TOML syntax"));
+    for (String key : edit.tablePath()) {
+      table = table.tableOrEmpty(key);
+    }
+    String key = PackageSettings.EXTRA_BUILD_REQUIRES.key();
+    Stream<Object> otherEntries =
+        table
+            .<Map.Entry<String, Object>>mapStringsAndTables(
+                key,
+                requirement -> Map.entry(requirement, requirement),
+                entry ->
+                    Map.entry(
+                        entry.string("requirement"),
+                        requirementTable(
+                            entry.string("requirement"), entry.isTrue("match-runtime"))))
+            .stream()
+            .filter(entry -> !tools.contains(Requirement.parse(entry.getKey()).name()))
+            .map(Map.Entry::getValue);
+    return List.of(
+        edit,
+        new TomlEdit(
+            edit.tablePath(),
+            Map.of(key, Stream.concat(otherEntries, matchTables(tools)).toList())));
   }
 
-  /// Returns the TOML edit that adds the suggested settings to this file.
-  public TomlEdit toEdit(SuggestedBuildSettings suggestion) {
+  private static List<ProjectName> runtimeMatches(SuggestedBuildSettings suggestion) {
+    return suggestion
+        .lists()
+        .getOrDefault(SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES, List.of())
+        .stream()
+        .map(Requirement::parse)
+        .filter(requirement -> requirement.specifier().pinnedVersion().isPresent())
+        .map(Requirement::name)
+        .toList();
+  }
+
+  private static Stream<Object> matchTables(List<ProjectName> tools) {
+    return tools.stream().map(tool -> requirementTable(tool.value(), /* matchesRuntime= */ true));
+  }
+
+  private static MutableTomlTable requirementTable(String requirement, boolean matchesRuntime) {
+    MutableTomlTable table = MutableTomlTable.createInline();
+    table.set(List.of("requirement"), requirement);
+    table.set(List.of("match-runtime"), matchesRuntime);
+    return table;
+  }
+
+  private TomlEdit toEdit(SuggestedBuildSettings suggestion) {
     String comment =
         suggestion.reason().substring(0, 1).toUpperCase(Locale.ROOT)
             + suggestion.reason().substring(1)
@@ -97,22 +158,45 @@ public record PackageSettingsFile(String path, boolean hasTable) {
         text += ", in the existing table";
       }
     }
-    new TreeMap<>(settings)
-        .forEach((key, value) ->
-            lines.add(TomlValueFormatter.key(key) + " = " + TomlValueFormatter.value(value)));
+    lines.addAll(formatSettings(settings));
     return Hint.snippet(text, lines);
   }
 
   /// Suggests the settings that `asaman sync --fix` would add. See [#tableHint].
   public Hint suggestionHint(String purpose, SuggestedBuildSettings suggestion) {
+    return tableHint(purpose, List.of("packages", suggestion.packages()), toSettings(suggestion));
+  }
+
+  /// Formats each suggested setting as one line of TOML.
+  public static List<String> formatSettings(SuggestedBuildSettings suggestion) {
+    return formatSettings(toSettings(suggestion));
+  }
+
+  private static List<String> formatSettings(Map<String, ?> settings) {
+    return new TreeMap<>(settings)
+        .entrySet().stream()
+            .map(entry ->
+                TomlValueFormatter.key(entry.getKey())
+                    + " = "
+                    + TomlValueFormatter.value(entry.getValue()))
+            .toList();
+  }
+
+  private static Map<String, Object> toSettings(SuggestedBuildSettings suggestion) {
     Map<String, Object> settings = new TreeMap<>();
     suggestion.lists().forEach((setting, values) -> settings.put(setting.key(), values));
+    List<ProjectName> tools = runtimeMatches(suggestion);
+    if (!tools.isEmpty()) {
+      settings.put(
+          PackageSettings.EXTRA_BUILD_REQUIRES.key(),
+          tools.stream().map(tool -> Map.of("requirement", tool, "match-runtime", true)).toList());
+    }
     if (!suggestion.environment().isEmpty()) {
       settings.put("environment", suggestion.environment());
     }
     suggestion
         .buildPython()
         .ifPresent(python -> settings.put(PackageSettings.BUILD_PYTHON.key(), python));
-    return tableHint(purpose, List.of("packages", suggestion.packages()), settings);
+    return settings;
   }
 }

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -41,6 +42,45 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   List<String> parseRequirements(String key) {
     List<Requirement> _ = toml.parseEach(key, Requirement::parse);
     return toml.strings(key);
+  }
+
+  /// Like [#parseRequirements], but an entry may also be a table as in uv's
+  /// `extra-build-dependencies`: `{ requirement = "numpy", match-runtime = true }`.
+  List<String> parseExtraRequirements(String key) {
+    return toml.mapStringsAndTables(
+        key,
+        text -> {
+          Requirement _ = toml.parseValue(key, text, Requirement::parse);
+          return text;
+        },
+        table -> parseRequirementTable(table).toString());
+  }
+
+  /// Returns the entries of `extra-build-requires` that have `match-runtime = true`.
+  List<Requirement> parseRuntimeMatches() {
+    return toml
+        .<Optional<Requirement>>mapStringsAndTables(
+            PackageSettings.EXTRA_BUILD_REQUIRES.key(),
+            _ -> Optional.empty(),
+            table ->
+                Optional.of(parseRequirementTable(table))
+                    .filter(_ -> table.isTrue("match-runtime")))
+        .stream()
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Requirement parseRequirementTable(TomlTableReader table) {
+    table.rejectUnknownKeys("requirement match-runtime");
+    Requirement requirement = table.parseRequired("requirement", Requirement::parse);
+    if (table.isTrue("match-runtime")
+        && (!requirement.specifier().clauses().isEmpty() || requirement.url().isPresent())) {
+      throw table.error(
+          "requirement",
+          "a requirement with `match-runtime = true` cannot have a version or a URL",
+          Hint.of("write `requirement = \"" + requirement.name() + "\"`"));
+    }
+    return requirement;
   }
 
   SortedMap<String, String> parseEnvironment(String key) {

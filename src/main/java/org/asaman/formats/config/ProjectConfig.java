@@ -11,6 +11,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
@@ -70,8 +71,13 @@ public record ProjectConfig(
   }
 
   /// One `[packages.NAME]` table, with the versions of the package that it applies to.
+  ///
+  /// @param runtimeMatches the entries of `extra-build-requires` that have `match-runtime = true`
   public record PackageEntry(
-      ProjectName name, VersionSpecifierSet versions, PackageBuildConfig settings) {
+      ProjectName name,
+      VersionSpecifierSet versions,
+      PackageBuildConfig settings,
+      List<Requirement> runtimeMatches) {
     public boolean appliesTo(ProjectName project, Version version) {
       return name.equals(project) && versions.contains(version);
     }
@@ -86,6 +92,27 @@ public record ProjectConfig(
         .reduce(
             file.isEmpty() ? PackageBuildConfig.NONE : PackageBuildConfig.empty(settingsFile()),
             PackageBuildConfig::mergedWith);
+  }
+
+  /// Returns a copy for settings that are only being tried. Hints then call a package's table an
+  /// existing one only if `saved` has it.
+  public ProjectConfig asUnsavedEditOf(ProjectConfig saved) {
+    List<PackageEntry> entries =
+        packageEntries.stream()
+            .map(entry ->
+                saved.packageEntries.stream().anyMatch(other -> other.name().equals(entry.name()))
+                    ? entry
+                    : new PackageEntry(
+                        entry.name(),
+                        entry.versions(),
+                        new PackageBuildConfig(
+                            entry.settings().values(),
+                            entry.settings().autoBuildTag(),
+                            settingsFile()),
+                        entry.runtimeMatches()))
+            .toList();
+    return new ProjectConfig(
+        file, entries, seeds, allowBinary, onlyBinary, verify, trust, options, remote, syncConfigs);
   }
 
   /// Returns the build settings for a release.

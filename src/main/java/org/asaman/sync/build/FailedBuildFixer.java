@@ -68,7 +68,7 @@ final class FailedBuildFixer {
       used = advice();
       Map<ProjectName, PythonBuildTarget> skipped = new HashMap<>(failedOn);
       skipped.keySet().retainAll(givenUp.keySet());
-      last = attempts.run(ConfigReader.parse(file, SettingsUpdate.edited(file, edits())), skipped);
+      last = attempts.run(settingsWith(edits()).asUnsavedEditOf(settingsWith(List.of())), skipped);
     }
     if (!givenUp.isEmpty() || !last.failures().isEmpty()) {
       // Save only the suggested settings that a successful build has tested.
@@ -144,13 +144,22 @@ final class FailedBuildFixer {
         log.note(
             Message.of(failed.subject() + ": trying again with adjusted build settings")
                 .withCause(next.get().reason()));
+        PackageSettingsFile.formatSettings(next.get())
+            .forEach(setting -> log.verbose(failed.subject() + ": trying " + setting));
         return;
       }
       givenUp.put(name, failed);
       tried.remove(name);
       if (!adviceSoFar.isEmpty() && !failed.problem().isTransient()) {
         log.note(
-            failed.subject() + ": the adjusted build settings did not help, and are not saved");
+            Message.of(
+                    failed.subject()
+                        + ": the adjusted build settings did not help, and are not saved")
+                .withDetails(
+                    adviceSoFar.stream()
+                        .flatMap(advice -> PackageSettingsFile.formatSettings(advice).stream())
+                        .map("tried: "::concat)
+                        .toList()));
       }
     });
   }
@@ -161,6 +170,16 @@ final class FailedBuildFixer {
   }
 
   private List<TomlEdit> edits() {
-    return advice().stream().map(PackageSettingsFile.withTable(file.toString())::toEdit).toList();
+    List<TomlEdit> edits = new ArrayList<>();
+    for (SuggestedBuildSettings advice : advice()) {
+      edits.addAll(
+          PackageSettingsFile.withTable(file.toString())
+              .toEdits(advice, SettingsUpdate.edited(file, edits)));
+    }
+    return edits;
+  }
+
+  private ProjectConfig settingsWith(List<TomlEdit> edits) {
+    return ConfigReader.parse(file, SettingsUpdate.edited(file, edits));
   }
 }

@@ -49,7 +49,14 @@ record SharedWheelCheck(WheelBuildService engine, BuildPlanner planner) {
               .map(WheelFile::file)
               .toList();
       if (failures.isEmpty() && !untested.isEmpty()) {
-        failures.addAll(load(plan, target, untested));
+        failures.addAll(
+            PackageBuildOutcome.failures(
+                runLoadTest(
+                    engine,
+                    planner,
+                    plan,
+                    target,
+                    new SingleTargetBuildPlan.ToLoadTest(plan.finished(target), untested))));
       }
     }
     return failures;
@@ -76,7 +83,13 @@ record SharedWheelCheck(WheelBuildService engine, BuildPlanner planner) {
                     Hint.of("to rebuild the wheel, run `asaman sync` without `--locked`"))));
   }
 
-  private List<PackageBuildOutcome.Failed> load(SyncPlan plan, SyncTarget target, List<Path> wheels)
+  /// Runs a load test with the Python of a target, and returns its failures.
+  static List<PackageBuildOutcome> runLoadTest(
+      WheelBuildService engine,
+      BuildPlanner planner,
+      SyncPlan plan,
+      SyncTarget target,
+      SingleTargetBuildPlan.Destination test)
       throws InterruptedException {
     BuildPlan system =
         planner.planSync(
@@ -85,11 +98,8 @@ record SharedWheelCheck(WheelBuildService engine, BuildPlanner planner) {
             target.lock(),
             List.of(),
             List.of());
-    SingleTargetBuildPlan.Destination test =
-        new SingleTargetBuildPlan.ToLoadTest(plan.finished(target), wheels);
-    return PackageBuildOutcome.failures(
-        engine
-            .build(new SingleTargetBuildPlan(system, Optional.empty(), test), planner)
-            .outcomes());
+    return engine
+        .build(new SingleTargetBuildPlan(system, Optional.empty(), test), planner)
+        .outcomes();
   }
 }

@@ -43,6 +43,7 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
           new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.of(announcer)))
               .run(BuildResults.start(plan));
     }
+    results = new KeptWheelCheck(engine, planner).run(results);
     if (request.fixesBuilds()) {
       results =
           new FailedBuildFixer(
@@ -61,7 +62,9 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
             ? List.of()
             : new SharedWheelCheck(engine, engine.newPlanner(project.files(), log)).run(results);
     if (unloadable.isEmpty()) {
-      new WriteStep(engine, log).writeLock(results.plan());
+      if (results.failures().isEmpty() || !changesToolFiles(results.plan())) {
+        new WriteStep(engine, log).writeLock(results.plan());
+      }
     } else if (!request.locked() && !request.kind().equals(request.kind().oldestFirst())) {
       log.note(
           Message.of("reordering your Python versions, so that the oldest one builds first")
@@ -88,6 +91,7 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
     }
 
     BuildPythonCheck.warnOfMissingDependencies(results.plan(), log);
+    CopiedVersionCheck.warn(results.plan(), log);
     new WheelSdistComparison(engine, log).run(results.plan());
     return new BuildTagStep(engine.store()).run(results.plan());
   }
@@ -96,7 +100,17 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
       throws InterruptedException {
     announcer.onSettingsChanged(start.plan());
     BuildPlanner planner = engine.newPlanner(start.plan().project().files(), log);
-    return new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.empty()))
-        .run(start);
+    return new KeptWheelCheck(engine, planner)
+        .run(
+            new BuildStep(engine, planner, new BuildForSync(planner, log, Optional.empty()))
+                .run(start));
+  }
+
+  /// Only a comparison with the old lock shows that a tool's files have changed. So a failed sync
+  /// must keep that lock, or the next one would keep the outdated wheels.
+  private static boolean changesToolFiles(SyncPlan plan) {
+    return plan.wheels().stream()
+        .flatMap(planned -> planned.release().stream())
+        .anyMatch(plan.project()::changesToolFiles);
   }
 }

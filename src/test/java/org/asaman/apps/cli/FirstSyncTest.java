@@ -166,7 +166,7 @@ final class FirstSyncTest {
             """
             [packages.needy]
             # The build needs django, which the package does not declare.
-            extra-build-requires = ["django==1.0"]
+            extra-build-requires = [{ requirement = "django", match-runtime = true }]
             """);
     assertExitCode(0, sync("--locked"), "5 kept");
   }

@@ -62,6 +62,17 @@ public final class DependencyWheelFinder {
     wheels.put(release, wheel);
   }
 
+  /// Returns the mismatch if `dependencies` has this build tool in another version.
+  Optional<BuildToolMismatch> findMismatch(
+      Release tool, Optional<Digest> workingWheel, Dependencies dependencies) {
+    return wheels.entrySet().stream()
+        .filter(entry -> entry.getValue().equals(dependencies.available().get(tool.name())))
+        .map(entry -> entry.getKey().version())
+        .filter(version -> !version.equals(tool.version()))
+        .findFirst()
+        .map(version -> new BuildToolMismatch(tool.name(), tool.version(), version, workingWheel));
+  }
+
   public Dependencies resolveDependencies(BuiltWheel wheel) {
     return resolveDependencies(wheel.release(), wheel.digest());
   }

@@ -1,10 +1,11 @@
 package org.asaman.engine.build.loadtest;
 
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFailureHint;
@@ -17,15 +18,16 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
@@ -33,9 +35,9 @@ import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.PublishedWheelFileList;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.databind.JsonNode;
@@ -85,7 +87,7 @@ public record WheelLoadChecker(
             dependencies,
             configuredImports(wheel.source()));
     return response.missingModules().isEmpty()
-        ? Optional.of(evaluate(wheel, response, publishedPaths))
+        ? Optional.of(evaluate(wheel, response, wheels, publishedPaths))
         : Optional.empty();
   }
 
@@ -98,7 +100,128 @@ public record WheelLoadChecker(
             WheelLoadActionFactory.WheelUnderTest.ofBuilt(wheel, system),
             wheels,
             configuredImports(wheel.source()));
-    return evaluate(wheel, response, publishedPaths);
+    return evaluate(wheel, response, wheels, publishedPaths);
+  }
+
+  /// Tests a wheel of an earlier sync with the application's updated packages. Returns an error if
+  /// it no longer fits them, and warns if it fails for another reason.
+  public Optional<Problem> testKept(KeptWheel kept, DependencyWheelFinder wheels)
+      throws InterruptedException {
+    Release release = WheelName.of(kept.file()).release();
+    Optional<List<String>> imports = configuredImports(release);
+    if (OperatingSystem.current() != OperatingSystem.LINUX
+        || imports.filter(List::isEmpty).isPresent()) {
+      return Optional.empty();
+    }
+    WheelLoadActionFactory.WheelUnderTest wheel =
+        WheelLoadActionFactory.WheelUnderTest.ofPublished(release, cache(kept.file()));
+    Response response = executeWithUndeclaredImports(wheel, wheels, imports);
+    List<BuildToolMismatch> candidates =
+        kept.entry().buildRequirements().stream()
+            .flatMap(tool ->
+                wheels.findMismatch(tool, Optional.empty(), response.dependencies()).stream())
+            .filter(mismatch -> kept.updatedTools().contains(mismatch.tool()))
+            .map(mismatch ->
+                new BuildToolMismatch(
+                    mismatch.tool(),
+                    mismatch.built(),
+                    mismatch.locked(),
+                    Optional.ofNullable(kept.previousWheels().get(mismatch.tool()))
+                        .map(this::cache)))
+            .toList();
+    Optional<Problem> error =
+        findMismatchError(
+                wheel, response, imports, candidates, kept.entry().installer(), kept.settingsFile())
+            .map(Problem.class::cast);
+    listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
+    if (error.isEmpty() && !candidates.isEmpty()) {
+      response
+          .skipReason()
+          .ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.NOTE));
+      response.failures().stream()
+          .findFirst()
+          .ifPresent(failure ->
+              reportSkipped(
+                  release,
+                  failure
+                      + " after the update of "
+                      + candidates.stream()
+                          .map(mismatch -> mismatch.tool().value())
+                          .collect(Collectors.joining(", ")),
+                  List.of(),
+                  severity(failure, response.dependencies().missing().isEmpty())));
+    }
+    return error;
+  }
+
+  private Digest cache(Path wheel) {
+    return FileDependentResultCache.put(PathCanonicalizer.of(wheel), store);
+  }
+
+  /// Returns an error if the import failed because of any of these mismatches.
+  private Optional<Problem.BuildFailed> findMismatchError(
+      WheelLoadActionFactory.WheelUnderTest wheel,
+      Response response,
+      Optional<List<String>> imports,
+      List<BuildToolMismatch> candidates,
+      InstallerBuildSettings installer,
+      PackageSettingsFile settingsFile)
+      throws InterruptedException {
+    Optional<WheelLoadFailure> failure = BuildToolMismatchFinder.findSuspect(response.failures());
+    if (failure.isEmpty() || imports.filter(List::isEmpty).isPresent()) {
+      return Optional.empty();
+    }
+    List<BuildToolMismatch> causes =
+        new BuildToolMismatchFinder(
+                response.dependencies(),
+                dependencies ->
+                    Optional.of(execute(wheel, dependencies, imports))
+                        .filter(retry -> retry.skipReason().isEmpty())
+                        .map(Response::failures))
+            .findCauses(failure.get(), candidates);
+    return causes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            BuildToolMismatch.toProblem(
+                wheel.release(),
+                causes,
+                failure.get(),
+                installer,
+                settingsFile,
+                response.logPath()));
+  }
+
+  private Verdict evaluate(
+      BuiltWheel wheel,
+      Response response,
+      DependencyWheelFinder wheels,
+      PublishedWheelFileList publishedPaths)
+      throws InterruptedException {
+    SourcePackage source = wheel.source();
+    List<BuildToolMismatch> candidates =
+        wheel.attempt().toolWheels().stream()
+            .flatMap(tool ->
+                wheels
+                    .findMismatch(
+                        tool.toPin().release(), Optional.of(tool.digest()), response.dependencies())
+                    .stream())
+            .toList();
+    return findMismatchError(
+            WheelLoadActionFactory.WheelUnderTest.ofBuilt(wheel, system),
+            response,
+            configuredImports(source),
+            candidates,
+            source.installer(),
+            source.config().file())
+        .map(error ->
+            new Verdict(
+                new WheelLoadResult(
+                    WheelLoadResult.Status.FAILS,
+                    response.failures().getFirst().toString(),
+                    response.importedModules(),
+                    error.suggestedSettings()),
+                Optional.of(error)))
+        .orElseGet(() -> evaluate(wheel, response, publishedPaths));
   }
 
   private Verdict evaluate(
@@ -125,7 +248,7 @@ public record WheelLoadChecker(
             .filter(failure -> isWheelDefect(failure, hasAllDependencies, source, publishedPaths))
             .findFirst();
     if (defect.isPresent()) {
-      Optional<BuildFailureHint> settingsHint = suggestSettings(defect.get(), source);
+      Optional<BuildFailureHint> settingsHint = advisor().suggestSettings(defect.get(), source);
       WheelLoadResult failedResult =
           new WheelLoadResult(
               WheelLoadResult.Status.FAILS,
@@ -144,7 +267,8 @@ public record WheelLoadChecker(
                     source.subject(),
                     settingsHint
                         .map(hint -> hint.addTo(message))
-                        .orElseGet(() -> message.withHints(manualFixHints(defect.get(), source))),
+                        .orElseGet(() ->
+                            message.withHints(advisor().manualFixHints(defect.get(), source))),
                     List.of(),
                     response.logPath(),
                     failedResult.advice())));
@@ -466,7 +590,7 @@ public record WheelLoadChecker(
       case SHARED_SYMBOL, LOADER -> hasAllDependencies;
       case OPENED_LIBRARY ->
           publishedPaths.hasLibrary(failure.detail())
-              || findPinnedLibrary(failure, source).isPresent();
+              || advisor().findPinnedLibrary(failure, source).isPresent();
       case DEPENDENCY ->
           publishedPaths.hasModule(failure.detail()) || failure.detail().equals(failure.location());
       case OWN_MODULE ->
@@ -477,72 +601,7 @@ public record WheelLoadChecker(
     };
   }
 
-  /// Returns the path of the library that failed to load, if one of the build's conda packages
-  /// contains it.
-  private Optional<String> findPinnedLibrary(WheelLoadFailure failure, SourcePackage source) {
-    return system.libraryInspector(source.pins()).readCondaLibraryOwners().keySet().stream()
-        .filter(path -> BundledLibrary.stemOf(path).equals(BundledLibrary.stemOf(failure.detail())))
-        .map(path -> path.replaceFirst("^/\\w+/", ""))
-        .findFirst();
-  }
-
-  private Optional<BuildFailureHint> suggestSettings(
-      WheelLoadFailure defect, SourcePackage source) {
-    return Optional.of(defect)
-        .filter(failure ->
-            failure.kind() == WheelLoadFailure.Kind.SYMBOL
-                || failure.kind() == WheelLoadFailure.Kind.SHARED_SYMBOL
-                || failure.kind() == WheelLoadFailure.Kind.LOADER)
-        .map(failure -> logs.explain(source, failure.toString()).hint())
-        .filter(hint -> hint.suggestedSettings().isPresent());
-  }
-
-  private List<Hint> manualFixHints(WheelLoadFailure defect, SourcePackage source) {
-    Hint systemLibraryHint =
-        source.settingsHint(
-            "to load the library from the system at run time",
-            Map.of("system-libraries", List.of(defect.detail())));
-    return switch (defect.kind()) {
-      case EMBEDS_PYTHON ->
-          List.of(
-              Hint.of("use another package, as this one works only with the Python that built it"),
-              BuildHints.NON_HERMETIC);
-      case LIBRARY ->
-          List.of(
-              source.settingsHint(
-                  "to copy the library into the wheel", includeSettings(defect, source)),
-              systemLibraryHint);
-      case OPENED_LIBRARY ->
-          List.of(
-              systemLibraryHint,
-              source.settingsHint(
-                  "or, if the package also searches its own directory",
-                  includeSettings(defect, source)));
-      default ->
-          List.of(
-              logs.workaroundHint(source),
-              source.settingsHint(
-                  "to supply a library or set a build option",
-                  BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE),
-              Hint.of("or fix the source with `patches` in the same table"),
-              source.settingsHint(
-                  "to accept the wheel without the import test", Map.of("imports", List.of())));
-    };
-  }
-
-  private Map<String, ?> includeSettings(WheelLoadFailure defect, SourcePackage source) {
-    Optional<String> libraryPath = findPinnedLibrary(defect, source);
-    String condaPackage =
-        DistroPackageLookup.findCondaPackage(
-                DistroPackageLookup.Kind.LIBRARY,
-                BundledLibrary.stemOf(defect.detail()).replaceFirst("^lib", ""))
-            .orElse("CONDA-PACKAGE");
-    Map<String, String> include =
-        Map.of(
-            libraryPath.orElse("lib/" + defect.detail()),
-            defect.location().replaceFirst("[./].*", "") + "/" + defect.detail());
-    return libraryPath.isPresent()
-        ? Map.of("include", include)
-        : Map.of("libraries", List.of(condaPackage), "include", include);
+  private WheelLoadFixAdvisor advisor() {
+    return new WheelLoadFixAdvisor(system, logs);
   }
 }

@@ -13,9 +13,11 @@ import tools.jackson.databind.JsonNode;
 /// @param location the file or module that failed to load
 /// @param detail text for the error message, such as the name of a missing library
 record WheelLoadFailure(Kind kind, String location, String detail) {
-  /// Python's own words for a missing module, from an `import` statement or from C code.
+  /// Python's own words for a missing module, from an `import` statement or from C code. numpy's C
+  /// API replaces them with its own.
   private static final Pattern MISSING_MODULE_PATTERN =
-      Pattern.compile("(?:No module named|could not import module) ['\"]([\\w.]+)");
+      Pattern.compile(
+          "(?:(?:No module named|could not import module) ['\"]|(?=numpy[\\w.]{1,40} failed to import))((?<!['\"])numpy|[\\w.]+)");
 
   /// The type of failure, with its message template. Do not rename the constants: the script
   /// `load.py` reports failures by these names.

@@ -3,4 +3,7 @@
 ///
 /// Start at [WheelLoadChecker]. In `engine/load`, `load.py` installs the wheel, and `imports.py`
 /// imports its modules in a process that may crash.
+///
+/// If an import fails, [BuildToolMismatchFinder] checks whether the wheel was built with another
+/// version of a locked package.
 package org.asaman.engine.build.loadtest;

@@ -53,6 +53,7 @@ public final class LockedBuildTools {
       directRequirements =
           Stream.concat(entry.requires().stream(), entry.dynamicRequires().stream())
               .map(Requirement::parse)
+              .map(source.installer()::withRuntimeVersion)
               .filter(requirement -> requirement.appliesTo(interpreter.markers(), Set.of()))
               .toList();
     } catch (IllegalArgumentException e) {

@@ -13,8 +13,10 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The build-related configuration of a project's installer, such as uv or pip.
@@ -62,6 +64,17 @@ public record PackageManagerBuildConfig(
     return requirements.stream()
         .filter(requirement -> requirement.project().equals(Optional.of(name)))
         .findFirst();
+  }
+
+  /// Returns the one version that a requirement allows, if the application's lock states it.
+  public static Optional<Version> exactVersion(RequirementLine line) {
+    return switch (line.target()) {
+      case RequirementTarget.Named(Requirement requirement) ->
+          requirement.specifier().pinnedVersion();
+      case RequirementTarget.Archive archive -> archive.version();
+      case RequirementTarget.Git git -> git.version();
+      default -> Optional.empty();
+    };
   }
 
   /// Returns true if a build tool must be built from source, because `no-binary` lists it or the

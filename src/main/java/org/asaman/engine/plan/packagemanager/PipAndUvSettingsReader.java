@@ -18,8 +18,6 @@ import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig.NonIndexSource;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettingsAdapter.BuildSettingsKind;
-import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.InstallerBuildSettings.Constraint;
 import org.asaman.formats.config.InstallerBuildSettings.Kind;
@@ -54,6 +52,7 @@ public final class PipAndUvSettingsReader {
   private final List<RequirementLine> requirements;
   private final PackageManagerConfigReader settingsReader;
   private final UvConfigFiles uvFiles;
+  private final RuntimeVersionMatcher runtimeVersions;
   private final UnsupportedSettingDetector ignoredSettings = new UnsupportedSettingDetector();
   private final List<Setting> globalSettings = new ArrayList<>();
   private final List<Setting> projectCutoffs = new ArrayList<>();
@@ -73,6 +72,8 @@ public final class PipAndUvSettingsReader {
     this.requirements = requirements;
     this.settingsReader = PackageManagerConfigReader.forInputFile(input, environment, markers);
     this.uvFiles = new UvConfigFiles(settingsReader);
+    this.runtimeVersions =
+        new RuntimeVersionMatcher(input, requirements, settingsReader, uvFiles, ignoredSettings);
   }
 
   /// Reads the pip and uv settings that affect builds. Call this method only once per instance.
@@ -98,6 +99,7 @@ public final class PipAndUvSettingsReader {
     if (kinds.contains(BuildSettingsKind.PIP)) {
       readPip(pip, options);
     }
+    readRuntimeMatches(config);
     adapter.warnAboutIgnoredSettings(settingsReader, ignoredSettings);
     readSources();
     Optional<ProjectName> projectName =
@@ -395,52 +397,32 @@ public final class PipAndUvSettingsReader {
     }
   }
 
-  /// Converts an entry of uv's `extra-build-dependencies` to a requirement string. With
-  /// `match-runtime = true`, `torch` becomes `torch==2.5` if the project uses torch 2.5 at run
-  /// time.
+  /// Converts an entry of uv's `extra-build-dependencies` to a requirement string.
   private String resolveMatchRuntime(TomlTableReader entry, String packageName) {
     Requirement requirement = entry.parseRequired("requirement", Requirement::parse);
-    if (!entry.isTrue("match-runtime")) {
-      return requirement.toString();
-    }
-    boolean isProjectBuild = input.endsWith("pyproject.toml");
-    Path lock = PackageManager.UV.lockIn(uvFiles.workspaceProjects().getFirst());
-    List<RequirementLine> runtimeRequirements =
-        isProjectBuild && FileAccessTracker.isRegularFile(lock)
-            ? new DependencyFileReader(
-                    settingsReader.environment(),
-                    settingsReader::markerEnvironment,
-                    GroupAndExtraSelection.BUILD_DEFAULTS)
-                .read(lock, new ArrayList<>())
-                .lines()
-            : requirements;
-    for (RequirementLine line : runtimeRequirements) {
-      if (line.project().equals(Optional.of(requirement.name()))) {
-        return (line.target() instanceof RequirementTarget.Named(Requirement runtimePin)
-                ? new Requirement(
-                    requirement.name(),
-                    requirement.extras(),
-                    runtimePin.specifier(),
-                    requirement.marker(),
-                    Optional.empty())
-                : requirement)
-            .toString();
+    return Optional.of(requirement)
+        .filter(_ -> entry.isTrue("match-runtime"))
+        .flatMap(_ -> runtimeVersions.match(requirement, ProjectName.of(packageName), entry.file()))
+        .orElse(requirement)
+        .toString();
+  }
+
+  /// Adds the versions that `match-runtime` selects in asaman's own settings. They count as
+  /// installer settings, because they too depend on the application's lock.
+  private void readRuntimeMatches(ProjectConfig config) {
+    for (ProjectConfig.PackageEntry entry : config.packageEntries()) {
+      for (Requirement tool : entry.runtimeMatches()) {
+        if (runtimeVersions.appliesToLockedVersion(entry)
+            && tool.appliesTo(settingsReader.markerEnvironment(), Set.of())) {
+          runtimeVersions
+              .match(tool, entry.name(), config.file())
+              .ifPresent(match ->
+                  settingsByPackage
+                      .computeIfAbsent(entry.name(), _ -> new ArrayList<>())
+                      .add(new Setting(Kind.MATCH_RUNTIME, match.toString())));
+        }
       }
     }
-    if (isProjectBuild
-        || requirements.stream()
-            .anyMatch(line -> line.project().equals(Optional.of(ProjectName.of(packageName))))) {
-      ignoredSettings.warn(
-          Message.of(
-                  "asaman does not apply `match-runtime` for " + packageName,
-                  Hint.of(
-                      "add "
-                          + requirement.name()
-                          + " to your dependencies, and update your lock file"))
-              .at(entry.file())
-              .withCause(requirement.name() + " has no locked version"));
-    }
-    return requirement.toString();
   }
 
   private void readSources(TomlTableReader project) {

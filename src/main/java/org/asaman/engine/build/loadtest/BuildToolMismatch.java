@@ -1,0 +1,80 @@
+package org.asaman.engine.build.loadtest;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SuggestedBuildSettings;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+
+/// A build tool that the application also runs with, but in another version.
+///
+/// @param built the version that the wheel was built with
+/// @param locked the version that the wheel is imported with
+/// @param workingWheel a wheel of the tool that the tested wheel should fit, if one is at hand
+record BuildToolMismatch(
+    ProjectName tool, Version built, Version locked, Optional<Digest> workingWheel) {
+  /// Returns the error for a wheel that fails to import because of these mismatches.
+  ///
+  /// @param installer the installer settings that the wheel was built with
+  static Problem.BuildFailed toProblem(
+      Release release,
+      List<BuildToolMismatch> mismatches,
+      WheelLoadFailure failure,
+      InstallerBuildSettings installer,
+      PackageSettingsFile settingsFile,
+      String logPath) {
+    Message message =
+        Message.of("the built wheel does not load with your locked packages")
+            .withCause(failure.toString());
+    List<Release> unmatchedTools = new ArrayList<>();
+    for (BuildToolMismatch mismatch : mismatches) {
+      message =
+          message.withCause(
+              "it was built with %s %s, but %s is locked"
+                  .formatted(mismatch.tool, mismatch.built, mismatch.locked));
+      Release lockedTool = new Release(mismatch.tool, mismatch.locked);
+      if (installer.findRuntimeMatch(mismatch.tool).isPresent()) {
+        message =
+            message.withHints(
+                Hint.of(
+                    "lock " + lockedTool + " for every Python and platform that gets this wheel"));
+      } else {
+        unmatchedTools.add(lockedTool);
+      }
+    }
+    Optional<SuggestedBuildSettings> suggestion =
+        Optional.of(unmatchedTools)
+            .filter(tools -> !tools.isEmpty())
+            .map(tools -> suggestMatch(release.name(), tools));
+    if (suggestion.isPresent()) {
+      // A sync replaces the snippet with its `--fix` command, so the detail names the setting too.
+      message =
+          message
+              .withDetail(
+                  "`match-runtime` in `extra-build-requires` builds it with the locked version")
+              .withHints(settingsFile.suggestionHint("to do that", suggestion.get()));
+    }
+    return new Problem.BuildFailed(release.displayName(), message, List.of(), logPath, suggestion);
+  }
+
+  private static SuggestedBuildSettings suggestMatch(ProjectName project, List<Release> tools) {
+    return new SuggestedBuildSettings(
+        project.value(),
+        "the wheel must be built with the locked version of "
+            + tools.stream().map(tool -> tool.name().value()).collect(Collectors.joining(" and ")),
+        Map.of(
+            SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
+            tools.stream().map(Release::toString).toList()),
+        Map.of());
+  }
+}

@@ -1,0 +1,113 @@
+package org.asaman.engine.build.loadtest;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.ProjectName;
+
+/// Finds out whether an import fails because the wheel was built with another version of a locked
+/// package, such as numpy.
+///
+/// It repeats the import with the versions of the build. If that works, they are the cause, however
+/// the error is worded. If it fails in the same way, as for a missing GPU, they are not.
+///
+/// @param dependencies the wheels that the failed import ran with
+record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, ImportTest test) {
+  /// How numpy, Cython and the dynamic loader say that machine code does not fit another package.
+  private static final Pattern ABI_ERROR_PATTERN =
+      Pattern.compile(
+          "(?:multiarray|umath) failed to import|_ARRAY_API|compiled (?:against|using) (?:A[BP]I|NumPy)|binary incompatibility|size changed"
+              + "|does not export expected C|has wrong signature|undefined symbol");
+
+  /// Python code that lacks a name in another package would lack it after any rebuild.
+  private static final Pattern MISSING_NAME_PATTERN =
+      Pattern.compile(
+          "No module named|cannot import name|has no attribute|does not find (?:the|its own) module");
+
+  /// Imports the wheel with other dependencies, and returns the failures.
+  interface ImportTest {
+    /// Returns empty if the test gave no result.
+    Optional<List<WheelLoadFailure>> run(DependencyWheelFinder.Dependencies dependencies)
+        throws InterruptedException;
+  }
+
+  /// Returns the first failure that a rebuild could mend.
+  static Optional<WheelLoadFailure> findSuspect(List<WheelLoadFailure> failures) {
+    return failures.stream()
+        .filter(failure ->
+            switch (failure.kind()) {
+              case EMBEDS_PYTHON, SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT -> false;
+              default ->
+                  isAbiError(failure) || !MISSING_NAME_PATTERN.matcher(failure.toString()).find();
+            })
+        .findFirst();
+  }
+
+  /// Returns those of the candidates that cause the failure, which may be none.
+  List<BuildToolMismatch> findCauses(WheelLoadFailure failure, List<BuildToolMismatch> candidates)
+      throws InterruptedException {
+    if (candidates.isEmpty()) {
+      return List.of();
+    }
+    boolean hasAllWheels =
+        candidates.stream().allMatch(candidate -> candidate.workingWheel().isPresent());
+    Optional<List<WheelLoadFailure>> remaining =
+        hasAllWheels ? importWith(candidates) : Optional.empty();
+    if (remaining.filter(BuildToolMismatchFinder::loads).isPresent()) {
+      return minimize(candidates);
+    }
+    if (remaining.orElse(List.of()).stream()
+        .anyMatch(other -> withoutNumbers(other).equals(withoutNumbers(failure)))) {
+      return List.of();
+    }
+    // The test is inconclusive. For example, another dependency may reject the older version, or
+    // the build tool may be for another processor.
+    List<BuildToolMismatch> namedTools =
+        candidates.stream().filter(candidate -> isNamed(candidate.tool(), failure)).toList();
+    return (remaining.isPresent() || isAbiError(failure)) ? namedTools : List.of();
+  }
+
+  private List<BuildToolMismatch> minimize(List<BuildToolMismatch> candidates)
+      throws InterruptedException {
+    List<BuildToolMismatch> causes = candidates;
+    for (BuildToolMismatch candidate : candidates) {
+      List<BuildToolMismatch> others =
+          causes.stream().filter(cause -> !cause.equals(candidate)).toList();
+      if (!others.isEmpty()
+          && importWith(others).filter(BuildToolMismatchFinder::loads).isPresent()) {
+        causes = others;
+      }
+    }
+    return causes;
+  }
+
+  private Optional<List<WheelLoadFailure>> importWith(List<BuildToolMismatch> tools)
+      throws InterruptedException {
+    SortedMap<ProjectName, Digest> wheels = new TreeMap<>(dependencies.available());
+    tools.forEach(tool -> wheels.put(tool.tool(), tool.workingWheel().orElseThrow()));
+    return test.run(new DependencyWheelFinder.Dependencies(wheels, dependencies.missing()));
+  }
+
+  /// A plug-in for another program never loads on its own, so it does not count.
+  private static boolean loads(List<WheelLoadFailure> failures) {
+    return failures.stream()
+        .allMatch(failure -> failure.kind() == WheelLoadFailure.Kind.NEEDS_HOST);
+  }
+
+  private static boolean isAbiError(WheelLoadFailure failure) {
+    return ABI_ERROR_PATTERN.matcher(failure.toString()).find();
+  }
+
+  private static boolean isNamed(ProjectName tool, WheelLoadFailure failure) {
+    String text = ProjectName.normalize(failure.detail());
+    return text.contains(tool.value())
+        || (tool.value().equals("numpy") && text.matches(".*(array-api|against a[bp]i version).*"));
+  }
+
+  private static String withoutNumbers(WheelLoadFailure failure) {
+    return failure.toString().replaceAll("[0-9]+", "");
+  }
+}

@@ -1,0 +1,84 @@
+package org.asaman.engine.build.loadtest;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.build.frontend.BuildFailureHint;
+import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.engine.build.frontend.BuildLogReporter;
+import org.asaman.engine.platform.DistroPackageLookup;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.wheel.BundledLibrary;
+
+/// Suggests settings for a built wheel that does not load.
+record WheelLoadFixAdvisor(TargetSystem system, BuildLogReporter logs) {
+  /// Returns the path of the library that failed to load, if one of the build's conda packages
+  /// contains it.
+  Optional<String> findPinnedLibrary(WheelLoadFailure failure, SourcePackage source) {
+    return system.libraryInspector(source.pins()).readCondaLibraryOwners().keySet().stream()
+        .filter(path -> BundledLibrary.stemOf(path).equals(BundledLibrary.stemOf(failure.detail())))
+        .map(path -> path.replaceFirst("^/\\w+/", ""))
+        .findFirst();
+  }
+
+  Optional<BuildFailureHint> suggestSettings(WheelLoadFailure defect, SourcePackage source) {
+    return Optional.of(defect)
+        .filter(failure ->
+            failure.kind() == WheelLoadFailure.Kind.SYMBOL
+                || failure.kind() == WheelLoadFailure.Kind.SHARED_SYMBOL
+                || failure.kind() == WheelLoadFailure.Kind.LOADER)
+        .map(failure -> logs.explain(source, failure.toString()).hint())
+        .filter(hint -> hint.suggestedSettings().isPresent());
+  }
+
+  List<Hint> manualFixHints(WheelLoadFailure defect, SourcePackage source) {
+    Hint systemLibraryHint =
+        source.settingsHint(
+            "to load the library from the system at run time",
+            Map.of("system-libraries", List.of(defect.detail())));
+    return switch (defect.kind()) {
+      case EMBEDS_PYTHON ->
+          List.of(
+              Hint.of("use another package, as this one works only with the Python that built it"),
+              BuildHints.NON_HERMETIC);
+      case LIBRARY ->
+          List.of(
+              source.settingsHint(
+                  "to copy the library into the wheel", includeSettings(defect, source)),
+              systemLibraryHint);
+      case OPENED_LIBRARY ->
+          List.of(
+              systemLibraryHint,
+              source.settingsHint(
+                  "or, if the package also searches its own directory",
+                  includeSettings(defect, source)));
+      default ->
+          List.of(
+              logs.workaroundHint(source),
+              source.settingsHint(
+                  "to supply a library or set a build option",
+                  BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE),
+              Hint.of("or fix the source with the `patches` setting"),
+              source.settingsHint(
+                  "to accept the wheel without the import test", Map.of("imports", List.of())));
+    };
+  }
+
+  private Map<String, ?> includeSettings(WheelLoadFailure defect, SourcePackage source) {
+    Optional<String> libraryPath = findPinnedLibrary(defect, source);
+    String condaPackage =
+        DistroPackageLookup.findCondaPackage(
+                DistroPackageLookup.Kind.LIBRARY,
+                BundledLibrary.stemOf(defect.detail()).replaceFirst("^lib", ""))
+            .orElse("CONDA-PACKAGE");
+    Map<String, String> include =
+        Map.of(
+            libraryPath.orElse("lib/" + defect.detail()),
+            defect.location().replaceFirst("[./].*", "") + "/" + defect.detail());
+    return libraryPath.isPresent()
+        ? Map.of("include", include)
+        : Map.of("libraries", List.of(condaPackage), "include", include);
+  }
+}

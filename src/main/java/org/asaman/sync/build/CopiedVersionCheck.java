@@ -1,0 +1,68 @@
+package org.asaman.sync.build;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncTarget;
+
+/// Warns if an update leaves behind a copy of the old locked version in `extra-build-requires`.
+/// Older versions of `--fix` saved such copies.
+final class CopiedVersionCheck {
+  private CopiedVersionCheck() {}
+
+  static void warn(SyncPlan plan, ProgressListener listener) {
+    for (PlannedWheel planned : plan.wheels()) {
+      planned.entry().ifPresent(entry -> warn(plan, planned.target(), entry, listener));
+    }
+  }
+
+  private static void warn(
+      SyncPlan plan, SyncTarget target, LockedPackage entry, ProgressListener listener) {
+    Release release = entry.release();
+    PackageBuildConfig config =
+        target.input().config().forPackage(release.name(), release.version());
+    for (String text : config.extraBuildRequires()) {
+      Requirement requirement = Requirement.parse(text);
+      ProjectName tool = requirement.name();
+      Optional<Release> copy =
+          requirement
+              .specifier()
+              .pinnedVersion()
+              .map(version -> new Release(tool, version))
+              .filter(plan.project().listed()::has);
+      if (copy.isEmpty() || entry.installer().findRuntimeMatch(tool).isPresent()) {
+        continue;
+      }
+      target.lock().releases().stream()
+          .filter(locked ->
+              locked.name().equals(tool)
+                  && !locked.equals(copy.get())
+                  && !plan.project().listed().has(locked))
+          .forEach(locked ->
+              listener.warn(
+                  Message.of(
+                          "%s is still built with %s, but %s is locked"
+                              .formatted(
+                                  release.displayName(),
+                                  copy.get().displayName(),
+                                  locked.version()))
+                      .withCause("its `extra-build-requires` has " + requirement)
+                      .withHints(
+                          Hint.snippet(
+                              "to follow the locked version, replace that entry in "
+                                  + config.file().path()
+                                  + " with",
+                              List.of(
+                                  "{ requirement = \"" + tool + "\", match-runtime = true }")))));
+    }
+  }
+}
