@@ -9,7 +9,8 @@ PYPROJECT = '[build-system]\nrequires = ["core<2"]\nbuild-backend = "backend"\nb
 def publish_extension(index, name, code):
     """Publishes an sdist whose module runs `code`, which sees the version of `core` from its build as `BUILT`."""
     wheels = {
-        version: make_wheel(name, "1.0", {f"{name}.py": f"import core\nBUILT = {version}\n{code}\n"}, "Requires-Dist: core\n") for version in (1, 2, 3)
+        version: make_wheel(name, "1.0", {f"{name}.py": f"import core\nBUILT = {version}\n{code}\n"}, "Requires-Dist: core\n")
+        for version in (1, 2, 3)
     }
     backend = (
         "import core\ndef build_wheel(folder, *_, **__):\n"

@@ -513,7 +513,13 @@ final class CondaDependencyResolverTest {
                         "the package's source, or conda-forge's build of it, requires libxml <2"),
             message ->
                 assertThat(message)
-                    .contains("excluding bash in the `libraries` setting has no effect"));
+                    .contains("excluding bash in the `libraries` setting has no effect"),
+            message ->
+                assertThat(message)
+                    .contains("using conda-forge's libone, because conda-forge's own build"),
+            message ->
+                assertThat(message)
+                    .contains("using conda-forge's libxml, because conda-forge's own build"));
   }
 
   @Test
