@@ -2,6 +2,7 @@ package org.asaman.engine.service;
 
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.PinnedBuildToolValidator;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.loadtest.DependencyWheelFinder;
+import org.asaman.engine.build.loadtest.KeptWheel;
 import org.asaman.engine.build.loadtest.WheelLoadActionFactory;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
 import org.asaman.engine.build.output.BundledSystemLibraryCheck;
@@ -193,6 +195,7 @@ final class BuildComponentFactory {
         new BuildLogReporter(
             store,
             new Lazy<>(system::distroPackageLookup),
+            system::rootfs,
             settings.isolation(),
             new Lazy<>(plan::specifiersByProject),
             system.buildStrategy(),
@@ -396,6 +399,19 @@ final class BuildComponentFactory {
       }
       case SingleTargetBuildPlan.ToCache cache ->
           wheelWriter = newCacheWheelWriter(cache.existingWheels());
+      case SingleTargetBuildPlan.ToUpdateTest updateTest -> {
+        ValidatingWheelWriter writer = newCacheWheelWriter(updateTest.existingWheels());
+        List<PackageBuildOutcome> failures = new ArrayList<>();
+        for (KeptWheel wheel : updateTest.keptWheels()) {
+          writer
+              .loadChecker()
+              .testKept(wheel, writer.completedWheels())
+              .ifPresent(problem ->
+                  failures.add(
+                      PackageBuildOutcome.Failed.rejected(wheel.entry().release(), problem)));
+        }
+        return new LockAndBuildResult(Optional.empty(), failures);
+      }
       case SingleTargetBuildPlan.ToLoadTest loadTest -> {
         return new LockAndBuildResult(
             Optional.empty(),

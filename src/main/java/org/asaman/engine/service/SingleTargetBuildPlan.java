@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.asaman.engine.build.loadtest.KeptWheel;
 import org.asaman.engine.build.output.CrossPythonWheelCache;
 import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder;
@@ -47,6 +48,12 @@ public record SingleTargetBuildPlan(
   /// @param sharedWheels the wheels to test. They were built with another Python version and are
   ///   reused for this one, as `abi3` wheels can be
   public record ToLoadTest(Map<Release, Path> existingWheels, List<Path> sharedWheels)
+      implements Destination {}
+
+  /// Tests that wheels of an earlier sync still load with the updated packages. Builds nothing.
+  ///
+  /// @param existingWheels the wheels that are available as dependencies during the test
+  public record ToUpdateTest(Map<Release, Path> existingWheels, List<KeptWheel> keptWheels)
       implements Destination {}
 
   /// Passes each built wheel to a callback that verifies it, for example by rebuilding it. No

@@ -176,15 +176,16 @@ public record SourcePackage(
   /// Returns the build requirements from `pyproject.toml` and from settings, as unparsed strings.
   /// The build backend may request more when it runs.
   public List<String> buildRequirements() {
-    return Stream.of(
-            config.buildRequires().orElse(buildSystem.requires()),
-            config.extraBuildRequires(),
-            installer.extraRequires(),
-            usesBackendRequirements() && !isFolder()
-                ? PackagePins.impliedBuildTools(pins.switches(), name)
-                : List.<String>of())
-        .flatMap(List::stream)
-        .toList();
+    return installer.withRuntimeVersions(
+        Stream.of(
+                config.buildRequires().orElse(buildSystem.requires()),
+                config.extraBuildRequires(),
+                installer.extraRequires(),
+                usesBackendRequirements() && !isFolder()
+                    ? PackagePins.impliedBuildTools(pins.switches(), name)
+                    : List.<String>of())
+            .flatMap(List::stream)
+            .toList());
   }
 
   /// Returns true if the build will probably run one compiler process per CPU.
