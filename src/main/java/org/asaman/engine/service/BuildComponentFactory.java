@@ -16,6 +16,7 @@ import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.PinnedBuildToolValidator;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.loadtest.DependencyWheelFinder;
+import org.asaman.engine.build.loadtest.ImportTestRunner;
 import org.asaman.engine.build.loadtest.KeptWheel;
 import org.asaman.engine.build.loadtest.WheelLoadActionFactory;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
@@ -462,7 +463,7 @@ final class BuildComponentFactory {
         isAllOrNothing,
         wheelBuilder,
         publishedWheels,
-        new MissingWheelFilesCheck(store, system),
+        new MissingWheelFilesCheck(store, system, logs),
         new WheelContentCheck(store, system, publishedWheels),
         new WheelSizeCheck(store, system),
         new BundledSystemLibraryCheck(store, system),
@@ -472,10 +473,15 @@ final class BuildComponentFactory {
         new WheelLoadChecker(
             store,
             system,
-            new WheelLoadActionFactory(store, system, actionFactory),
-            actionRunner,
+            new ImportTestRunner(
+                store,
+                system,
+                new WheelLoadActionFactory(store, system, actionFactory),
+                actionRunner,
+                logs,
+                plan.configs(),
+                listener),
             logs,
-            plan.configs(),
             listener),
         new DependencyWheelFinder(store, plan.python().markers()),
         reusableWheels,

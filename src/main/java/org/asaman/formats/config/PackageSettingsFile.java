@@ -33,11 +33,8 @@ public record PackageSettingsFile(String path, boolean hasTable) {
     return new PackageSettingsFile(path, /* hasTable= */ false);
   }
 
-  /// Returns the TOML edits that add the suggested settings to this file.
-  ///
-  /// A suggested build requirement with an exact version stands for the application's locked
-  /// version. A copy of that version would go stale, so it is written as `match-runtime`, and
-  /// replaces the table's other entries for that tool.
+  /// Returns the TOML edits that add the suggested settings to this file. An entry with
+  /// `match-runtime` replaces the table's other entries for that tool.
   ///
   /// @param text the file's content before these edits
   public List<TomlEdit> toEdits(SuggestedBuildSettings suggestion, String text) {
@@ -76,11 +73,9 @@ public record PackageSettingsFile(String path, boolean hasTable) {
   private static List<ProjectName> runtimeMatches(SuggestedBuildSettings suggestion) {
     return suggestion
         .lists()
-        .getOrDefault(SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES, List.of())
+        .getOrDefault(SuggestedBuildSettings.Setting.MATCH_RUNTIME, List.of())
         .stream()
-        .map(Requirement::parse)
-        .filter(requirement -> requirement.specifier().pinnedVersion().isPresent())
-        .map(Requirement::name)
+        .map(ProjectName::of)
         .toList();
   }
 

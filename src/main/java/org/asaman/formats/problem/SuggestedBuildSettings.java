@@ -39,11 +39,17 @@ public record SuggestedBuildSettings(
   public enum Setting {
     LIBRARIES,
     BUILD_REQUIRES,
-    EXTRA_BUILD_REQUIRES;
+    EXTRA_BUILD_REQUIRES,
+    /// The names of build tools that must have the application's locked version. They are saved in
+    /// `extra-build-requires`, with `match-runtime = true`.
+    MATCH_RUNTIME;
 
     /// Returns the key in the settings file, such as `build-requires`.
     public String key() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+      return (this == MATCH_RUNTIME ? EXTRA_BUILD_REQUIRES : this)
+          .name()
+          .toLowerCase(Locale.ROOT)
+          .replace('_', '-');
     }
   }
 }

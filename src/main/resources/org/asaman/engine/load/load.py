@@ -224,7 +224,9 @@ def main() -> None:
             elif code.is_extension() and ".cpython-" in file.name and not file.name.endswith(importlib.machinery.EXTENSION_SUFFIXES[0]):
                 report("loader", name, "its name is for another Python")
     if REQUEST["imports"] is None:
-        imported = import_all(top_modules(list(own), extensions, site), extensions)
+        # Like an extension module, a module that the build has generated may need an optional package.
+        generated = sorted({module_name(file, site) for file, name in own.items() if name in REQUEST["generated"]} - {""})
+        imported = import_all(top_modules(list(own), extensions, site), extensions + generated)
     else:
         imported = import_all(REQUEST["imports"], [])
     (WORK / "out/load.json").write_text(json.dumps({"imported": imported[:1000], "findings": findings[:1000]}))

@@ -407,7 +407,8 @@ public record BuildFrontend(
     List<Requirement> requirements = new ArrayList<>();
     for (String text : texts) {
       try {
-        requirements.add(BuildBackendResponse.parseRequirement(text));
+        requirements.add(
+            source.installer().withRuntimeVersion(BuildBackendResponse.parseRequirement(text)));
       } catch (IllegalArgumentException e) {
         throw backendError(
             source,

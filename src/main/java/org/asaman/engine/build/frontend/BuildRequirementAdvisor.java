@@ -58,14 +58,18 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
             new SuggestedBuildSettings(
                 build.projectName(),
                 "the build needs " + tool + ", which the package does not declare",
-                Map.of(
-                    SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
-                    List.of(
-                        tool.value()
-                            + build
-                                .applicationPackages()
-                                .getOrDefault(tool, VersionSpecifierSet.ANY))),
+                toSetting(tool),
                 Map.of()));
+  }
+
+  /// Never copies a locked version, because that copy would go stale with the next update.
+  private Map<SuggestedBuildSettings.Setting, List<String>> toSetting(ProjectName tool) {
+    VersionSpecifierSet versions =
+        build.applicationPackages().getOrDefault(tool, VersionSpecifierSet.ANY);
+    return versions.pinnedVersion().isPresent()
+        ? Map.of(SuggestedBuildSettings.Setting.MATCH_RUNTIME, List.of(tool.value()))
+        : Map.of(
+            SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES, List.of(tool.value() + versions));
   }
 
   /// Whether the build always installs a package with this module's name.

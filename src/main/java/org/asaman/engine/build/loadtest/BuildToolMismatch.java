@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.digest.Digest;
@@ -36,7 +35,7 @@ record BuildToolMismatch(
     Message message =
         Message.of("the built wheel does not load with your locked packages")
             .withCause(failure.toString());
-    List<Release> unmatchedTools = new ArrayList<>();
+    List<String> unmatchedTools = new ArrayList<>();
     for (BuildToolMismatch mismatch : mismatches) {
       message =
           message.withCause(
@@ -49,7 +48,7 @@ record BuildToolMismatch(
                 Hint.of(
                     "lock " + lockedTool + " for every Python and platform that gets this wheel"));
       } else {
-        unmatchedTools.add(lockedTool);
+        unmatchedTools.add(mismatch.tool.value());
       }
     }
     Optional<SuggestedBuildSettings> suggestion =
@@ -67,14 +66,11 @@ record BuildToolMismatch(
     return new Problem.BuildFailed(release.displayName(), message, List.of(), logPath, suggestion);
   }
 
-  private static SuggestedBuildSettings suggestMatch(ProjectName project, List<Release> tools) {
+  private static SuggestedBuildSettings suggestMatch(ProjectName project, List<String> tools) {
     return new SuggestedBuildSettings(
         project.value(),
-        "the wheel must be built with the locked version of "
-            + tools.stream().map(tool -> tool.name().value()).collect(Collectors.joining(" and ")),
-        Map.of(
-            SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
-            tools.stream().map(Release::toString).toList()),
+        "the wheel must be built with the locked version of " + String.join(" and ", tools),
+        Map.of(SuggestedBuildSettings.Setting.MATCH_RUNTIME, tools),
         Map.of());
   }
 }

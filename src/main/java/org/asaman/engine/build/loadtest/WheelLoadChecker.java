@@ -1,61 +1,40 @@
 package org.asaman.engine.build.loadtest;
 
-import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.frontend.BuildActionRunner;
-import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFailureHint;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
+import org.asaman.engine.build.loadtest.WheelLoadActionFactory.WheelUnderTest;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.execution.action.BuildAction;
-import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ZipArchive;
-import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageSettings;
-import org.asaman.formats.config.PackageSettingsFile;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.PublishedWheelFileList;
 import org.asaman.formats.wheel.WheelName;
-import tools.jackson.databind.JsonNode;
 
 /// Tests a wheel by importing its modules in a sandbox. If an import fails, decides whether the
 /// wheel is broken or just needs something that the sandbox lacks, such as a GPU driver.
 public record WheelLoadChecker(
     DiskCacheStore store,
     TargetSystem system,
-    WheelLoadActionFactory actionFactory,
-    BuildActionRunner runner,
+    ImportTestRunner importTest,
     BuildLogReporter logs,
-    List<ProjectConfig> configs,
     ProgressListener listener) {
-  /// The size limit for a published wheel plus its dependencies. Above it, the import test is
-  /// skipped, because the test extracts all these wheels into memory.
-  private static final long MAX_TOTAL_WHEEL_BYTES = 300_000_000;
-
   /// The result of trying to import a wheel's modules.
   ///
   /// @param rejection the error to report; empty if the wheel is accepted
@@ -64,10 +43,14 @@ public record WheelLoadChecker(
   /// Returns true if asaman should test that the wheel can be imported.
   ///
   /// The test runs only on Linux. It is needed if the built or the published wheel has native code,
-  /// or if the package has an `imports` setting.
-  public static boolean needsTest(BuiltWheel wheel, PublishedWheelFileList publishedPaths) {
+  /// if the build has generated code, or if the package has an `imports` setting.
+  ///
+  /// @param generatedModules the Python files that match neither the sdist nor the published wheel
+  public static boolean needsTest(
+      BuiltWheel wheel, List<String> generatedModules, PublishedWheelFileList publishedPaths) {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && (!wheel.pure()
+            || !generatedModules.isEmpty()
             || publishedPaths.hasMachineCode()
             || wheel.source().config().get(PackageSettings.IMPORTS).isPresent());
   }
@@ -75,32 +58,36 @@ public record WheelLoadChecker(
   /// Tests a built wheel while other packages are still being built. Returns empty, and reports
   /// nothing, if the result may depend on them. Call [#testBuilt] after the builds in that case.
   public Optional<Verdict> testBuiltEarly(
-      BuiltWheel wheel, DependencyWheelFinder wheels, PublishedWheelFileList publishedPaths)
+      BuiltWheel wheel,
+      List<String> generatedModules,
+      DependencyWheelFinder wheels,
+      PublishedWheelFileList publishedPaths)
       throws InterruptedException {
+    WheelUnderTest testedWheel = WheelUnderTest.ofBuilt(wheel, generatedModules, system);
     DependencyWheelFinder.Dependencies dependencies = wheels.resolveDependencies(wheel);
     if (!dependencies.missing().isEmpty()) {
       return Optional.empty();
     }
-    Response response =
-        execute(
-            WheelLoadActionFactory.WheelUnderTest.ofBuilt(wheel, system),
-            dependencies,
-            configuredImports(wheel.source()));
+    ImportTestResponse response =
+        importTest.run(
+            testedWheel, dependencies, ImportTestRunner.configuredImports(wheel.source()));
     return response.missingModules().isEmpty()
-        ? Optional.of(evaluate(wheel, response, wheels, publishedPaths))
+        ? Optional.of(evaluate(wheel, testedWheel, response, wheels, publishedPaths))
         : Optional.empty();
   }
 
   /// Tests a built wheel. Call this once `wheels` has all packages of the run.
   public Verdict testBuilt(
-      BuiltWheel wheel, DependencyWheelFinder wheels, PublishedWheelFileList publishedPaths)
+      BuiltWheel wheel,
+      List<String> generatedModules,
+      DependencyWheelFinder wheels,
+      PublishedWheelFileList publishedPaths)
       throws InterruptedException {
-    Response response =
-        executeWithUndeclaredImports(
-            WheelLoadActionFactory.WheelUnderTest.ofBuilt(wheel, system),
-            wheels,
-            configuredImports(wheel.source()));
-    return evaluate(wheel, response, wheels, publishedPaths);
+    WheelUnderTest testedWheel = WheelUnderTest.ofBuilt(wheel, generatedModules, system);
+    ImportTestResponse response =
+        importTest.runWithUndeclaredImports(
+            testedWheel, wheels, ImportTestRunner.configuredImports(wheel.source()));
+    return evaluate(wheel, testedWheel, response, wheels, publishedPaths);
   }
 
   /// Tests a wheel of an earlier sync with the application's updated packages. Returns an error if
@@ -108,33 +95,25 @@ public record WheelLoadChecker(
   public Optional<Problem> testKept(KeptWheel kept, DependencyWheelFinder wheels)
       throws InterruptedException {
     Release release = WheelName.of(kept.file()).release();
-    Optional<List<String>> imports = configuredImports(release);
+    Optional<List<String>> imports = importTest.configuredImports(release);
     if (OperatingSystem.current() != OperatingSystem.LINUX
         || imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
-    WheelLoadActionFactory.WheelUnderTest wheel =
-        WheelLoadActionFactory.WheelUnderTest.ofPublished(release, cache(kept.file()));
-    Response response = executeWithUndeclaredImports(wheel, wheels, imports);
-    List<BuildToolMismatch> candidates =
-        kept.entry().buildRequirements().stream()
-            .flatMap(tool ->
-                wheels.findMismatch(tool, Optional.empty(), response.dependencies()).stream())
-            .filter(mismatch -> kept.updatedTools().contains(mismatch.tool()))
-            .map(mismatch ->
-                new BuildToolMismatch(
-                    mismatch.tool(),
-                    mismatch.built(),
-                    mismatch.locked(),
-                    Optional.ofNullable(kept.previousWheels().get(mismatch.tool()))
-                        .map(this::cache)))
-            .toList();
+    WheelUnderTest wheel = WheelUnderTest.ofPublished(release, importTest.cache(kept.file()));
+    ImportTestResponse response = importTest.runWithUndeclaredImports(wheel, wheels, imports);
     Optional<Problem> error =
-        findMismatchError(
-                wheel, response, imports, candidates, kept.entry().installer(), kept.settingsFile())
+        new BuildToolMismatchCheck(importTest, wheels)
+            .checkKept(kept, wheel, response)
             .map(Problem.class::cast);
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
-    if (error.isEmpty() && !candidates.isEmpty()) {
+    String usedTools =
+        kept.updatedTools().stream()
+            .filter(response.dependencies().available()::containsKey)
+            .map(ProjectName::value)
+            .sorted()
+            .collect(Collectors.joining(", "));
+    if (error.isEmpty() && !usedTools.isEmpty()) {
       response
           .skipReason()
           .ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.NOTE));
@@ -143,76 +122,22 @@ public record WheelLoadChecker(
           .ifPresent(failure ->
               reportSkipped(
                   release,
-                  failure
-                      + " after the update of "
-                      + candidates.stream()
-                          .map(mismatch -> mismatch.tool().value())
-                          .collect(Collectors.joining(", ")),
+                  failure + " after the update of " + usedTools,
                   List.of(),
                   severity(failure, response.dependencies().missing().isEmpty())));
     }
     return error;
   }
 
-  private Digest cache(Path wheel) {
-    return FileDependentResultCache.put(PathCanonicalizer.of(wheel), store);
-  }
-
-  /// Returns an error if the import failed because of any of these mismatches.
-  private Optional<Problem.BuildFailed> findMismatchError(
-      WheelLoadActionFactory.WheelUnderTest wheel,
-      Response response,
-      Optional<List<String>> imports,
-      List<BuildToolMismatch> candidates,
-      InstallerBuildSettings installer,
-      PackageSettingsFile settingsFile)
-      throws InterruptedException {
-    Optional<WheelLoadFailure> failure = BuildToolMismatchFinder.findSuspect(response.failures());
-    if (failure.isEmpty() || imports.filter(List::isEmpty).isPresent()) {
-      return Optional.empty();
-    }
-    List<BuildToolMismatch> causes =
-        new BuildToolMismatchFinder(
-                response.dependencies(),
-                dependencies ->
-                    Optional.of(execute(wheel, dependencies, imports))
-                        .filter(retry -> retry.skipReason().isEmpty())
-                        .map(Response::failures))
-            .findCauses(failure.get(), candidates);
-    return causes.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            BuildToolMismatch.toProblem(
-                wheel.release(),
-                causes,
-                failure.get(),
-                installer,
-                settingsFile,
-                response.logPath()));
-  }
-
   private Verdict evaluate(
       BuiltWheel wheel,
-      Response response,
+      WheelUnderTest testedWheel,
+      ImportTestResponse response,
       DependencyWheelFinder wheels,
       PublishedWheelFileList publishedPaths)
       throws InterruptedException {
-    SourcePackage source = wheel.source();
-    List<BuildToolMismatch> candidates =
-        wheel.attempt().toolWheels().stream()
-            .flatMap(tool ->
-                wheels
-                    .findMismatch(
-                        tool.toPin().release(), Optional.of(tool.digest()), response.dependencies())
-                    .stream())
-            .toList();
-    return findMismatchError(
-            WheelLoadActionFactory.WheelUnderTest.ofBuilt(wheel, system),
-            response,
-            configuredImports(source),
-            candidates,
-            source.installer(),
-            source.config().file())
+    return new BuildToolMismatchCheck(importTest, wheels)
+        .checkBuilt(wheel, testedWheel, response)
         .map(error ->
             new Verdict(
                 new WheelLoadResult(
@@ -225,7 +150,7 @@ public record WheelLoadChecker(
   }
 
   private Verdict evaluate(
-      BuiltWheel wheel, Response response, PublishedWheelFileList publishedPaths) {
+      BuiltWheel wheel, ImportTestResponse response, PublishedWheelFileList publishedPaths) {
     SourcePackage source = wheel.source();
     DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     if (response.skipReason().isPresent()) {
@@ -242,7 +167,8 @@ public record WheelLoadChecker(
         dependencies.missing().isEmpty()
             && failures.stream()
                 .noneMatch(failure -> failure.kind() == WheelLoadFailure.Kind.SYSTEM_LIBRARY);
-    boolean isDisabled = configuredImports(source).filter(List::isEmpty).isPresent();
+    boolean isDisabled =
+        ImportTestRunner.configuredImports(source).filter(List::isEmpty).isPresent();
     Optional<WheelLoadFailure> defect =
         failures.stream()
             .filter(failure -> isWheelDefect(failure, hasAllDependencies, source, publishedPaths))
@@ -309,7 +235,7 @@ public record WheelLoadChecker(
   public void testPublished(WheelName name, Digest wheel, DependencyWheelFinder wheels)
       throws InterruptedException {
     Release release = name.release();
-    Optional<List<String>> imports = configuredImports(release);
+    Optional<List<String>> imports = importTest.configuredImports(release);
     if (OperatingSystem.current() != OperatingSystem.LINUX
         || imports
             .map(List::isEmpty)
@@ -319,20 +245,20 @@ public record WheelLoadChecker(
                     .hasMachineCode())) {
       return;
     }
-    if (isTooLarge(wheel, wheels.resolveDependencies(release, wheel))) {
+    if (ImportTestRunner.isTooLarge(wheel, wheels.resolveDependencies(release, wheel))) {
       Verdict _ =
           reportSkipped(
               release,
               "it is larger than "
-                  + ProblemFormatter.formatMegabytes(MAX_TOTAL_WHEEL_BYTES)
+                  + ProblemFormatter.formatMegabytes(ImportTestRunner.MAX_TOTAL_WHEEL_BYTES)
                   + " with its dependencies",
               List.of(),
               Severity.NOTE);
       return;
     }
-    Response response =
-        executeWithUndeclaredImports(
-            WheelLoadActionFactory.WheelUnderTest.ofPublished(release, wheel), wheels, imports);
+    ImportTestResponse response =
+        importTest.runWithUndeclaredImports(
+            WheelUnderTest.ofPublished(release, wheel), wheels, imports);
     DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     response
@@ -359,13 +285,13 @@ public record WheelLoadChecker(
   /// an undefined symbol.
   public Optional<Problem> testOnOtherPython(
       Release release, Digest wheel, DependencyWheelFinder wheels) throws InterruptedException {
-    Optional<List<String>> imports = configuredImports(release);
+    Optional<List<String>> imports = importTest.configuredImports(release);
     if (imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
-    Response response =
-        executeWithUndeclaredImports(
-            WheelLoadActionFactory.WheelUnderTest.ofPublished(release, wheel), wheels, imports);
+    ImportTestResponse response =
+        importTest.runWithUndeclaredImports(
+            WheelUnderTest.ofPublished(release, wheel), wheels, imports);
     DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     response
@@ -398,133 +324,6 @@ public record WheelLoadChecker(
             List.of(),
             response.logPath(),
             Optional.empty()));
-  }
-
-  private static boolean isTooLarge(Digest wheel, DependencyWheelFinder.Dependencies dependencies) {
-    return wheel.size() + dependencies.totalBytes() > MAX_TOTAL_WHEEL_BYTES;
-  }
-
-  /// Returns the package's `imports` setting, which lists the modules to test.
-  private static Optional<List<String>> configuredImports(SourcePackage source) {
-    return HermeticBuildRules.NEWEST
-        .defaults(LinuxTargetPlatform.BUILD_HOST)
-        .mergeWithUserConfig(source.config(), source.installer(), source.release())
-        .get(PackageSettings.IMPORTS);
-  }
-
-  private Optional<List<String>> configuredImports(Release release) {
-    return configs.stream()
-        .map(config ->
-            HermeticBuildRules.NEWEST
-                .defaults(LinuxTargetPlatform.BUILD_HOST)
-                .mergeWithUserConfig(
-                    config.forPackage(release.name(), release.version()),
-                    InstallerBuildSettings.NONE,
-                    release))
-        .flatMap(config -> config.get(PackageSettings.IMPORTS).stream())
-        .findFirst();
-  }
-
-  /// The output of `load.py`, the script that imports the wheel in the sandbox.
-  ///
-  /// @param dependencies the wheels that the script installed beside the tested one
-  /// @param skipReason why the script produced no result
-  /// @param logPath the script's log file, or an empty string
-  private record Response(
-      DependencyWheelFinder.Dependencies dependencies,
-      List<String> importedModules,
-      List<WheelLoadFailure> failures,
-      Optional<String> skipReason,
-      String logPath) {
-    static Response skipped(
-        DependencyWheelFinder.Dependencies dependencies, String skipReason, String logPath) {
-      return new Response(dependencies, List.of(), List.of(), Optional.of(skipReason), logPath);
-    }
-
-    List<String> missingModules() {
-      return failures.stream().flatMap(failure -> failure.missingModule().stream()).toList();
-    }
-  }
-
-  /// Runs the test with the wheel's declared dependencies. If it misses a module that another
-  /// package of the run provides, runs it again with that package.
-  ///
-  /// Installing all packages at once would be slow, and any update would invalidate every cached
-  /// result.
-  private Response executeWithUndeclaredImports(
-      WheelLoadActionFactory.WheelUnderTest wheel,
-      DependencyWheelFinder wheels,
-      Optional<List<String>> imports)
-      throws InterruptedException {
-    Response response =
-        execute(wheel, wheels.resolveDependencies(wheel.release(), wheel.digest()), imports);
-    Set<String> modules = new HashSet<>();
-    while (modules.addAll(response.missingModules())) {
-      DependencyWheelFinder.Dependencies dependencies =
-          wheels.resolveDependencies(wheel.release(), wheel.digest(), modules);
-      if (dependencies.equals(response.dependencies())
-          || isTooLarge(wheel.digest(), dependencies)) {
-        break;
-      }
-      response = execute(wheel, dependencies, imports);
-    }
-    return response;
-  }
-
-  private Response execute(
-      WheelLoadActionFactory.WheelUnderTest wheel,
-      DependencyWheelFinder.Dependencies dependencies,
-      Optional<List<String>> imports)
-      throws InterruptedException {
-    Release release = wheel.release();
-    BuildAction action =
-        actionFactory.create(wheel, dependencies, imports, runner.systemToolchain());
-    Optional<BuildActionResult> cachedResult = runner.cache().get(action);
-    BuildActionResult result;
-    try {
-      result =
-          cachedResult.isPresent()
-              ? cachedResult.get()
-              : runner.execute(release.displayName(), "load", action);
-    } catch (MachineSetupException e) {
-      if (!(e.error().problem() instanceof Problem.SandboxUnavailable)) {
-        throw e;
-      }
-      // This machine has no sandbox. Skip the check instead of failing, so that wheels from a
-      // remote cache can still be used here.
-      return Response.skipped(dependencies, "this machine has no sandbox", "");
-    }
-    JsonNode json =
-        BuildBackendResponse.readJson(result, WheelLoadActionFactory.RESPONSE_FILE, store)
-            .orElse(null);
-    if (json == null) {
-      listener.onEvent(new ProgressEvent.UncacheableRun());
-      String logPath = logs.save(release, result).toString();
-      return Response.skipped(
-          dependencies,
-          "the import test exited with code " + result.exitCode() + " (log: " + logPath + ")",
-          logPath);
-    }
-    List<WheelLoadFailure> failures =
-        json.path("findings").valueStream().map(WheelLoadFailure::fromJson).toList();
-    // Do not cache failures that may be temporary. A timeout may be due to a busy machine, and the
-    // user may install a missing system library.
-    if (failures.stream()
-        .anyMatch(failure ->
-            failure.kind() == WheelLoadFailure.Kind.TIMEOUT
-                || (system.rootfs().isEmpty() && failure.kind().isMissingLibrary()))) {
-      listener.onEvent(new ProgressEvent.UncacheableRun());
-    } else if (cachedResult.isEmpty()) {
-      runner.cache().put(action, result);
-    }
-    return new Response(
-        dependencies,
-        json.path("imported").valueStream().map(name -> name.asString("")).toList(),
-        failures,
-        Optional.empty(),
-        failures.isEmpty() || result.log().size() == 0
-            ? ""
-            : logs.save(release, result).toString());
   }
 
   private static String describeMissing(DependencyWheelFinder.Dependencies dependencies) {

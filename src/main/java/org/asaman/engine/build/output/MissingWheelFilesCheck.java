@@ -1,26 +1,21 @@
 package org.asaman.engine.build.output;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -37,8 +32,10 @@ public final class MissingWheelFilesCheck {
 
   private final DiskCacheStore store;
   private final TargetSystem system;
+  private final MissingWheelFilesAdvisor advisor;
 
-  public MissingWheelFilesCheck(DiskCacheStore store, TargetSystem system) {
+  public MissingWheelFilesCheck(DiskCacheStore store, TargetSystem system, BuildLogReporter logs) {
+    this.advisor = new MissingWheelFilesAdvisor(store, system, logs);
     this.store = store;
     this.system = system;
   }
@@ -58,7 +55,7 @@ public final class MissingWheelFilesCheck {
         builtContents.findMissingPaths(NormalizedWheelFileList.of(publishedPaths.paths()));
     if (!missingFiles.isEmpty()) {
       String names = ProblemFormatter.abbreviateList(missingFiles, MAX_LISTED_FILES);
-      Message diagnosis = diagnoseMissingFiles(wheel, missingFiles);
+      Message diagnosis = advisor.diagnoseMissingFiles(wheel, missingFiles);
       if (builtContents.files().isEmpty()) {
         throw new AsamanException(
             new Problem.BuildFailed(
@@ -95,7 +92,7 @@ public final class MissingWheelFilesCheck {
     missingLibraries.stream()
         .collect(
             Collectors.groupingBy(
-                library -> diagnoseMissingLibrary(wheel, paths, pinnedLibraries, library)))
+                library -> advisor.diagnoseMissingLibrary(wheel, paths, pinnedLibraries, library)))
         .forEach((diagnosis, names) ->
             libraryOmissions.add(
                 new WheelOmission(
@@ -113,81 +110,5 @@ public final class MissingWheelFilesCheck {
             WheelOmission.groupByCause(libraryOmissions, "shared libraries")
                 .map(ProgressEvent.Note::new))
         .toList();
-  }
-
-  /// Returns advice about a shared library that is in the published wheel but missing from the
-  /// built wheel.
-  ///
-  /// The usual advice is to add the library to the `libraries` setting. If the library was already
-  /// available to the build, the advice is to use the published wheel.
-  private Message diagnoseMissingLibrary(
-      BuiltWheel wheel,
-      List<String> paths,
-      Supplier<PublishedWheelFileList> pinnedLibraries,
-      String library) {
-    if (!system.bundlesLibraries()) {
-      return Message.of(
-          "the build either does not use them, or links to those of your system",
-          publishedWheelHint(wheel));
-    }
-    if (library.startsWith("libbrotli")
-        && new PublishedWheelFileList(paths).hasLibrary("libfreetype.so")) {
-      return Message.of(
-          "conda-forge's FreeType is built without them, so WOFF2 fonts do not work",
-          publishedWheelHint(wheel));
-    }
-    return pinnedLibraries.get().hasLibrary(library + ".so")
-        ? Message.of(
-            "they were available, but the build did not use them, so a feature may be missing",
-            publishedWheelHint(wheel))
-        : Message.of(
-            "they were not available to the build, so a feature may be missing",
-            wheel
-                .source()
-                .settingsHint(
-                    "if you need one from conda-forge",
-                    Map.of("libraries", List.of("CONDA-PACKAGE"))));
-  }
-
-  private Hint publishedWheelHint(BuiltWheel wheel) {
-    return system.buildStrategy().onlyBinaryHint(wheel.release().name());
-  }
-
-  private Message diagnoseMissingFiles(BuiltWheel wheel, List<String> missingFiles) {
-    Hint fallbackHint = publishedWheelHint(wheel);
-    if (missingFiles.stream().anyMatch(NormalizedWheelFileList::isExtensionModule)) {
-      return Message.of(
-          "the build probably needs a library, a compiler or a build option to compile them",
-          system
-              .distroPackageLookup()
-              .missingExtensionHint(
-                  wheel
-                      .source()
-                      .settingsHint(
-                          "to supply a library or set a build option",
-                          BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE)),
-          fallbackHint);
-    }
-    SourcePackage.SdistFile sdist = wheel.source().sdist();
-    Set<String> sdistPaths =
-        SdistFileListing.read(sdist.fileName(), sdist.digest(), store).files().keySet();
-    return sdistPaths.stream()
-            .anyMatch(path -> ("/" + path).endsWith("/" + missingFiles.getFirst()))
-        ? Message.of(
-            "the build backend probably needs a git checkout or a plugin to find them",
-            fallbackHint,
-            wheel
-                .source()
-                .settingsHint(
-                    "to build with a plugin", Map.of("extra-build-requires", List.of("PLUGIN"))),
-            Hint.of("or fix the build with `patches` in the same table"))
-        : Message.of(
-            "the source distribution does not contain them",
-            fallbackHint,
-            wheel
-                .source()
-                .settingsHint(
-                    "or, to supply the files yourself",
-                    Map.of("sources", BuildHints.SOURCES_TEMPLATE)));
   }
 }

@@ -218,25 +218,31 @@ public record ValidatingWheelWriter(
     bundlingCheck.check(builtWheel);
     completedWheels.add(builtWheel.release(), builtWheel.digest());
     Optional<PackageBuildOutcome> outcome =
-        WheelLoadChecker.needsTest(builtWheel, publishedWheels.paths(builtWheel.source()))
-                || !generatedModules.isEmpty()
-            ? loadTestEarlyAndWrite(builtWheel, checks)
+        WheelLoadChecker.needsTest(
+                builtWheel, generatedModules, publishedWheels.paths(builtWheel.source()))
+            ? loadTestEarlyAndWrite(builtWheel, generatedModules, checks)
             : Optional.of(writeWheel(builtWheel, checks, builtWheel.startNanos()));
     if (outcome.isPresent()) {
       return outcome::get;
     }
     long elapsedNanos = System.nanoTime() - builtWheel.startNanos();
     listener.onEvent(new ProgressEvent.Waiting(builtWheel.subject()));
-    return () -> loadTestAndWrite(builtWheel, checks, System.nanoTime() - elapsedNanos);
+    return () ->
+        loadTestAndWrite(builtWheel, generatedModules, checks, System.nanoTime() - elapsedNanos);
   }
 
   /// Returns empty if the import test has to wait for the other packages.
   private Optional<PackageBuildOutcome> loadTestEarlyAndWrite(
-      BuiltWheel builtWheel, WheelCheckResults checks) throws InterruptedException {
+      BuiltWheel builtWheel, List<String> generatedModules, WheelCheckResults checks)
+      throws InterruptedException {
     long startNanos = builtWheel.startNanos();
     try {
       return loadChecker
-          .testBuiltEarly(builtWheel, completedWheels, publishedWheels.paths(builtWheel.source()))
+          .testBuiltEarly(
+              builtWheel,
+              generatedModules,
+              completedWheels,
+              publishedWheels.paths(builtWheel.source()))
           .map(verdict -> writeUnlessRejected(builtWheel, checks, verdict, startNanos));
     } catch (AsamanException e) {
       return Optional.of(reportFailure(builtWheel, e.problem(), startNanos, Optional.empty()));
@@ -244,12 +250,18 @@ public record ValidatingWheelWriter(
   }
 
   private PackageBuildOutcome loadTestAndWrite(
-      BuiltWheel builtWheel, WheelCheckResults checks, long startNanos)
+      BuiltWheel builtWheel,
+      List<String> generatedModules,
+      WheelCheckResults checks,
+      long startNanos)
       throws InterruptedException {
     try {
       WheelLoadChecker.Verdict verdict =
           loadChecker.testBuilt(
-              builtWheel, completedWheels, publishedWheels.paths(builtWheel.source()));
+              builtWheel,
+              generatedModules,
+              completedWheels,
+              publishedWheels.paths(builtWheel.source()));
       return writeUnlessRejected(builtWheel, checks, verdict, startNanos);
     } catch (AsamanException e) {
       return reportFailure(builtWheel, e.problem(), startNanos, Optional.empty());

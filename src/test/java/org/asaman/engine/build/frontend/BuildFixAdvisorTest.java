@@ -253,7 +253,7 @@ final class BuildFixAdvisorTest {
         new SuggestedBuildSettings(
             "demo",
             "why",
-            Map.of(SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES, List.of("numpy==2.0")),
+            Map.of(SuggestedBuildSettings.Setting.MATCH_RUNTIME, List.of("numpy")),
             Map.of());
     String edited =
         TomlEdit.applyAll(

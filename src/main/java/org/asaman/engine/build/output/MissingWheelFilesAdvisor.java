@@ -1,0 +1,164 @@
+package org.asaman.engine.build.output;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.engine.build.frontend.BuildLogReporter;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.execution.sandbox.RootfsDirectory;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.platform.DistroPackageLookup;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.formats.config.ConfigReader;
+import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.wheel.NormalizedWheelFileList;
+import org.asaman.formats.wheel.PublishedWheelFileList;
+
+/// Explains why a built wheel lacks files or libraries that the published wheel has.
+record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, BuildLogReporter logs) {
+  /// Returns advice about a shared library that is in the published wheel but missing from the
+  /// built wheel.
+  ///
+  /// The usual advice is to add the library to the `libraries` setting. If the library was already
+  /// available to the build, the advice is to use the published wheel.
+  Message diagnoseMissingLibrary(
+      BuiltWheel wheel,
+      List<String> paths,
+      Supplier<PublishedWheelFileList> pinnedLibraries,
+      String library) {
+    if (!system.bundlesLibraries()) {
+      return Message.of(
+          "the build either does not use them, or links to those of your system",
+          publishedWheelHint(wheel));
+    }
+    if (library.startsWith("libbrotli")
+        && new PublishedWheelFileList(paths).hasLibrary("libfreetype.so")) {
+      return Message.of(
+          "conda-forge's FreeType is built without them, so WOFF2 fonts do not work",
+          publishedWheelHint(wheel));
+    }
+    return pinnedLibraries.get().hasLibrary(library + ".so")
+        ? Message.of(
+            "they were available, but the build did not use them, so a feature may be missing",
+            publishedWheelHint(wheel))
+        : Message.of(
+            "they were not available to the build, so a feature may be missing",
+            missingLibraryHint(wheel, library));
+  }
+
+  private Hint missingLibraryHint(BuiltWheel wheel, String library) {
+    return DistroPackageLookup.findCondaPackage(
+            DistroPackageLookup.Kind.LIBRARY, library.replaceFirst("^lib", ""))
+        .map(condaPackage -> librariesHint(wheel, "if you need " + library, List.of(condaPackage)))
+        .orElseGet(() -> publishedWheelHint(wheel));
+  }
+
+  private Hint librariesHint(BuiltWheel wheel, String purpose, List<String> condaPackages) {
+    return wheel
+        .source()
+        .settingsHint(
+            purpose,
+            Map.of(
+                PackageSettings.LIBRARIES.key(),
+                BuildHints.replaceLibraries(system.userLibraries(wheel.source()), condaPackages)));
+  }
+
+  /// Returns the diagnosis if the build has looked for a program that it did not have.
+  private Optional<Message> diagnoseMissingProgram(BuiltWheel wheel) {
+    DistroPackageLookup.Kind kind = DistroPackageLookup.Kind.PROGRAM;
+    Stream<String> loggedPrograms =
+        OptionalProgramFinder.findInLog(logs.read(wheel.attempt().result()));
+    // Only a hermetic build has a root file system in which to look for the scripts' programs.
+    Optional<RootfsDirectory> rootfs =
+        system.bundlesLibraries()
+            ? system.rootfs(wheel.source().pins()).map(RootfsProgramRunner::rootfs)
+            : Optional.empty();
+    Stream<String> programs =
+        rootfs
+            .map(root ->
+                Stream.concat(
+                        loggedPrograms, OptionalProgramFinder.findInScripts(wheel.source(), store))
+                    .filter(program -> !OptionalProgramFinder.isInstalled(program, root)))
+            .orElse(loggedPrograms);
+    return programs
+        .filter(program ->
+            wheel.attempt().toolWheels().stream()
+                .noneMatch(tool -> tool.name().value().equals(program)))
+        .findFirst()
+        .map(program ->
+            Message.of(
+                    "the build looks for "
+                        + kind.describe(program)
+                        + ", and probably needs it for them",
+                    rootfs.isPresent()
+                        ? new Hint[] {
+                          librariesHint(
+                              wheel,
+                              "to supply that program",
+                              DistroPackageLookup.findCondaPackage(kind, program).stream().toList())
+                        }
+                        : system.distroPackageLookup().installHints(kind, program))
+                .withHints(publishedWheelHint(wheel)));
+  }
+
+  private Hint publishedWheelHint(BuiltWheel wheel) {
+    return system.buildStrategy().onlyBinaryHint(wheel.release().name());
+  }
+
+  Message diagnoseMissingFiles(BuiltWheel wheel, List<String> missingFiles) {
+    SourcePackage source = wheel.source();
+    if (missingFiles.stream().anyMatch(NormalizedWheelFileList::isExtensionModule)) {
+      return diagnoseMissingProgram(wheel)
+          .orElseGet(() ->
+              Message.of(
+                  "the build probably needs a library, a compiler or a build option to compile them",
+                  system
+                      .distroPackageLookup()
+                      .missingExtensionHint(
+                          source.settingsHint(
+                              "to supply a library or set a build option",
+                              BuildHints.LIBRARY_AND_VARIABLE_TEMPLATE)),
+                  publishedWheelHint(wheel)));
+    }
+    Set<String> sdistPaths =
+        SdistFileListing.read(source.sdist().fileName(), source.sdist().digest(), store)
+            .files()
+            .keySet();
+    String firstFile = missingFiles.getFirst();
+    if (sdistPaths.stream().anyMatch(path -> ("/" + path).endsWith("/" + firstFile))) {
+      return Message.of(
+          "the sdist has them, but the build backend probably needs a git checkout to find them",
+          publishedWheelHint(wheel),
+          Hint.of(
+              "or list them in the build's configuration with the package's `patches` setting"));
+    }
+    return diagnoseMissingProgram(wheel)
+        .orElseGet(() ->
+            Message.of("the source distribution does not contain them", publishedWheelHint(wheel))
+                .withHints(sourcesHint(source, firstFile, sdistPaths).stream().toList()));
+  }
+
+  /// Suggests the `sources` setting, if the sdist has the directory that the file belongs in.
+  private static Optional<Hint> sourcesHint(
+      SourcePackage source, String file, Set<String> sdistPaths) {
+    String topDirectory = file.replaceFirst("/.*", "/");
+    return Stream.of("", "src/", "lib/", "python/")
+        .filter(root -> sdistPaths.stream().anyMatch(path -> path.startsWith(root + topDirectory)))
+        .map(root -> root + file)
+        .filter(ConfigReader::isSafeRelativePath)
+        .findFirst()
+        .map(path ->
+            source.settingsHint(
+                "or, to download each file from where you trust it",
+                Map.of("sources", BuildHints.sourcesWith("to", path))));
+  }
+}

@@ -1,0 +1,95 @@
+package org.asaman.engine.build.output;
+
+import java.nio.file.Files;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.execution.sandbox.RootfsDirectory;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.platform.DistroPackageLookup;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SourceTextFileReader;
+
+/// Finds a program that a build looks for, and does without. For example, many build scripts leave
+/// out their translations if `msgfmt` is missing.
+///
+/// The log and the scripts are untrusted, so only programs in asaman's own table count.
+final class OptionalProgramFinder {
+  private static final int MAX_LOG_CHARS = 1 << 20;
+  private static final int MAX_LINE_LENGTH = 300;
+
+  /// Matches the build scripts in a project's top directories.
+  private static final Pattern SCRIPT_PATTERN =
+      Pattern.compile(
+          "([^/]+/)?([^/]*(setup|build|hook|backend)[^/]*\\.py|meson\\.build|CMakeLists\\.txt)");
+
+  /// Matches a call that looks for a program or starts it, such as `shutil.which("msgfmt")`.
+  private static final Pattern CALL_PATTERN =
+      Pattern.compile(
+          "(?:which|find_executable|find_program|call|check_output|run|Popen|system|spawn)"
+              + "\\(\\s*\\[?\\s*f?['\"]([\\w.+-]{2,40})");
+
+  private static final Pattern ABSENCE_PATTERN =
+      Pattern.compile(
+          "(?i)not (be )?(found|installed|available)|(not|n't|unable to) find|no such file|missing|found: NO");
+  private static final Pattern WORD_PATTERN =
+      Pattern.compile("(?<![\\w./-])\\w[\\w+-]*(?![\\w/-]|\\.\\w)");
+
+  /// Build scripts use the first of these programs for a version, a flag or a download. The names
+  /// of the others are also common words or compilers, which every build of machine code has.
+  private static final Set<String> IGNORED_PROGRAMS =
+      Set.of(
+          "git",
+          "curl",
+          "pkg-config",
+          "pkgconfig",
+          "zip",
+          "patch",
+          "gcc",
+          "g++",
+          "cc",
+          "c++",
+          "clang",
+          "clang++");
+
+  private OptionalProgramFinder() {}
+
+  /// Returns the programs that the log of a successful build calls missing.
+  static Stream<String> findInLog(String log) {
+    return log.substring(0, Math.min(log.length(), MAX_LOG_CHARS))
+        .lines()
+        .filter(line -> line.length() <= MAX_LINE_LENGTH && ABSENCE_PATTERN.matcher(line).find())
+        .flatMap(line -> WORD_PATTERN.matcher(line).results().map(MatchResult::group))
+        .filter(OptionalProgramFinder::isKnownProgram);
+  }
+
+  /// Returns the programs that a package's build scripts look for or start.
+  static Stream<String> findInScripts(SourcePackage source, DiskCacheStore store) {
+    SortedSet<String> names = new TreeSet<>();
+    source.readTextFiles(
+        new SourceTextFileReader(
+            SCRIPT_PATTERN.asMatchPredicate(), (_, text) -> findInScript(text).forEach(names::add)),
+        store);
+    return names.stream();
+  }
+
+  static Stream<String> findInScript(String text) {
+    return CALL_PATTERN
+        .matcher(text)
+        .results()
+        .map(match -> match.group(1))
+        .filter(OptionalProgramFinder::isKnownProgram);
+  }
+
+  static boolean isInstalled(String program, RootfsDirectory rootfs) {
+    return Files.exists(rootfs.resolve("/usr/bin/" + program));
+  }
+
+  private static boolean isKnownProgram(String name) {
+    return !IGNORED_PROGRAMS.contains(name)
+        && DistroPackageLookup.findCondaPackage(DistroPackageLookup.Kind.PROGRAM, name).isPresent();
+  }
+}
