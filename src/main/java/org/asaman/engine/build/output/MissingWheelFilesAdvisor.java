@@ -136,7 +136,7 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
     String firstFile = missingFiles.getFirst();
     if (sdistPaths.stream().anyMatch(path -> ("/" + path).endsWith("/" + firstFile))) {
       return Message.of(
-          "the sdist has them, but the build backend probably needs a git checkout to find them",
+          "the sdist has them, but the build leaves them out, perhaps for lack of a git checkout",
           publishedWheelHint(wheel),
           Hint.of(
               "or list them in the build's configuration with the package's `patches` setting"));
