@@ -427,6 +427,11 @@ public final class WheelBuildService implements AutoCloseable {
     }
     MultiTargetBuildLock lock = locks.result().orElseThrow();
     planner.warnAboutUnusedNames(request, updateOptions, lock);
+    previousLock
+        .tryRead()
+        .filter(_ -> request.packages().isSynced())
+        .flatMap(oldLock -> ChangedToolFilesWarning.between(oldLock, lock))
+        .ifPresent(planner.listener()::warn);
     return new LockResult(
         lock,
         BuildLockDiff.between(previousLock.tryRead(), lock, updateOptions.bundledLibraries()),

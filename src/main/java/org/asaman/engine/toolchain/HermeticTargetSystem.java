@@ -152,6 +152,11 @@ final class HermeticTargetSystem implements TargetSystem {
   }
 
   @Override
+  public boolean usesFreshProcesses() {
+    return rules().usesFreshProcesses();
+  }
+
+  @Override
   public boolean bundlesLibraries() {
     return true;
   }

@@ -235,6 +235,12 @@ public sealed interface TargetSystem
         python().binary().toString(), python().libraryPath(), files, rootfs);
   }
 
+  /// Returns true if each hook of a build backend gets a fresh process. Only a hermetic lock with
+  /// older rules keeps both hooks in one, because its wheels must not change.
+  default boolean usesFreshProcesses() {
+    return true;
+  }
+
   /// Returns true if builds link against shared libraries that users will not have. These libraries
   /// must then be copied into each wheel, as `auditwheel repair` does.
   default boolean bundlesLibraries() {

@@ -28,6 +28,8 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
   /// each extra.
   private static final int MAX_EXTRAS = 200;
 
+  private static final int MAX_STUB_BYTES = 200;
+
   /// Returns the published entry points that the built wheel lacks, or maps to another object.
   public List<String> lostEntryPoints() {
     Set<String> builtEntryPoints =
@@ -61,14 +63,16 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
             .distinct()
             .limit(MAX_EXTRAS)
             .map(Optional::of);
-    SortedMap<ProjectName, String> descriptions = new TreeMap<>();
+    Map<String, String> descriptions = new TreeMap<>();
     for (Optional<String> extra :
         Stream.concat(Stream.of(Optional.<String>empty()), extras).toList()) {
-      Set<ProjectName> builtNames = requiredNames(builtRequirements, markers, extra);
+      Set<String> builtNames = requiredNames(builtRequirements, markers, extra);
       // A package that requires its own extras may get their requirements from there.
-      if (extra.isEmpty() || !builtNames.contains(project)) {
+      if (extra.isEmpty() || !builtNames.contains(project.value())) {
         requiredNames(publishedRequirements, markers, extra).stream()
-            .filter(name -> !builtNames.contains(name) && !name.equals(project))
+            .filter(name ->
+                !builtNames.contains(name)
+                    && !name.replaceFirst("\\[.*", "").equals(project.value()))
             .forEach(name ->
                 descriptions.putIfAbsent(
                     name, name + extra.map(" (for the extra %s)"::formatted).orElse("")));
@@ -77,12 +81,18 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
     return List.copyOf(descriptions.values());
   }
 
-  private static Set<ProjectName> requiredNames(
+  /// Returns the name of each requirement that applies, and also `name[extra]` for its extras.
+  private static Set<String> requiredNames(
       List<Requirement> requirements, Map<String, String> markers, Optional<String> extra) {
     Set<String> extras = extra.map(Set::of).orElse(Set.of());
     return requirements.stream()
         .filter(requirement -> requirement.appliesTo(markers, extras))
-        .map(Requirement::name)
+        .flatMap(requirement ->
+            Stream.concat(
+                Stream.of(requirement.name().value()),
+                requirement.extras().stream()
+                    .map(ProjectName::normalize)
+                    .map(name -> requirement.name() + "[" + name + "]")))
         .collect(Collectors.toSet());
   }
 
@@ -97,8 +107,8 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
     return wheel.metadata().map(field).stream().flatMap(List::stream);
   }
 
-  /// Finds the built wheel's modules and data that are not empty, and that the published wheel
-  /// lacks or has with other content.
+  /// Finds the built wheel's modules and data that the published wheel lacks, or has with other
+  /// content. An added file does not count if it is empty.
   ///
   /// @return the path in the published wheel, if any, by the path in the built wheel
   public SortedMap<String, Optional<String>> changedFiles() {
@@ -109,12 +119,30 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
         .files()
         .forEach((normalizedPath, path) -> {
           Optional<String> publishedPath = Optional.ofNullable(publishedPaths.get(normalizedPath));
-          Optional.ofNullable(built.files().get(path))
-              .filter(checksum -> checksum.size() > 0)
-              .filter(checksum ->
-                  !publishedPath.map(published.files()::get).equals(Optional.of(checksum)))
-              .ifPresent(_ -> changedFiles.put(path, publishedPath));
+          if (!checksum(built, Optional.of(path)).equals(checksum(published, publishedPath))) {
+            changedFiles.put(path, publishedPath);
+          }
         });
     return changedFiles;
+  }
+
+  /// Returns the files that have lost their content. They are empty, or as small as a Git LFS
+  /// pointer in place of a much larger file.
+  public List<String> emptiedFiles() {
+    return changedFiles().entrySet().stream()
+        .filter(file -> {
+          long size = checksum(built, Optional.of(file.getKey())).size();
+          long publishedSize = checksum(published, file.getValue()).size();
+          return size == 0
+              ? publishedSize > "\r\n".length()
+              : size <= MAX_STUB_BYTES && publishedSize >= 20 * MAX_STUB_BYTES;
+        })
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /// An absent file has the checksum of an empty one.
+  private static WheelSummary.Checksum checksum(WheelSummary wheel, Optional<String> path) {
+    return path.map(name -> wheel.files().get(name)).orElse(new WheelSummary.Checksum(0, 0));
   }
 }

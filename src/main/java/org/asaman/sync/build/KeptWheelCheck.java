@@ -2,19 +2,20 @@ package org.asaman.sync.build;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.loadtest.KeptWheel;
+import org.asaman.engine.build.loadtest.PackagingTools;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.formats.config.PackageBuildConfig;
-import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -22,7 +23,8 @@ import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
 /// Tests that a kept wheel still loads after the application has updated a package that the wheel
-/// was built with, such as numpy. Without such an update, it starts nothing.
+/// was built with, such as numpy. It also tests a shared wheel on each target that locks another
+/// version of such a package than the target that built it. Otherwise it starts nothing.
 record KeptWheelCheck(WheelBuildService engine, BuildPlanner planner) {
   /// Returns the results with a failure for each wheel that no longer fits.
   BuildResults run(BuildResults start) throws InterruptedException {
@@ -58,43 +60,66 @@ record KeptWheelCheck(WheelBuildService engine, BuildPlanner planner) {
             .map(PlannedWheel::lockedRelease)
             .filter(release -> isNew(release, plan.project(), target))
             .toList();
+    List<Release> releases = finished.stream().map(PlannedWheel::lockedRelease).toList();
     List<KeptWheel> wheels = new ArrayList<>();
-    for (PlannedWheel planned : updates.isEmpty() ? List.<PlannedWheel>of() : finished) {
+    for (PlannedWheel planned : finished) {
       WheelFile wheel = planned.chosenWheel();
-      boolean wasTested =
-          planned.action() == PlannedWheel.Action.KEEP
-              && (wheel.origin() == WheelFile.Origin.BUILT
-                  || wheel.origin() == WheelFile.Origin.CACHED);
-      PackageBuildConfig config =
-          target.input().config().forPackage(wheel.release().name(), wheel.release().version());
-      boolean needsTest =
-          !wheel.name().isForAnyPlatform() || config.get(PackageSettings.IMPORTS).isPresent();
-      if (planned.entry().isEmpty()
-          || wasTested
-          || !needsTest
+      boolean isNewWheel =
+          wheel.origin() == WheelFile.Origin.BUILT || wheel.origin() == WheelFile.Origin.CACHED;
+      // A new wheel was tested with all packages of the target that built it, but with no others.
+      List<Release> untestedReleases =
+          !isNewWheel
+              ? updates
+              : planned.action() == PlannedWheel.Action.SHARE ? releases : List.of();
+      if (untestedReleases.isEmpty()
+          || planned.entry().isEmpty()
           || results.hasFailed(planned.line())) {
         continue;
       }
-      LockedPackage entry = plan.original(planned).entry().orElseThrow();
+      PlannedWheel original = plan.original(planned);
+      LockedPackage entry = original.entry().orElseThrow();
       Set<ProjectName> updatedTools =
           entry.buildRequirements().stream()
-              .filter(tool ->
-                  updates.stream()
-                      .anyMatch(
-                          update -> update.name().equals(tool.name()) && !update.equals(tool)))
+              .filter(
+                  tool -> !wheel.name().isForAnyPlatform() || !PackagingTools.contains(tool.name()))
+              .flatMap(tool ->
+                  untestedReleases.stream()
+                      .filter(
+                          release -> release.name().equals(tool.name()) && !release.equals(tool)))
+              .filter(
+                  release -> !isNewWheel || !original.target().lock().releases().contains(release))
               .map(Release::name)
               .collect(Collectors.toSet());
       if (!updatedTools.isEmpty()) {
+        Map<ProjectName, Path> workingWheels =
+            new HashMap<>(findPreviousWheels(plan.project(), target, updates));
+        if (isNewWheel) {
+          workingWheels.putAll(findInstallableWheels(plan, original.target(), target));
+        }
         wheels.add(
             new KeptWheel(
                 wheel.file(),
                 entry,
-                config.file(),
+                target
+                    .input()
+                    .config()
+                    .forPackage(wheel.release().name(), wheel.release().version())
+                    .file(),
                 updatedTools,
-                findPreviousWheels(plan.project(), target, updates)));
+                workingWheels));
       }
     }
     return wheels;
+  }
+
+  /// Returns those wheels of `builder` that `target` can install too.
+  private static Map<ProjectName, Path> findInstallableWheels(
+      SyncPlan plan, SyncTarget builder, SyncTarget target) {
+    return plan.finished(builder).entrySet().stream()
+        .filter(wheel -> target.python().canInstall(WheelName.of(wheel.getValue())))
+        .collect(
+            Collectors.toMap(
+                wheel -> wheel.getKey().name(), Map.Entry::getValue, (first, _) -> first));
   }
 
   /// Whether the target did not have this release after the last successful sync. A failed sync may

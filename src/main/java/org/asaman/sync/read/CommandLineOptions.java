@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
@@ -26,6 +27,7 @@ import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// Decides which Pythons, platforms and `only-binary` packages a sync uses. The command line
@@ -117,10 +119,31 @@ public record CommandLineOptions(
             .options()
             .orElse(BuildLockOptions.newHermetic(List.of(), List.of()));
     return switch (request.layout().source()) {
-      case TABLE -> request.build().packages().syncSettings().orElseThrow().lockOptions();
+      case TABLE -> tableKind();
       case DELETED_TABLE -> locked.withPythons(List.of());
       case LOCK, NONE -> locked;
     };
+  }
+
+  /// A table without `build-rules` stands for old rules. But a project without a lock has no wheels
+  /// to keep, so it starts with the newest.
+  private BuildLockOptions tableKind() {
+    BuildLockOptions kind = request.build().packages().syncSettings().orElseThrow().lockOptions();
+    boolean statesRules =
+        request
+            .layout()
+            .settings()
+            .findSyncConfig(request.input())
+            .filter(table -> table.keys().contains("build-rules"))
+            .isPresent();
+    return !kind.hermetic() || statesRules || FileAccessTracker.exists(request.lockFile())
+        ? kind
+        : new BuildLockOptions(
+            kind.pythons(),
+            kind.platforms(),
+            /* hermetic= */ true,
+            HermeticBuildRules.NEWEST,
+            kind.fromSource());
   }
 
   /// Returns the `only-binary` packages, and warns about any that is not a dependency. Such a name

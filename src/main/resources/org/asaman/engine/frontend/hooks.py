@@ -51,7 +51,10 @@ class IsolatedBackend:
         return self.query_requirements("get_requires_for_build_sdist", settings)
 
     def build_wheel(self, directory: str, settings: "Any") -> "Any":
-        return self.load_backend(self.name, self.paths).build_wheel(directory, settings)
+        """Passes `metadata_directory` as pip and uv do, unless the hook has no such parameter."""
+        hook = self.load_backend(self.name, self.paths).build_wheel
+        parameter_count = hook.__code__.co_argcount - hasattr(hook, "__self__") if hasattr(hook, "__code__") else 0
+        return hook(directory, settings, None) if parameter_count > 2 else hook(directory, settings)
 
     def build_sdist(self, directory: str, settings: "Any") -> "Any":
         return self.load_backend(self.name, self.paths).build_sdist(directory, settings)

@@ -125,6 +125,13 @@ def check_links(file: Path, name: str, code: Elf, loader: str, installed: list[P
     return None
 
 
+def check_syntax(file: Path, name: str) -> None:
+    try:
+        compile(file.read_bytes(), name, "exec", dont_inherit=True)
+    except (SyntaxError, ValueError) as error:
+        report("syntax", name, str(error))
+
+
 def module_name(file: Path, site: Path) -> str:
     for suffix in (*importlib.machinery.EXTENSION_SUFFIXES, ".py"):
         parts = os.path.relpath(file, site)[: -len(suffix)].split("/")
@@ -224,9 +231,12 @@ def main() -> None:
             elif code.is_extension() and ".cpython-" in file.name and not file.name.endswith(importlib.machinery.EXTENSION_SUFFIXES[0]):
                 report("loader", name, "its name is for another Python")
     if REQUEST["imports"] is None:
-        # Like an extension module, a module that the build has generated may need an optional package.
-        generated = sorted({module_name(file, site) for file, name in own.items() if name in REQUEST["generated"]} - {""})
-        imported = import_all(top_modules(list(own), extensions, site), extensions + generated)
+        generated = {file: name for file, name in own.items() if name in REQUEST["generated"]}
+        for file, name in generated.items():
+            if module_name(file, site) or (file.name == "__main__.py" and module_name(file.with_name("__init__.py"), site)):
+                check_syntax(file, name)
+        generated_modules = sorted({module_name(file, site) for file in generated} - {""})
+        imported = import_all(top_modules(list(own), extensions, site) + generated_modules, extensions)
     else:
         imported = import_all(REQUEST["imports"], [])
     (WORK / "out/load.json").write_text(json.dumps({"imported": imported[:1000], "findings": findings[:1000]}))

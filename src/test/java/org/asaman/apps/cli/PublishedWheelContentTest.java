@@ -16,6 +16,8 @@ import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests how a build compares its wheel's contents with those of the published wheel.
 final class PublishedWheelContentTest {
@@ -83,6 +85,41 @@ final class PublishedWheelContentTest {
             Map.of("demo.py", "answer = 42\n"));
 
     assertThat(result.err()).contains("import demo fails: ZeroDivisionError");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ``                           | answer = 42              | missing file contents
+          def f(:                      | answer = 42              | demo.py is not valid Python
+          __version__  = '0' # for 1.0 | __version__  = '1.0'     | reports another version
+          VERSION = (0, 0, 0)          | VERSION = (1, 0, 0)      | reports another version
+          version: str = '1.0-dev0'    | version: str = '1.00'    | reports another version
+          """)
+  void reportsBrokenGeneratedModule(String built, String published, String expectedMessage)
+      throws IOException {
+    CliTestRunner.Result result =
+        build(
+            new SdistBuilder("demo", "1.0")
+                .appendToBackend("open('module.py', 'w').write(\"" + built + "\")"),
+            Map.of("demo.py", published));
+
+    assertThat(result.err()).contains(expectedMessage);
+  }
+
+  @Test
+  void warnsOfSkippedProgramIfNoWheelIsPublished() {
+    SdistBuilder sdist =
+        new SdistBuilder("demo", "1.0")
+            .appendToBackend("print('msgfmt not found, skipping translations')");
+    try (LockAndBuildCommandFixture fixture = new LockAndBuildCommandFixture(tempDir)) {
+      fixture.writeRequirements(fixture.publishSdist(sdist, "demo", "1.0"));
+
+      assertThat(fixture.build().err()).contains("did not find the program msgfmt");
+    }
   }
 
   @Test

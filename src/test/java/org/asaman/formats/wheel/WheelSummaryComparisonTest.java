@@ -23,6 +23,7 @@ final class WheelSummaryComparisonTest {
           idna; extra == 'dns'          | idna; extra == 'other'                | idna (for the extra dns)
           idna; extra == 'all'          | demo[dns]; extra == 'all'             | ``
           demo[dns]; extra == 'all'     | idna; extra == 'all'                  | ``
+          requests[socks]               | requests                              | requests[socks]
           pytest; extra == 'test'       | ``                                    | ``
           six; python_version < '3'     | ``                                    | ``
           """)

@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.buildenv.BuildEnvironmentVariables;
 import org.asaman.engine.buildenv.BuildVariant;
-import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
@@ -173,15 +172,10 @@ public final class BuildActionFactory {
         source.config().timeout().map(BuildTimeouts::of).orElse(timeouts));
   }
 
-  /// Adds what the build rules ask of the script that calls the backend. Only a hermetic lock with
-  /// older rules keeps both hooks in one process, because its wheels must not change.
+  /// Adds what the build rules ask of the script that calls the backend.
   private BuildVariant applyBuildRules(SourcePackage source, BuildVariant variant) {
-    HermeticBuildRules rules = system.rules();
-    boolean isHermetic =
-        system.toolchain().filter(toolchain -> toolchain.spec().isHermetic()).isPresent();
-    BuildVariant newVariant =
-        !isHermetic || rules.usesFreshProcesses() ? variant.withFreshProcesses() : variant;
-    return rules.keepsFileTimeOrder() && !source.isLocalProject()
+    BuildVariant newVariant = system.usesFreshProcesses() ? variant.withFreshProcesses() : variant;
+    return system.rules().keepsFileTimeOrder() && !source.isLocalProject()
         ? newVariant.withFileTimes(sourceFetcher.fileTimes(source), variables.epoch())
         : newVariant;
   }

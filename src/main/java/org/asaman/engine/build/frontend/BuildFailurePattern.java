@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -54,9 +55,9 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
   /// first version that supports both the 2024 edition and `Cargo.lock` version 4.
   private static final String DEFAULT_REQUIRED_RUST = "1.85";
 
-  /// Whether the pattern also matches the notices of a build that goes on without a program.
+  /// Whether the pattern also matches the notices of a build that goes on, such as without git.
   boolean isLoose() {
-    return kind.equals("tool") || kind.equals("command");
+    return Set.of("tool", "command", "version", "variable").contains(kind);
   }
 
   boolean isMissingFile() {

@@ -33,8 +33,8 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
               // The linker
               "(?:\\S++ ){1,3}(?:undefined reference to|multiple definition of|cannot find -l|relocation \\S++ against)",
               "\\S{0,200}\\bld(?:\\.\\w++)?: (?!warning|.*in function)",
-              // Cython and Go
-              "\\S{1,300}\\.(?:pyx|pxd|pxi|py|go):\\d++:\\d++: (?!warning|note)",
+              // Cython, Go and protoc
+              "\\S{1,300}\\.(?:pyx|pxd|pxi|py|go|proto):\\d++:\\d++: (?!warning|note)",
               "go: (?!downloading|finding|extracting|found|warning)",
               // rustc and Cargo
               "\\s*+error(?:\\[E\\d++\\])?: (?!\\[Errno|[Cc]ommand |subprocess|`?cargo )",

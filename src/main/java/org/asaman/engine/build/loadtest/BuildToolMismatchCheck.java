@@ -66,7 +66,9 @@ record BuildToolMismatchCheck(ImportTestRunner importTest, DependencyWheelFinder
       InstallerBuildSettings installer,
       PackageSettingsFile settingsFile)
       throws InterruptedException {
-    Optional<WheelLoadFailure> failure = BuildToolMismatchFinder.findSuspect(response.failures());
+    Optional<WheelLoadFailure> failure =
+        BuildToolMismatchFinder.findSuspect(
+            response.failures(), !wheel.generatedModules().isEmpty());
     if (failure.isEmpty() || imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }

@@ -22,7 +22,8 @@ record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, 
           "(?:multiarray|umath) failed to import|_ARRAY_API|compiled (?:against|using) (?:A[BP]I|NumPy)|binary incompatibility|size changed"
               + "|does not export expected C|has wrong signature|undefined symbol");
 
-  /// Python code that lacks a name in another package would lack it after any rebuild.
+  /// If Python code from the sdist lacks a name in another package, it would lack it after any
+  /// rebuild.
   private static final Pattern MISSING_NAME_PATTERN =
       Pattern.compile(
           "No module named|cannot import name|has no attribute|does not find (?:the|its own) module");
@@ -35,13 +36,18 @@ record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, 
   }
 
   /// Returns the first failure that a rebuild could mend.
-  static Optional<WheelLoadFailure> findSuspect(List<WheelLoadFailure> failures) {
+  ///
+  /// @param hasGeneratedCode true if a rebuild could also change the wheel's Python code
+  static Optional<WheelLoadFailure> findSuspect(
+      List<WheelLoadFailure> failures, boolean hasGeneratedCode) {
     return failures.stream()
         .filter(failure ->
             switch (failure.kind()) {
-              case EMBEDS_PYTHON, SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT -> false;
+              case EMBEDS_PYTHON, SYSTEM_LIBRARY, NEEDS_HOST, SYNTAX, TIMEOUT -> false;
               default ->
-                  isAbiError(failure) || !MISSING_NAME_PATTERN.matcher(failure.toString()).find();
+                  hasGeneratedCode
+                      || isAbiError(failure)
+                      || !MISSING_NAME_PATTERN.matcher(failure.toString()).find();
             })
         .findFirst();
   }
@@ -65,9 +71,7 @@ record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, 
     }
     // The test is inconclusive. For example, another dependency may reject the older version, or
     // the build tool may be for another processor.
-    List<BuildToolMismatch> namedTools =
-        candidates.stream().filter(candidate -> isNamed(candidate.tool(), failure)).toList();
-    return (remaining.isPresent() || isAbiError(failure)) ? namedTools : List.of();
+    return candidates.stream().filter(candidate -> isNamed(candidate.tool(), failure)).toList();
   }
 
   private List<BuildToolMismatch> minimize(List<BuildToolMismatch> candidates)

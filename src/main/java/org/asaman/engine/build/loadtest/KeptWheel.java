@@ -7,12 +7,12 @@ import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.requirements.ProjectName;
 
-/// A wheel of an earlier sync, which was built with a package that the application has now updated.
+/// A wheel of an earlier sync or of another target. It was built with a package that it now has to
+/// run with in another version.
 ///
 /// @param entry the pins that the wheel was built with
-/// @param updatedTools those of its build tools that the application has updated
-/// @param previousWheels the wheels that the application ran with before the update, where they
-///   still exist
+/// @param updatedTools those of its build tools that have another version now
+/// @param previousWheels the wheels that it ran with before, where they still exist
 public record KeptWheel(
     Path file,
     LockedPackage entry,

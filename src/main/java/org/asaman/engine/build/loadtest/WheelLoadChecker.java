@@ -8,6 +8,7 @@ import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.loadtest.WheelLoadActionFactory.WheelUnderTest;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -24,6 +25,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.PublishedWheelFileList;
 import org.asaman.formats.wheel.WheelName;
 
@@ -43,16 +45,26 @@ public record WheelLoadChecker(
   /// Returns true if asaman should test that the wheel can be imported.
   ///
   /// The test runs only on Linux. It is needed if the built or the published wheel has native code,
-  /// if the build has generated code, or if the package has an `imports` setting.
+  /// if the build has generated code or used another version of a locked package, or if the package
+  /// has an `imports` setting.
   ///
   /// @param generatedModules the Python files that match neither the sdist nor the published wheel
-  public static boolean needsTest(
+  public boolean needsTest(
       BuiltWheel wheel, List<String> generatedModules, PublishedWheelFileList publishedPaths) {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && (!wheel.pure()
             || !generatedModules.isEmpty()
+            || wheel.attempt().toolWheels().stream().anyMatch(this::isLockedInOtherVersion)
             || publishedPaths.hasMachineCode()
             || wheel.source().config().get(PackageSettings.IMPORTS).isPresent());
+  }
+
+  private boolean isLockedInOtherVersion(BuildToolWheel tool) {
+    return !PackagingTools.contains(tool.name())
+        && !logs.applicationPackages()
+            .get()
+            .getOrDefault(tool.name(), VersionSpecifierSet.ANY)
+            .contains(tool.version());
   }
 
   /// Tests a built wheel while other packages are still being built. Returns empty, and reports
@@ -109,7 +121,7 @@ public record WheelLoadChecker(
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     String usedTools =
         kept.updatedTools().stream()
-            .filter(response.dependencies().available()::containsKey)
+            .filter(tool -> response.dependencies().available().containsKey(tool))
             .map(ProjectName::value)
             .sorted()
             .collect(Collectors.joining(", "));
@@ -122,7 +134,7 @@ public record WheelLoadChecker(
           .ifPresent(failure ->
               reportSkipped(
                   release,
-                  failure + " after the update of " + usedTools,
+                  failure + " with the locked version of " + usedTools,
                   List.of(),
                   severity(failure, response.dependencies().missing().isEmpty())));
     }
@@ -381,7 +393,7 @@ public record WheelLoadChecker(
       SourcePackage source,
       PublishedWheelFileList publishedPaths) {
     return switch (failure.kind()) {
-      case CRASH, EMBEDS_PYTHON, SYMBOL -> true;
+      case CRASH, EMBEDS_PYTHON, SYMBOL, SYNTAX -> true;
       // A missing shared library might belong to a dependency that was not installed for this test.
       // So the wheel counts as broken only if all dependencies were installed, or if the wheel is
       // supposed to contain the libraries that it needs.

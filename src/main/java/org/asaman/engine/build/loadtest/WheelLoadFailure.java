@@ -42,6 +42,8 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
     /// A binary lacks a library or symbol when loaded on its own. It may still work as a plug-in of
     /// another program, or when started by a wrapper script.
     NEEDS_HOST("%s does not find %s when loaded on its own"),
+    /// A module that the build has generated does not compile.
+    SYNTAX("%s is not valid Python: %s"),
     TIMEOUT("import %s timed out after %s s"),
     IMPORT_ERROR("import %s fails: %s"),
     ERROR("import %s fails: %s");

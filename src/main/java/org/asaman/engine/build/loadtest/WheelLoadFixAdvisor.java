@@ -43,6 +43,10 @@ record WheelLoadFixAdvisor(TargetSystem system, BuildLogReporter logs) {
           List.of(
               Hint.of("use another package, as this one works only with the Python that built it"),
               BuildHints.NON_HERMETIC);
+      case SYNTAX ->
+          List.of(
+              logs.workaroundHint(source),
+              Hint.of("to fix the code that generates it, use the package's `patches` setting"));
       case LIBRARY ->
           List.of(
               source.settingsHint(

@@ -9,8 +9,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -72,42 +70,66 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
                 BuildHints.replaceLibraries(system.userLibraries(wheel.source()), condaPackages)));
   }
 
+  /// Returns a warning if the build's log says that it went on without a program. Without a
+  /// published wheel to compare with, that is the only sign of missing files.
+  Optional<Message> warnOfSkippedProgram(BuiltWheel wheel) {
+    return findMissingProgram(wheel, loggedPrograms(wheel), List.of())
+        .map(program ->
+            Message.of("the wheel may lack files", programHints(wheel, program))
+                .at(wheel.subject())
+                .withCause(
+                    "the build did not find the program " + program + ", and went on without it"));
+  }
+
   /// Returns the diagnosis if the build has looked for a program that it did not have.
-  private Optional<Message> diagnoseMissingProgram(BuiltWheel wheel) {
-    DistroPackageLookup.Kind kind = DistroPackageLookup.Kind.PROGRAM;
-    Stream<String> loggedPrograms =
-        OptionalProgramFinder.findInLog(logs.read(wheel.attempt().result()));
-    // Only a hermetic build has a root file system in which to look for the scripts' programs.
-    Optional<RootfsDirectory> rootfs =
+  ///
+  /// @param likelyPrograms the programs that usually make such files
+  private Optional<Message> diagnoseMissingProgram(
+      BuiltWheel wheel, List<String> missingFiles, List<String> likelyPrograms) {
+    // Only in a hermetic build can asaman tell whether the program was there.
+    Stream<String> guesses =
         system.bundlesLibraries()
-            ? system.rootfs(wheel.source().pins()).map(RootfsProgramRunner::rootfs)
-            : Optional.empty();
-    Stream<String> programs =
-        rootfs
-            .map(root ->
-                Stream.concat(
-                        loggedPrograms, OptionalProgramFinder.findInScripts(wheel.source(), store))
-                    .filter(program -> !OptionalProgramFinder.isInstalled(program, root)))
-            .orElse(loggedPrograms);
+            ? Stream.concat(
+                likelyPrograms.stream(), OptionalProgramFinder.findInScripts(wheel.source(), store))
+            : Stream.empty();
+    return findMissingProgram(wheel, Stream.concat(loggedPrograms(wheel), guesses), missingFiles)
+        .map(program ->
+            Message.of(
+                    "the build probably needs the program " + program + " to make them",
+                    programHints(wheel, program))
+                .withHints(publishedWheelHint(wheel)));
+  }
+
+  private Stream<String> loggedPrograms(BuiltWheel wheel) {
+    return OptionalProgramFinder.findInLog(logs.read(wheel.attempt().result()));
+  }
+
+  private Optional<String> findMissingProgram(
+      BuiltWheel wheel, Stream<String> programs, List<String> missingFiles) {
     return programs
+        .distinct()
+        .filter(program -> OptionalProgramFinder.mayCreate(program, missingFiles))
         .filter(program ->
             wheel.attempt().toolWheels().stream()
                 .noneMatch(tool -> tool.name().value().equals(program)))
-        .findFirst()
-        .map(program ->
-            Message.of(
-                    "the build looks for "
-                        + kind.describe(program)
-                        + ", and probably needs it for them",
-                    rootfs.isPresent()
-                        ? new Hint[] {
-                          librariesHint(
-                              wheel,
-                              "to supply that program",
-                              DistroPackageLookup.findCondaPackage(kind, program).stream().toList())
-                        }
-                        : system.distroPackageLookup().installHints(kind, program))
-                .withHints(publishedWheelHint(wheel)));
+        .filter(program ->
+            system
+                .rootfs(wheel.source().pins())
+                .filter(root -> OptionalProgramFinder.isInstalled(program, root.rootfs()))
+                .isEmpty())
+        .findFirst();
+  }
+
+  private Hint[] programHints(BuiltWheel wheel, String program) {
+    DistroPackageLookup.Kind kind = DistroPackageLookup.Kind.PROGRAM;
+    return system.bundlesLibraries()
+        ? new Hint[] {
+          librariesHint(
+              wheel,
+              "to supply that program",
+              DistroPackageLookup.findCondaPackage(kind, program).stream().toList())
+        }
+        : system.distroPackageLookup().installHints(kind, program);
   }
 
   private Hint publishedWheelHint(BuiltWheel wheel) {
@@ -117,7 +139,7 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
   Message diagnoseMissingFiles(BuiltWheel wheel, List<String> missingFiles) {
     SourcePackage source = wheel.source();
     if (missingFiles.stream().anyMatch(NormalizedWheelFileList::isExtensionModule)) {
-      return diagnoseMissingProgram(wheel)
+      return diagnoseMissingProgram(wheel, missingFiles, List.of())
           .orElseGet(() ->
               Message.of(
                   "the build probably needs a library, a compiler or a build option to compile them",
@@ -139,9 +161,13 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
           "the sdist has them, but the build leaves them out, perhaps for lack of a git checkout",
           publishedWheelHint(wheel),
           Hint.of(
-              "or list them in the build's configuration with the package's `patches` setting"));
+              "to list them in the build's configuration, use the package's `patches` setting"));
     }
-    return diagnoseMissingProgram(wheel)
+    boolean lacksTranslations =
+        missingFiles.stream().anyMatch(path -> path.endsWith(".mo"))
+            && sdistPaths.stream().anyMatch(path -> path.endsWith(".po"));
+    return diagnoseMissingProgram(
+            wheel, missingFiles, lacksTranslations ? List.of("msgfmt") : List.of())
         .orElseGet(() ->
             Message.of("the source distribution does not contain them", publishedWheelHint(wheel))
                 .withHints(sourcesHint(source, firstFile, sdistPaths).stream().toList()));
@@ -158,7 +184,7 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
         .findFirst()
         .map(path ->
             source.settingsHint(
-                "or, to download each file from where you trust it",
+                "to download each file from where you trust it",
                 Map.of("sources", BuildHints.sourcesWith("to", path))));
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.engine.build.output;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,6 +31,7 @@ public final class MissingWheelFilesCheck {
   private final List<WheelOmission> fileOmissions = new CopyOnWriteArrayList<>();
   private final List<WheelOmission> libraryOmissions = new CopyOnWriteArrayList<>();
 
+  private final List<Message> programWarnings = new CopyOnWriteArrayList<>();
   private final DiskCacheStore store;
   private final TargetSystem system;
   private final MissingWheelFilesAdvisor advisor;
@@ -46,6 +48,7 @@ public final class MissingWheelFilesCheck {
   /// @throws AsamanException if the built wheel is empty although the published wheel has files
   WheelCheckResults check(BuiltWheel wheel, PublishedWheelFileList publishedPaths) {
     if (publishedPaths.paths().isEmpty()) {
+      advisor.warnOfSkippedProgram(wheel).ifPresent(programWarnings::add);
       return new WheelCheckResults(
           Optional.empty(), List.of(), wheel.prebuiltBinaries(), Optional.empty());
     }
@@ -106,7 +109,12 @@ public final class MissingWheelFilesCheck {
   /// Returns warnings about missing files and notes about missing libraries, one for each cause.
   List<ProgressEvent> groupedMessages() {
     return Stream.<ProgressEvent>concat(
-            WheelOmission.groupByCause(fileOmissions, "files").map(ProgressEvent.Warning::new),
+            Stream.concat(
+                    WheelOmission.groupByCause(fileOmissions, "files"),
+                    programWarnings.stream()
+                        .distinct()
+                        .sorted(Comparator.comparing(Message::summary)))
+                .map(ProgressEvent.Warning::new),
             WheelOmission.groupByCause(libraryOmissions, "shared libraries")
                 .map(ProgressEvent.Note::new))
         .toList();

@@ -1,8 +1,8 @@
 package org.asaman.engine.build.output;
 
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -55,7 +55,20 @@ final class OptionalProgramFinder {
           "clang",
           "clang++");
 
+  /// Build scripts often use these programs only for a README, or when they make a release.
+  private static final Set<String> DOCUMENTATION_PROGRAMS =
+      Set.of("pandoc", "doxygen", "dot", "help2man", "makeinfo");
+
+  private static final Pattern DOCUMENTATION_PATTERN =
+      Pattern.compile("\\.(html|pdf|info|[1-9])(\\.gz)?$");
+
   private OptionalProgramFinder() {}
+
+  /// Returns false if the program is not one that makes files like these.
+  static boolean mayCreate(String program, List<String> paths) {
+    return !DOCUMENTATION_PROGRAMS.contains(program)
+        || paths.stream().anyMatch(DOCUMENTATION_PATTERN.asPredicate());
+  }
 
   /// Returns the programs that the log of a successful build calls missing.
   static Stream<String> findInLog(String log) {
@@ -68,7 +81,7 @@ final class OptionalProgramFinder {
 
   /// Returns the programs that a package's build scripts look for or start.
   static Stream<String> findInScripts(SourcePackage source, DiskCacheStore store) {
-    SortedSet<String> names = new TreeSet<>();
+    Set<String> names = new TreeSet<>();
     source.readTextFiles(
         new SourceTextFileReader(
             SCRIPT_PATTERN.asMatchPredicate(), (_, text) -> findInScript(text).forEach(names::add)),

@@ -13,11 +13,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.NormalizedWheelFileList;
 import org.asaman.formats.wheel.WheelName;
@@ -33,8 +35,12 @@ record ReportedVersionCheck(Version version, Supplier<Optional<Path>> publishedW
   private static final int MAX_FILE_BYTES = 64 << 10;
 
   private static final Pattern VERSION_FILE_PATTERN = Pattern.compile("(?i)(.*/)?_*version[^/]*");
+
+  /// Matches an assignment such as `__version__ = "1.0"`, `"version": "1.0"` or `VERSION = (1, 0)`.
   private static final Pattern ASSIGNMENT_PATTERN =
-      Pattern.compile("(?i)version_*['\"]? ?(: ?str ?)?[=:] ?u?['\"]");
+      Pattern.compile(
+          "(?i)version\\w{0,20}+['\"]?\\h*+(?::[\\w .\\[\\],]{1,60}+)?[=:]\\h*+"
+              + "(?:u?['\"](?<text>[^'\"\\n]{0,100}+)|\\((?<tuple>[0-9, ]{1,40}+)\\))");
 
   /// Returns a description of the first difference, or empty if there is none.
   ///
@@ -63,11 +69,19 @@ record ReportedVersionCheck(Version version, Supplier<Optional<Path>> publishedW
         .map(path -> "only the published wheel has " + version + " in " + path);
   }
 
-  /// Returns true if the text has the version, and not just a longer one such as `1.0.dev1`.
+  /// Returns true if the text assigns the release's version, or consists of it.
   private boolean hasVersion(String text) {
-    return Pattern.compile("(?<![\\d.])" + Pattern.quote(version.toString()) + "(?![\\w+]|\\.\\w)")
-        .matcher(text)
-        .find();
+    Matcher assignment = ASSIGNMENT_PATTERN.matcher(text);
+    List<String> values =
+        new ArrayList<>(List.of(DisplayTextSanitizer.truncate(text.strip(), 100)));
+    while (assignment.find()) {
+      String tuple = assignment.group("tuple");
+      values.add(
+          tuple == null
+              ? assignment.group("text")
+              : String.join(".", tuple.strip().split("[, ]+")));
+    }
+    return values.stream().map(Version::tryParse).anyMatch(Optional.of(version)::equals);
   }
 
   /// Returns those of the `paths` whose text passes `filter`. An unreadable wheel has none.

@@ -218,7 +218,7 @@ public record ValidatingWheelWriter(
     bundlingCheck.check(builtWheel);
     completedWheels.add(builtWheel.release(), builtWheel.digest());
     Optional<PackageBuildOutcome> outcome =
-        WheelLoadChecker.needsTest(
+        loadChecker.needsTest(
                 builtWheel, generatedModules, publishedWheels.paths(builtWheel.source()))
             ? loadTestEarlyAndWrite(builtWheel, generatedModules, checks)
             : Optional.of(writeWheel(builtWheel, checks, builtWheel.startNanos()));

@@ -37,12 +37,15 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelSummary;
 import org.asaman.formats.wheel.WheelSummaryComparison;
 
-/// Compares the contents of a built wheel with the published wheel. It warns about lost entry
-/// points, lost requirements and another version, and finds the code that the build has generated.
+/// Compares the contents of a built wheel with the published wheel. It warns about emptied files,
+/// lost entry points, lost requirements and another version, and finds the code that the build has
+/// generated.
 public final class WheelContentCheck {
   private static final int MAX_LISTED_NAMES = 8;
   private static final int MAX_NAME_LENGTH = 100;
   private static final int MAX_HEADER_BYTES = 100;
+  private static final String UNDECLARED_CAUSE =
+      "the build does not declare them, perhaps because the sdist lacks a file";
 
   /// Matches the header of the version file that setuptools-scm writes. That file differs in every
   /// build from an sdist, because the commit is unknown there, and only states the version.
@@ -51,6 +54,7 @@ public final class WheelContentCheck {
 
   private final List<WheelOmission> entryPointOmissions = new CopyOnWriteArrayList<>();
   private final List<WheelOmission> requirementOmissions = new CopyOnWriteArrayList<>();
+  private final List<WheelOmission> contentOmissions = new CopyOnWriteArrayList<>();
   private final List<Message> versionWarnings = new CopyOnWriteArrayList<>();
   private final DiskCacheStore store;
   private final TargetSystem system;
@@ -75,11 +79,14 @@ public final class WheelContentCheck {
     Path file = store.verifiedPath(wheel.digest());
     WheelSummaryComparison comparison =
         new WheelSummaryComparison(WheelSummary.read(file).orElseThrow(), published);
-    addOmission(entryPointOmissions, wheel, comparison.lostEntryPoints());
+    addOmission(
+        contentOmissions, wheel, comparison.emptiedFiles(), "these files are empty or nearly so");
+    addOmission(entryPointOmissions, wheel, comparison.lostEntryPoints(), UNDECLARED_CAUSE);
     addOmission(
         requirementOmissions,
         wheel,
-        comparison.lostRequirements(wheel.release().name(), system.python().markers()));
+        comparison.lostRequirements(wheel.release().name(), system.python().markers()),
+        UNDECLARED_CAUSE);
     SortedMap<String, Optional<String>> changedFiles = comparison.changedFiles();
     new ReportedVersionCheck(
             wheel.source().version(), () -> publishedWheels.download(wheel.source()))
@@ -88,7 +95,8 @@ public final class WheelContentCheck {
     return wheel.pure() ? findGeneratedModules(wheel, changedFiles.keySet()) : List.of();
   }
 
-  private void addOmission(List<WheelOmission> omissions, BuiltWheel wheel, List<String> names) {
+  private void addOmission(
+      List<WheelOmission> omissions, BuiltWheel wheel, List<String> names, String cause) {
     if (!names.isEmpty()) {
       omissions.add(
           new WheelOmission(
@@ -99,9 +107,9 @@ public final class WheelContentCheck {
                       .toList(),
                   MAX_LISTED_NAMES),
               Message.of(
-                  "the build does not declare them, perhaps because the sdist lacks a file",
+                  cause,
                   system.buildStrategy().onlyBinaryHint(wheel.release().name()),
-                  Hint.of("or declare them with the package's `patches` setting"))));
+                  Hint.of("to add them to the source, use the package's `patches` setting"))));
     }
   }
 
@@ -111,7 +119,7 @@ public final class WheelContentCheck {
         .withCause(cause)
         .withHints(
             system.buildStrategy().onlyBinaryHint(wheel.release().name()),
-            Hint.of("or state the version with the package's `patches` setting"));
+            Hint.of("to state the version in the source, use the package's `patches` setting"));
   }
 
   private List<String> findGeneratedModules(BuiltWheel wheel, Set<String> changedPaths) {
@@ -152,6 +160,7 @@ public final class WheelContentCheck {
 
   List<Message> groupedWarnings() {
     return Stream.of(
+            WheelOmission.groupByCause(contentOmissions, "file contents"),
             WheelOmission.groupByCause(entryPointOmissions, "entry points"),
             WheelOmission.groupByCause(requirementOmissions, "requirements"),
             versionWarnings.stream().distinct().sorted(Comparator.comparing(Message::summary)))

@@ -35,7 +35,7 @@ final class WheelTagCheck {
             .withCause(LockedInterpreter.of(python) + " cannot install " + name.fileName())
             .withHints(
                 logs.workaroundHint(source),
-                Hint.of("or correct the tag with the package's `patches` setting")));
+                Hint.of("to correct the tag in the source, use the package's `patches` setting")));
   }
 
   /// Returns true if one of the wheel's tags is among `supportedTags`.
