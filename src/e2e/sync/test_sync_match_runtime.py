@@ -26,8 +26,7 @@ def test_wheel_follows_locked_version_of_its_build_dependency(project, index):
         for version in (1, 2, 3)
     }
     pins = publish_extension(index, "picky", "assert BUILT == core.VERSION, 'no good'") + publish_extension(index, "gpu", "raise OSError('no GPU')")
-    imports = "".join(f'[packages.{name}]\nimports = ["{name}"]\n' for name in ("picky", "gpu"))
-    project.write({"asaman.toml": f'index-url = "{index.url}"\n[sync."requirements.txt"]\nhermetic = false\n{imports}'})
+    project.write({"asaman.toml": f'index-url = "{index.url}"\n[sync."requirements.txt"]\nhermetic = false\n'})
     project.write({"requirements.txt": pins + core[1]}).run(SYNC)
 
     project.write({"requirements.txt": pins + core[2]})

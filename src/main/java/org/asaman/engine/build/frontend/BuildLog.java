@@ -24,6 +24,17 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
   private static final String CARGO_PROGRESS_PREFIX = "    Building [";
   private static final Pattern ESCAPE_PATTERN = Pattern.compile("\u001b\\[[0-9;?]*+[ -/]*+[@-~]");
 
+  /// Matches a traceback's frame in one of asaman's own scripts, which says nothing about the
+  /// cause.
+  private static final Pattern RUNNER_FRAME_PATTERN =
+      Pattern.compile(
+          "(?m)^  File \"\\S{1,200}pip-wheel-build/[^/\n]{1,200}/(?:runner|variant|hooks)\\.py\".*+\n(?:    .*+\n){0,2}");
+
+  /// Matches a compiler's complaint about the code itself, as opposed to a missing file.
+  private static final Pattern CODE_ERROR_PATTERN = Pattern.compile(":\\d++:\\d++: error: ");
+
+  private static final Pattern GIT_PATTERN = Pattern.compile("\\bgit\\b");
+
   private static final Pattern TOOL_ERROR_PATTERN =
       Pattern.compile(
           String.join(
@@ -65,7 +76,9 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
 
   static BuildLog parse(String text) {
     List<String> lines =
-        text.substring(Math.max(0, text.length() - MAX_LOG_CHARS))
+        RUNNER_FRAME_PATTERN
+            .matcher(text.substring(Math.max(0, text.length() - MAX_LOG_CHARS)))
+            .replaceAll("")
             .lines()
             .map(line -> line.substring(0, Math.min(line.length(), MAX_LINE_LENGTH)))
             .map(line -> ESCAPE_PATTERN.matcher(line).replaceAll("").stripTrailing())
@@ -97,7 +110,9 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
         IntStream.range(start, end)
             .filter(
                 i -> isToolError(lines.get(i)) || (hasFailedCommand && endsToolTraceback(lines, i)))
-            .filter(i -> !PROBE_PATTERN.matcher(lines.get(i)).find())
+            .filter(i ->
+                !PROBE_PATTERN.matcher(lines.get(i)).find()
+                    && !lines.get(i).endsWith(" git: not found"))
             .boxed()
             .toList();
     // If the failed command names its source file, the errors in other files were survived, unless
@@ -135,9 +150,15 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
     return firstError.isPresent() && index < stepStart;
   }
 
-  /// Whether a line is a tool's error that did not stop the build.
+  /// Whether a line is a tool's error that did not stop the build. Many builds ask git for a
+  /// version and go on without it, which is no reason for a compiler to reject their code.
   boolean isSurvivedError(int index) {
-    return firstError.isPresent() && index < firstError.getAsInt() && isToolError(lines.get(index));
+    if (firstError.isEmpty() || index >= firstError.getAsInt()) {
+      return false;
+    }
+    return isToolError(lines.get(index))
+        || (GIT_PATTERN.matcher(lines.get(index)).find()
+            && CODE_ERROR_PATTERN.matcher(lines.get(firstError.getAsInt())).find());
   }
 
   /// Returns the lines to show to the user: the first real error with its details, and the end of

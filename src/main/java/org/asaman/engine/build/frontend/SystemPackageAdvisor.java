@@ -25,6 +25,12 @@ record SystemPackageAdvisor(BuildFixAdvisor build) {
     Optional<String> condaPackage =
         DistroPackageLookup.findCondaPackage(kind, name)
             .or(() -> findCondaPackageByStem(kind, name));
+    if (condaPackage.isEmpty() && kind == DistroPackageLookup.Kind.PROGRAM) {
+      return BuildFailureHint.of(
+          message,
+          build.settingHint(
+              "if conda-forge has a package of that name", "libraries", List.of(name)));
+    }
     if (condaPackage.isEmpty()) {
       return BuildFailureHint.of(
           message,

@@ -230,6 +230,35 @@ final class BuildFailureExplanationTest {
   }
 
   @Test
+  void doesNotBlameGitForAnErrorInTheCode() {
+    BuildFailureExplanation explanation =
+        explain(
+            "fatal: not a git repository\na.c:1:16: error: 'x' undeclared\n",
+            DEBIAN,
+            BuildToolSource.PACKAGE);
+
+    assertThat(diagnosisOf(explanation)).isEmpty();
+    assertThat(diagnose("fatal: not a git repository")).contains("asks git for its version");
+  }
+
+  @Test
+  void leavesOutTracebackFramesOfAsamansScripts() {
+    String log =
+        """
+        Traceback (most recent call last):
+          File "/tmp/pip-wheel-build/demo-1.0/hooks.py", line 57, in build_wheel
+            return hook(directory, settings)
+                   ^^^^^^^^^^^^^^^^^^^^^^^^^
+          File "/tmp/pip-wheel-build/demo-1.0/src/hooks.py", line 1, in <module>
+        RuntimeError: no
+        """;
+
+    assertThat(explain(log, DEBIAN, BuildToolSource.PACKAGE).lines())
+        .hasSize(3)
+        .anyMatch(line -> line.contains("src/hooks.py"));
+  }
+
+  @Test
   void fillsInThePlaceholdersThatItKnows() {
     assertThat(diagnose("ModuleNotFoundError: No module named 'some_tool'"))
         .contains("[\"some-tool\"]");
