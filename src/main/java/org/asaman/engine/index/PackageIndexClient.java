@@ -333,7 +333,7 @@ public final class PackageIndexClient {
       return WheelSummary.read(store.verifiedPath(cachedDigest.get()));
     }
     try (ScratchFolder folder = store.createScratchFolder("listing")) {
-      return RemoteZipEntryLister.fetchSummary(wheel, httpClient.get(), folder.resolve("wheel"))
+      return RemoteWheelSummarizer.fetchSummary(wheel, httpClient.get(), folder.resolve("wheel"))
           .or(() ->
               wheel.size().isPresent()
                   ? Optional.empty()

@@ -31,7 +31,8 @@ final class ChangedToolFilesWarning {
         ? Optional.empty()
         : Optional.of(
             Message.of("some wheels are out of date, but `asaman sync` will keep them")
-                .withCause("their build tools have new files of the same version")
+                .withCause(
+                    "the lock now pins other files for the same versions of their build tools")
                 .withDetail(
                     ProblemFormatter.abbreviateList(List.copyOf(packages), MAX_LISTED_PACKAGES))
                 .withHints(

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
@@ -28,6 +29,9 @@ public record WheelSummary(
 
   /// Only the first MiB of a metadata file is read. The rest is the package's description.
   private static final int MAX_METADATA_BYTES = 1 << 20;
+
+  private static final int MAX_ENTRY_POINT_LENGTH = 500;
+  private static final int MAX_ENTRY_POINT_LINES = 10_000;
 
   /// The size and CRC-32 of a file. They show an accidental difference, but anyone can forge them.
   public record Checksum(long size, long crc) {}
@@ -59,12 +63,21 @@ public record WheelSummary(
           new Metadata(
               PackageMetadataHeaders.parse(readDistInfoFile(zip, paths, "METADATA"))
                   .values("Requires-Dist"),
-              EntryPoints.parseLeniently(
-                      new String(readDistInfoFile(zip, paths, "entry_points.txt"), UTF_8))
-                  .toList()));
+              parseEntryPoints(readDistInfoFile(zip, paths, "entry_points.txt"))));
     } catch (IOException _) {
       return Optional.empty();
     }
+  }
+
+  /// Each result repeats its group's name, so a short file could otherwise fill the memory.
+  private static List<String> parseEntryPoints(byte[] content) {
+    String text =
+        new String(content, UTF_8)
+            .lines()
+            .filter(line -> line.length() <= MAX_ENTRY_POINT_LENGTH)
+            .limit(MAX_ENTRY_POINT_LINES)
+            .collect(Collectors.joining("\n"));
+    return EntryPoints.parseLeniently(text).toList();
   }
 
   /// Returns no bytes if the wheel has no such file.

@@ -86,7 +86,9 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
       List<Requirement> requirements, Map<String, String> markers, Optional<String> extra) {
     Set<String> extras = extra.map(Set::of).orElse(Set.of());
     return requirements.stream()
-        .filter(requirement -> requirement.appliesTo(markers, extras))
+        .filter(requirement ->
+            ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras))
+                .orElse(false))
         .flatMap(requirement ->
             Stream.concat(
                 Stream.of(requirement.name().value()),

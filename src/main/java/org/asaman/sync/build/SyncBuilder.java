@@ -27,7 +27,7 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
   }
 
   /// Returns the plan with all its wheels. It writes asaman's lock as soon as every package is
-  /// pinned, so that a failed build loses no pins.
+  /// pinned, so that a failed build loses no pins. For the exception, see [#changesToolFiles].
   ///
   /// @throws AsamanException with every failure, and a command that helps
   public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
@@ -61,8 +61,16 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
         project.needsNewLock()
             ? List.of()
             : new SharedWheelCheck(engine, engine.newPlanner(project.files(), log)).run(results);
+    List<PackageBuildOutcome.Failed> failures =
+        Stream.of(
+                results.failures(),
+                unloadable,
+                BuildPythonCheck.failures(results.plan()),
+                ReproducibilityCheck.failures(results.plan()))
+            .flatMap(List::stream)
+            .toList();
     if (unloadable.isEmpty()) {
-      if (results.failures().isEmpty() || !changesToolFiles(results.plan())) {
+      if (failures.isEmpty() || !changesToolFiles(results.plan())) {
         new WriteStep(engine, log).writeLock(results.plan());
       }
     } else if (!request.locked() && !request.kind().equals(request.kind().oldestFirst())) {
@@ -76,14 +84,6 @@ public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> co
           replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)),
           replanner);
     }
-    List<PackageBuildOutcome.Failed> failures =
-        Stream.of(
-                results.failures(),
-                unloadable,
-                BuildPythonCheck.failures(results.plan()),
-                ReproducibilityCheck.failures(results.plan()))
-            .flatMap(List::stream)
-            .toList();
     if (!failures.isEmpty()) {
       RepositoryHintFinder repositories = new RepositoryHintFinder(plan, published, engine.store());
       throw new FailureSummary(request, command, published, repositories, results.failedOn())

@@ -125,8 +125,8 @@ public record CommandLineOptions(
     };
   }
 
-  /// A table without `build-rules` stands for old rules. But a project without a lock has no wheels
-  /// to keep, so it starts with the newest.
+  /// A table without `build-rules` stands for old rules. But a project that was never synced has no
+  /// wheels to keep, so it starts with the newest.
   private BuildLockOptions tableKind() {
     BuildLockOptions kind = request.build().packages().syncSettings().orElseThrow().lockOptions();
     boolean statesRules =
@@ -136,7 +136,10 @@ public record CommandLineOptions(
             .findSyncConfig(request.input())
             .filter(table -> table.keys().contains("build-rules"))
             .isPresent();
-    return !kind.hermetic() || statesRules || FileAccessTracker.exists(request.lockFile())
+    return !kind.hermetic()
+            || statesRules
+            || FileAccessTracker.exists(request.lockFile())
+            || FileAccessTracker.exists(request.verifiedFile())
         ? kind
         : new BuildLockOptions(
             kind.pythons(),

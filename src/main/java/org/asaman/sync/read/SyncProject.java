@@ -62,7 +62,7 @@ public record SyncProject(
             .isPresent();
   }
 
-  /// The same for any target that builds this release.
+  /// Whether the files of a package's build tools have changed for any target that builds it.
   public boolean changesToolFiles(Release release) {
     return targets.stream()
         .anyMatch(target ->

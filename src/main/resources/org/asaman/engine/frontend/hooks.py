@@ -42,7 +42,8 @@ class IsolatedBackend:
         if module in SHARED_IMPORTS and not paths and sys.platform == "linux":
             load_backend(name, paths)
             for shared_module in SHARED_IMPORTS[module]:
-                __import__(shared_module)
+                with contextlib.suppress(ImportError):
+                    __import__(shared_module)
 
     def get_requires_for_build_wheel(self, settings: "Any") -> "list[str]":
         return self.query_requirements("get_requires_for_build_wheel", settings)
@@ -65,7 +66,7 @@ class IsolatedBackend:
         sys.stderr.flush()
         exit_code = self.call_in_fork(hook, settings) if sys.platform == "linux" else self.call_in_new_python(hook, settings)
         if exit_code != 0 or not os.path.exists(ANSWER_FILE):
-            os._exit(exit_code)
+            os._exit(min(exit_code, 255) if exit_code >= 0 else 128 - exit_code)  # A negative code is the number of a signal.
         with open(ANSWER_FILE, encoding="utf-8") as file:
             requirements, next_temporary_name = json.load(file)
         os.remove(ANSWER_FILE)
@@ -82,7 +83,7 @@ class IsolatedBackend:
             write_answer(self.load_backend(self.name, self.paths), hook, settings)
             exit_quickly()
         status = os.waitpid(child, 0)[1]
-        return 128 + os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
+        return -os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
 
     def call_in_new_python(self, hook: str, settings: "Any") -> int:
         """Starts this file as a program, because Windows has no `fork`, and the libraries of macOS can crash after one."""

@@ -24,6 +24,7 @@ final class WheelSummaryComparisonTest {
           idna; extra == 'all'          | demo[dns]; extra == 'all'             | ``
           demo[dns]; extra == 'all'     | idna; extra == 'all'                  | ``
           requests[socks]               | requests                              | requests[socks]
+          six; python_version ~= '3'    | ``                                    | ``
           pytest; extra == 'test'       | ``                                    | ``
           six; python_version < '3'     | ``                                    | ``
           """)

@@ -175,7 +175,7 @@ public final class BuildActionFactory {
   /// Adds what the build rules ask of the script that calls the backend.
   private BuildVariant applyBuildRules(SourcePackage source, BuildVariant variant) {
     BuildVariant newVariant = system.usesFreshProcesses() ? variant.withFreshProcesses() : variant;
-    return system.rules().keepsFileTimeOrder() && !source.isLocalProject()
+    return system.rules().keepsFileTimeOrder() && !source.isFolder()
         ? newVariant.withFileTimes(sourceFetcher.fileTimes(source), variables.epoch())
         : newVariant;
   }

@@ -29,11 +29,11 @@ public record BuildFailureExplanation(
     for (BuildFailurePattern pattern : BuildFailurePattern.ALL) {
       for (int index : scannedLines) {
         String nextLine =
-            index + 1 < lines.size() && !log.isSurvivedError(index + 1)
+            index + 1 < lines.size() && !log.isIgnorableError(index + 1)
                 ? " " + lines.get(index + 1).strip()
                 : "";
         Matcher matcher = pattern.regex().matcher(lines.get(index) + nextLine);
-        if ((pattern.isLoose() && log.isSurvived(index)) || !matcher.find()) {
+        if ((pattern.isLoose() && log.isBeforeFailedStep(index)) || !matcher.find()) {
           continue;
         }
         BuildFailureHint hint = pattern.createHint(matcher, lines, index, advisor);
@@ -66,7 +66,7 @@ public record BuildFailureExplanation(
     int chars = 0;
     for (int index = log.lines().size() - 1; index >= 0 && chars < MAX_SCANNED_CHARS; index--) {
       chars += log.lines().get(index).length() + 1;
-      if (!log.isSurvivedError(index)) {
+      if (!log.isIgnorableError(index)) {
         indexes.add(index);
       }
     }

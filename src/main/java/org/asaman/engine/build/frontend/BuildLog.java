@@ -20,6 +20,7 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
   private static final int MAX_EXCERPT_LINES = 12;
   private static final int CLOSING_LINES = 2;
   private static final int MAX_LOG_CHARS = 16 << 20;
+  private static final int MAX_LINES = 200_000;
   private static final int MAX_LINE_LENGTH = 1000;
   private static final String CARGO_PROGRESS_PREFIX = "    Building [";
   private static final Pattern ESCAPE_PATTERN = Pattern.compile("\u001b\\[[0-9;?]*+[ -/]*+[@-~]");
@@ -75,11 +76,13 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
       Pattern.compile("-c',? '([^']{1,300}\\.(?:c|cc|cpp|cxx))'");
 
   static BuildLog parse(String text) {
-    List<String> lines =
+    String tail =
         RUNNER_FRAME_PATTERN
             .matcher(text.substring(Math.max(0, text.length() - MAX_LOG_CHARS)))
-            .replaceAll("")
-            .lines()
+            .replaceAll("");
+    List<String> lines =
+        tail.lines()
+            .skip(Math.max(0, tail.lines().count() - MAX_LINES))
             .map(line -> line.substring(0, Math.min(line.length(), MAX_LINE_LENGTH)))
             .map(line -> ESCAPE_PATTERN.matcher(line).replaceAll("").stripTrailing())
             .filter(line -> !line.isEmpty() && !line.startsWith(CARGO_PROGRESS_PREFIX))
@@ -146,13 +149,13 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
   }
 
   /// Whether a line belongs to a step or a probe that ended before the real error.
-  boolean isSurvived(int index) {
+  boolean isBeforeFailedStep(int index) {
     return firstError.isPresent() && index < stepStart;
   }
 
   /// Whether a line is a tool's error that did not stop the build. Many builds ask git for a
   /// version and go on without it, which is no reason for a compiler to reject their code.
-  boolean isSurvivedError(int index) {
+  boolean isIgnorableError(int index) {
     if (firstError.isEmpty() || index >= firstError.getAsInt()) {
       return false;
     }
@@ -207,7 +210,7 @@ record BuildLog(List<String> lines, OptionalInt firstError, int stepStart) {
 
   private boolean isContext(int index) {
     String line = lines.get(index);
-    return !isSurvivedError(index)
+    return !isIgnorableError(index)
         && !WARNING_PATTERN.matcher(line).find()
         && !line.matches(" *+\\d*+ *+\\|.*");
   }

@@ -23,6 +23,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
@@ -86,7 +87,9 @@ public record BuildLogReporter(
   private Release namedRelease(SourcePackage source) {
     return source.isFolder()
         ? new Release(
-            new NativeDependencyScanner(source, store).declaredName().orElse(source.name()),
+            ExceptionTranslator.tryGet(new NativeDependencyScanner(source, store)::declaredName)
+                .flatMap(name -> name)
+                .orElse(source.name()),
             source.version())
         : source.release();
   }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.loadtest.WheelLoadActionFactory.WheelUnderTest;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.build.wheel.GeneratedFileFinder;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageSettingsFile;
@@ -18,14 +19,25 @@ record BuildToolMismatchCheck(ImportTestRunner importTest, DependencyWheelFinder
     SourcePackage source = wheel.source();
     List<BuildToolMismatch> candidates =
         wheel.attempt().toolWheels().stream()
+            .filter(tool -> !wheel.pure() || !PackagingTools.contains(tool.name()))
             .flatMap(tool ->
                 wheels
                     .findMismatch(
                         tool.toPin().release(), Optional.of(tool.digest()), response.dependencies())
                     .stream())
             .toList();
+    if (candidates.isEmpty() || response.failures().isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> generatedFiles = GeneratedFileFinder.find(wheel, _ -> true, importTest.store());
+    if (generatedFiles.isEmpty()) {
+      // The wheel only copies the sdist, so another build would give the same one.
+      return Optional.empty();
+    }
     return findError(
         testedWheel,
+        BuildToolMismatchFinder.findSuspect(
+            response.failures(), generatedFiles.stream().anyMatch(path -> path.endsWith(".py"))),
         response,
         ImportTestRunner.configuredImports(source),
         candidates,
@@ -43,13 +55,14 @@ record BuildToolMismatchCheck(ImportTestRunner importTest, DependencyWheelFinder
                 wheels
                     .findMismatch(
                         tool,
-                        Optional.ofNullable(kept.previousWheels().get(tool.name()))
+                        Optional.ofNullable(kept.workingWheels().get(tool.name()))
                             .map(importTest::cache),
                         response.dependencies())
                     .stream())
             .toList();
     return findError(
         testedWheel,
+        BuildToolMismatchFinder.findSuspect(response.failures(), /* hasGeneratedCode= */ false),
         response,
         importTest.configuredImports(testedWheel.release()),
         candidates,
@@ -60,15 +73,13 @@ record BuildToolMismatchCheck(ImportTestRunner importTest, DependencyWheelFinder
   /// Returns an error if the import failed because of any of these mismatches.
   private Optional<Problem.BuildFailed> findError(
       WheelUnderTest wheel,
+      Optional<WheelLoadFailure> failure,
       ImportTestResponse response,
       Optional<List<String>> imports,
       List<BuildToolMismatch> candidates,
       InstallerBuildSettings installer,
       PackageSettingsFile settingsFile)
       throws InterruptedException {
-    Optional<WheelLoadFailure> failure =
-        BuildToolMismatchFinder.findSuspect(
-            response.failures(), !wheel.generatedModules().isEmpty());
     if (failure.isEmpty() || imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }

@@ -107,7 +107,9 @@ record BuildToolMismatchFinder(DependencyWheelFinder.Dependencies dependencies, 
 
   private static boolean isNamed(ProjectName tool, WheelLoadFailure failure) {
     String text = ProjectName.normalize(failure.detail());
-    return text.contains(tool.value())
+    return Pattern.compile("(?<![a-z0-9])" + Pattern.quote(tool.value()) + "(?![a-z0-9])")
+            .matcher(text)
+            .find()
         || (tool.value().equals("numpy") && text.matches(".*(array-api|against a[bp]i version).*"));
   }
 

@@ -18,6 +18,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -129,7 +130,9 @@ public final class DependencyWheelFinder {
 
   private List<Requirement> readRequirements(Digest wheel, Set<String> extras) {
     return WheelMetadataReader.readRequirements(store.verifiedPath(wheel)).stream()
-        .filter(requirement -> requirement.appliesTo(markers, extras))
+        .filter(requirement ->
+            ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras))
+                .orElse(false))
         .toList();
   }
 }

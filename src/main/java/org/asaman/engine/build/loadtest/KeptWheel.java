@@ -12,10 +12,10 @@ import org.asaman.formats.requirements.ProjectName;
 ///
 /// @param entry the pins that the wheel was built with
 /// @param updatedTools those of its build tools that have another version now
-/// @param previousWheels the wheels that it ran with before, where they still exist
+/// @param workingWheels the wheels that it ran with before, where they still exist
 public record KeptWheel(
     Path file,
     LockedPackage entry,
     PackageSettingsFile settingsFile,
     Set<ProjectName> updatedTools,
-    Map<ProjectName, Path> previousWheels) {}
+    Map<ProjectName, Path> workingWheels) {}

@@ -218,9 +218,11 @@ public record WheelLoadChecker(
               .withHints(
                   isDisabled
                       ? List.of(BuildHints.TEST_MANUALLY)
-                      : List.of(
-                          BuildHints.hermeticUpgrade("to use conda-forge's libraries"),
-                          SdistFinder.onlyBinaryHint(wheel.name()))));
+                      : defect.get().kind() == WheelLoadFailure.Kind.SYNTAX
+                          ? advisor().manualFixHints(defect.get(), source)
+                          : List.of(
+                              BuildHints.hermeticUpgrade("to use conda-forge's libraries"),
+                              SdistFinder.onlyBinaryHint(wheel.name()))));
       return new Verdict(failedResult, Optional.empty());
     }
     if (failures.isEmpty()) {

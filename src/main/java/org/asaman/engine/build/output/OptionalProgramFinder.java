@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
@@ -32,14 +31,21 @@ final class OptionalProgramFinder {
           "(?:which|find_executable|find_program|call|check_output|run|Popen|system|spawn)"
               + "\\(\\s*\\[?\\s*f?['\"]([\\w.+-]{2,40})");
 
-  private static final Pattern ABSENCE_PATTERN =
-      Pattern.compile(
-          "(?i)not (be )?(found|installed|available)|(not|n't|unable to) find|no such file|missing|found: NO");
-  private static final Pattern WORD_PATTERN =
-      Pattern.compile("(?<![\\w./-])\\w[\\w+-]*(?![\\w/-]|\\.\\w)");
+  private static final String NAME_REGEX = "(?<![\\w./-])(\\w[\\w+-]{0,40}+)(?![/-]|\\.\\w)";
 
-  /// Build scripts use the first of these programs for a version, a flag or a download. The names
-  /// of the others are also common words or compilers, which every build of machine code has.
+  /// The ways in which a log says that a program is missing. Each captures the program's name.
+  private static final List<Pattern> ABSENCE_PATTERNS =
+      Stream.of(
+              NAME_REGEX
+                  + "['`\"]?:? (?:(?:executable|program|command|binary|tool) )?(?:is |was |could )?"
+                  + "(?:not (?:be )?(?:found|installed|available)|missing(?:[,.;]|$)|found: NO)",
+              "(?:not|n't|unable to) (?:find|run) (?:the )?(?:program |executable )?['`\"]?"
+                  + NAME_REGEX,
+              "No such file or directory: '" + NAME_REGEX + "'")
+          .map(regex -> Pattern.compile(regex, Pattern.CASE_INSENSITIVE))
+          .toList();
+
+  /// These programs add no files to a wheel, or every build of machine code has one of them.
   private static final Set<String> IGNORED_PROGRAMS =
       Set.of(
           "git",
@@ -74,8 +80,10 @@ final class OptionalProgramFinder {
   static Stream<String> findInLog(String log) {
     return log.substring(0, Math.min(log.length(), MAX_LOG_CHARS))
         .lines()
-        .filter(line -> line.length() <= MAX_LINE_LENGTH && ABSENCE_PATTERN.matcher(line).find())
-        .flatMap(line -> WORD_PATTERN.matcher(line).results().map(MatchResult::group))
+        .filter(line -> line.length() <= MAX_LINE_LENGTH)
+        .flatMap(
+            line -> ABSENCE_PATTERNS.stream().flatMap(pattern -> pattern.matcher(line).results()))
+        .map(match -> match.group(1))
         .filter(OptionalProgramFinder::isKnownProgram);
   }
 

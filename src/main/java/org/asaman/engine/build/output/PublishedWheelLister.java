@@ -68,31 +68,39 @@ public final class PublishedWheelLister {
     return list(source).paths();
   }
 
-  /// Downloads the whole published wheel. Returns empty if it is too large or unavailable.
+  /// Downloads the whole published wheel, unless it is cached. Returns empty if it is too large or
+  /// unavailable.
   Optional<Path> download(SourcePackage source) {
-    if (list(source).size() > MAX_DOWNLOAD_BYTES || indexUnreachable.get()) {
-      return Optional.empty();
+    Digest key = cacheKey("published wheel 1", source);
+    Optional<Digest> wheel = store.findDigest(key).filter(store::has);
+    if (wheel.isEmpty() && list(source).size() <= MAX_DOWNLOAD_BYTES && !indexUnreachable.get()) {
+      try {
+        wheel =
+            findPublishedWheel(source).map(file -> sdistIndex.download(file, file.hashes(), store));
+        wheel.ifPresent(digest -> store.putValue(key, digest));
+      } catch (AsamanException | MachineSetupException _) {
+        listener.onEvent(new ProgressEvent.UncacheableRun());
+        listener.verbose(
+            Message.of("skipped checking the version that " + source.subject() + " reports")
+                .withCause("the published wheel to compare with could not be downloaded"));
+      }
     }
-    try {
-      return findPublishedWheel(source)
-          .map(wheel -> sdistIndex.download(wheel, wheel.hashes(), store))
-          .map(store::verifiedPath);
-    } catch (AsamanException | MachineSetupException _) {
-      onIndexFailure();
-      return Optional.empty();
-    }
+    return wheel.map(store::verifiedPath);
+  }
+
+  private Digest cacheKey(String kind, SourcePackage source) {
+    return Digest.ofLines(
+        kind,
+        source.sdist().digest().toString(),
+        system.python().cacheTag(),
+        system.python().platform(),
+        system.python().libc());
   }
 
   /// Lists the package's published wheel, and caches the listing. If the index has no wheel, that
   /// answer is cached only until the end of the day, because a wheel may be uploaded later.
   private WheelSummary load(SourcePackage source) {
-    Digest listingKey =
-        Digest.ofLines(
-            "published listing 2",
-            source.sdist().digest().toString(),
-            system.python().cacheTag(),
-            system.python().platform(),
-            system.python().libc());
+    Digest listingKey = cacheKey("published listing 2", source);
     Optional<WheelSummary> cachedListing = JsonCache.find(store, listingKey, WheelSummary.class);
     if (cachedListing.isPresent()) {
       return cachedListing.get();
@@ -122,16 +130,12 @@ public final class PublishedWheelLister {
       }
       return listing;
     } catch (AsamanException | MachineSetupException _) {
-      onIndexFailure();
+      indexUnreachable.set(true);
+      listener.onEvent(new ProgressEvent.UncacheableRun());
+      reportSkippedOnce(
+          "a request to the index failed", Hint.of("test the wheels before you rely on them"));
       return WheelSummary.UNKNOWN;
     }
-  }
-
-  private void onIndexFailure() {
-    indexUnreachable.set(true);
-    listener.onEvent(new ProgressEvent.UncacheableRun());
-    reportSkippedOnce(
-        "a request to the index failed", Hint.of("test the wheels before you rely on them"));
   }
 
   /// Returns the published wheel of this release that best matches the current Python and platform.

@@ -224,7 +224,13 @@ public record SourcePackage(
     return config
         .file()
         .tableHint(
-            purpose, List.of("packages", isFolder() ? "YOUR-PROJECT" : name.value()), settings);
+            purpose,
+            List.of(
+                "packages",
+                isFolder() && name.equals(PLACEHOLDER_RELEASE.name())
+                    ? "YOUR-PROJECT"
+                    : name.value()),
+            settings);
   }
 
   /// Prepends the project's subdirectory, if any, to `path`. For a project in `python/`, `setup.py`

@@ -16,9 +16,12 @@ final class OptionalProgramFinderTest {
         /bin/sh: 1: git: not found
         unknown-tool is not installed
         running swig
+        a.c:1:2: warning: missing initializer for field 'node' [-Wmissing-field-initializers]
+        README not found, make sure that it exists
+        Could not find npm, so the assets are left out
         """;
 
-    assertThat(OptionalProgramFinder.findInLog(log)).containsExactly("msgfmt", "pandoc");
+    assertThat(OptionalProgramFinder.findInLog(log)).containsExactly("msgfmt", "pandoc", "npm");
   }
 
   @Test

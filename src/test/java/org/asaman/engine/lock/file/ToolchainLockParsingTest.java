@@ -79,8 +79,8 @@ public class ToolchainLockParsingTest {
     assertThat(BuildLockReader.readProject(BuildLockWriter.renderPortable(lock)).first())
         .isEqualTo(lock);
     Map.of(
-            text.replace("rules = 2", "rules = 4"),
-            "revision 4 requires a newer asaman",
+            text.replace("rules = 2", "rules = 99"),
+            "revision 99 requires a newer asaman",
             text.replace("a.zip", "../a.zip"),
             "must have the form",
             text + text.substring(text.indexOf("[[targets]]")),

@@ -20,7 +20,7 @@ import org.asaman.formats.wheel.WheelSummary;
 ///
 /// @param sparseCopy a local file that receives the downloaded bytes at their original offset
 /// @param tailBytes how many bytes to request from the end of the archive
-record RemoteZipEntryLister(DistributionFile file, Path sparseCopy, long tailBytes)
+record RemoteWheelSummarizer(DistributionFile file, Path sparseCopy, long tailBytes)
     implements IndexHttpClient.Request<Boolean> {
   private static final long MAX_DOWNLOAD_BYTES = 256L << 20;
   private static final Pattern CONTENT_RANGE_PATTERN = Pattern.compile("bytes (\\d{1,10})-.*");
@@ -35,8 +35,9 @@ record RemoteZipEntryLister(DistributionFile file, Path sparseCopy, long tailByt
     Optional<WheelSummary> summary = Optional.empty();
     for (long tailBytes = 64 << 10; tailBytes <= maxTailBytes; tailBytes *= 16) {
       boolean isPartial =
-          httpClient.get(file.url(), new RemoteZipEntryLister(file, sparseCopy, tailBytes));
-      summary = WheelSummary.read(sparseCopy);
+          httpClient.get(file.url(), new RemoteWheelSummarizer(file, sparseCopy, tailBytes));
+      Optional<WheelSummary> newSummary = WheelSummary.read(sparseCopy);
+      summary = newSummary.isPresent() ? newSummary : summary;
       if (!isPartial || summary.flatMap(WheelSummary::metadata).isPresent()) {
         break;
       }
