@@ -360,7 +360,7 @@ public record WheelLoadChecker(
   private static Severity severity(WheelLoadFailure failure, boolean hasAllDependencies) {
     boolean isExpected =
         failure.kind() == WheelLoadFailure.Kind.SYSTEM_LIBRARY
-            || (failure.kind() == WheelLoadFailure.Kind.DEPENDENCY && !hasAllDependencies);
+            || (failure.lacksDependency() && !hasAllDependencies);
     return isExpected ? Severity.NOTE : Severity.WARNING;
   }
 

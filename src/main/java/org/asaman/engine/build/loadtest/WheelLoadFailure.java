@@ -85,6 +85,11 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
     };
   }
 
+  /// Returns true if the import lacked a module outside the wheel's own packages.
+  boolean lacksDependency() {
+    return kind == Kind.DEPENDENCY || (kind == Kind.IMPORT_ERROR && missingModule().isPresent());
+  }
+
   @Override
   public String toString() {
     return kind.messageFormat.formatted(location, detail);
