@@ -32,6 +32,7 @@ class PackageManagerEncapsulationTest {
                   "BuildEnvironmentVariables",
                   "AllowGeneratedSetupPyRule",
                   "BuildBackendNameAndVersion",
+                  "PackagingTools",
                   "FirstPartyProjectDetector",
                   "AllowRewrittenTomlManifestRule",
                   "StaticallyAnalyzedProject",
