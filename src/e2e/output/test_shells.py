@@ -9,7 +9,7 @@ EXPECTED_COMPLETIONS = {
     "asaman --sand": "box",
     "asaman --sandbox b": "wrap",
     "asaman --build-deps s": "ource",
-    "asaman -r requirements.txt --keep": "-sources",
+    "asaman -r requirements.txt --keep-s": "ources",
     r"asaman -r odd\ n": "ame.txt",
     "asaman --json no": "tes.md",
     "asaman lock --graph j": "son",

@@ -180,7 +180,7 @@ final class AsamanCommandTest {
                 NAME = NAME
                 open("module.py", "a").write(repr([os.getcwd(), os.environ["HOME"], getpass.getuser(),
                     os.umask(0o22), time.tzname, sorted(os.listdir(".")), tempfile.mktemp(), hash("x"),
-                    sorted(os.environ), int(os.stat("module.py").st_mtime)]))
+                    sorted(os.environ), int(os.stat("PKG-INFO").st_mtime)]))
                 """)
             .write(tempDir);
     List<String> hashes = new ArrayList<>();

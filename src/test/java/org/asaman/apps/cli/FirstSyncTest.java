@@ -379,9 +379,9 @@ final class FirstSyncTest {
             fixture.publishWheel("demo", "1.0")));
 
     assertExitCode(
-        2,
+        1,
         fixture.run("sync", tempDir.resolve("app").toString()),
-        "newer system",
+        "cannot install demo-1.0-" + tag,
         "--only-binary demo");
   }
 

@@ -28,7 +28,7 @@ public final class FailedBuildCache {
 
   /// Takes over a temporary directory, and returns the path that it will have after [#publish].
   public synchronized Path stage(Path directory, String name) throws IOException {
-    Path target = Files.createDirectories(folder).resolve(name);
+    Path target = folder.resolve(name);
     Path stagedPath = tempDirectory.newFilePath();
     WindowsFileOperationRetrier.move(directory, stagedPath);
     Path previousPath = stagedPaths.put(target, stagedPath);

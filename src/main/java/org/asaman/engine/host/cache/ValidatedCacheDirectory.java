@@ -46,7 +46,16 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
 
   private static final List<String> SECTIONS =
       List.of(
-          "ac", "cas", "git", "logs", "roots", DiskCacheStore.BACKUP_FOLDER, "tmp", "trees", "uv");
+          "ac",
+          "cas",
+          FailedBuildCache.FOLDER,
+          "git",
+          "logs",
+          "roots",
+          DiskCacheStore.BACKUP_FOLDER,
+          "tmp",
+          "trees",
+          "uv");
 
   /// Validates an existing cache directory, or initializes a missing or empty one. Throws for any
   /// other folder.
