@@ -18,6 +18,7 @@ def build_wheel(folder, *_, **__):
 def scripted_sdist(name, code="", files=(), requires=(), version="1.0"):
     """Returns {file name: bytes} for an sdist whose build backend runs the Python snippet `code` and then writes a wheel.
 
+    The snippet runs whenever the backend is imported, which is once for each hook.
     If the snippet sets the global FILES to {path: content}, the wheel contains those files.
     Otherwise the wheel contains one module with the text `repr(MADE)`. The snippet can set the global MADE to any value.
     """

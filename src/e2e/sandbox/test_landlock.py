@@ -35,20 +35,24 @@ pool = "import multiprocessing as m; print([m.get_context(way).Pool(2).map(abs, 
 MADE = subprocess.check_output(["python", "-c", pool]), pwd.getpwuid(os.getuid()).pw_name, os.listdir()
 os.makedirs("tree/branch")
 shutil.rmtree("tree", **{"dir_fd": os.open(".", os.O_RDONLY)} if os.sys.version_info >= (3, 11) else {})
-os.symlink("/etc/mime.types", "link")
+os.path.lexists("link") or os.symlink("/etc/mime.types", "link")
 MADE += shutil.rmtree.avoids_symlink_attacks, mimetypes.guess_type("a.planted"), shutil.which("node") and subprocess.call(["node", "-e", "1"])
 MADE += ([(os.path.exists(path), os.path.lexists(path)) for path in ("link", "../../../.gitignore", "/usr/../var", "/sys", "/bin/sh")],)
 subprocess.run("echo hello > /dev/stderr; echo hello > /dev/stdout", shell=True, check=True)
 subprocess.run("for i in $(seq 200); do true & for j in 1 2 3 4 5; do [ -d /usr ] || exit; done; done; wait", shell=True, check=True)
 """
 UNREADABLE_DIRECTORIES_CODE = """import os
-os.makedirs("a/b/c")
-MADE = os.chmod("a/b", 0), os.chmod("a", 0)
+if not os.path.exists("a"):
+    os.makedirs("a/b/c")
+    os.chmod("a/b", 0), os.chmod("a", 0)
 """
+# This code hangs only in the second hook, whose process is a direct child of the sandbox's supervisor.
 HANGING_BUILD_CODE = """import subprocess, time
-child = subprocess.Popen(["sleep", "600"], start_new_session=True)
-open("../started", "w").write(f"{os.getppid()} {child.pid}")
-time.sleep(600)
+if os.path.exists("asked"):
+    child = subprocess.Popen(["sleep", "600"], start_new_session=True)
+    open("../started", "w").write(f"{os.getppid()} {child.pid}")
+    time.sleep(600)
+open("asked", "w").close()
 """
 FILL_DISK_CODE = "import os; os.system('cat /dev/zero > big; sleep 5; rm big')"
 
