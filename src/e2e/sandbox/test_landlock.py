@@ -35,9 +35,10 @@ pool = "import multiprocessing as m; print([m.get_context(way).Pool(2).map(abs, 
 MADE = subprocess.check_output(["python", "-c", pool]), pwd.getpwuid(os.getuid()).pw_name, os.listdir()
 os.makedirs("tree/branch")
 shutil.rmtree("tree", **{"dir_fd": os.open(".", os.O_RDONLY)} if os.sys.version_info >= (3, 11) else {})
-os.path.lexists("link") or os.symlink("/etc/mime.types", "link")
+os.symlink("/etc/mime.types", "link")
 MADE += shutil.rmtree.avoids_symlink_attacks, mimetypes.guess_type("a.planted"), shutil.which("node") and subprocess.call(["node", "-e", "1"])
 MADE += ([(os.path.exists(path), os.path.lexists(path)) for path in ("link", "../../../.gitignore", "/usr/../var", "/sys", "/bin/sh")],)
+os.remove("link")
 subprocess.run("echo hello > /dev/stderr; echo hello > /dev/stdout", shell=True, check=True)
 subprocess.run("for i in $(seq 200); do true & for j in 1 2 3 4 5; do [ -d /usr ] || exit; done; done; wait", shell=True, check=True)
 """
