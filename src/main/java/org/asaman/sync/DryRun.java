@@ -62,6 +62,7 @@ public record DryRun(SyncPreview preview, List<Message> notes, List<Message> err
     if (target.isPresent()) {
       target.get().requireNoConflict(plan);
     }
+    WriteStep.requireFreeNames(plan, engine);
     if (!plan.project().needsNewLock() && plan.hasAllWheels()) {
       WriteStep.requireWritable(plan, engine);
       if (target.isPresent()) {

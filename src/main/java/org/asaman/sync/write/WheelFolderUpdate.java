@@ -189,21 +189,27 @@ record WheelFolderUpdate(
             .isPresent()) {
       return Optional.empty();
     }
+    return Optional.of(
+        refuseOverwrite(
+            project.request(), destination(wheel), existing.flatMap(ownership::otherVerifiedFile)));
+  }
+
+  /// @param otherVerifiedFile the verified file of another lock, if it lists `file`
+  static Problem refuseOverwrite(SyncRequest request, Path file, Optional<Path> otherVerifiedFile) {
     Message refusal =
         Message.of("refusing to overwrite this file")
-            .withCause("it is not the wheel that asaman produces for " + project.request().input());
+            .withCause("it is not the wheel that asaman produces for " + request.input());
     Message message =
-        existing
-            .flatMap(ownership::otherVerifiedFile)
-            .map(file ->
+        otherVerifiedFile
+            .map(other ->
                 refusal
-                    .withDetail(file + " lists it")
+                    .withDetail(other + " lists it")
                     .withHints(SEPARATE_OUTPUT_HINT, Hint.of("or use the same settings for both")))
             .orElseGet(() ->
                 refusal
                     .withDetail("it may be the only copy")
                     .withHints(Hint.of("find out who wrote it, then move or delete it")));
-    return Optional.of(new Problem.Outdated(destination(wheel).toString(), message, List.of()));
+    return new Problem.Outdated(file.toString(), message, List.of());
   }
 
   private void warnOfReplacing(WheelFile old, WheelFile wheel) {

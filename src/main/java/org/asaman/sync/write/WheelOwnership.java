@@ -85,17 +85,22 @@ public final class WheelOwnership {
   /// Whether a new wheel may overwrite `old`. It may if asaman wrote `old`, or if `old` is the
   /// published wheel of a package that is now built from source.
   boolean mayReplace(WheelFile old, PlannedWheel planned) {
+    boolean changed =
+        old.record().isPresent() && old.inputs().equals(planned.chosenWheel().inputs());
+    return !isForeign(old, planned)
+        && (listed.has(old)
+            || remembered.contains(identity(old))
+            || (!changed && otherVerifiedFile(old).isEmpty()));
+  }
+
+  /// Whether `old` comes neither from asaman nor from the package's index.
+  boolean isForeign(WheelFile old, PlannedWheel planned) {
     boolean published =
         old.record().isEmpty()
             && !isSupplied(old)
             && FileHasher.matchesAny(old.file(), planned.line().wheelHashes())
             && planned.entry().filter(entry -> !folder.contains(entry.sdist().url())).isPresent();
-    boolean changed =
-        old.record().isPresent() && old.inputs().equals(planned.chosenWheel().inputs());
-    return (published || isOurs(old))
-        && (listed.has(old)
-            || remembered.contains(identity(old))
-            || (!changed && otherVerifiedFile(old).isEmpty()));
+    return !published && !isOurs(old);
   }
 
   /// Records in the cache which wheels asaman wrote. It leaves out copies of local files, as the

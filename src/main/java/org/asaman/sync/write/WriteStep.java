@@ -5,10 +5,12 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.asaman.engine.build.output.MissingRuntimeDependencyCheck;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.files.StaleTempFileCleaner;
+import org.asaman.engine.index.WheelhouseClient;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PipCompileCommand;
@@ -23,6 +25,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
@@ -104,6 +107,33 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
         plan.request(),
         new TrackedFiles(plan.request().output(), engine.environment()),
         ownership.outdated(plan).stream().map(WheelFile::file).toList());
+  }
+
+  /// Throws if somebody else's file has the name of a missing wheel. Before a build, only the
+  /// verified file knows that name.
+  public static void requireFreeNames(SyncPlan plan, WheelBuildService engine) {
+    WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
+    AsamanException.throwIfAny(
+        plan.wheels().stream()
+            .filter(planned -> planned.isMissing() && planned.wheel().isPresent())
+            .filter(planned ->
+                isInTheWay(planned.chosenWheel(), plan.fetchable(planned))
+                    && ownership.isForeign(planned.chosenWheel(), planned))
+            .map(PlannedWheel::chosenWheel)
+            .map(old ->
+                WheelFolderUpdate.refuseOverwrite(
+                    plan.request(), old.file(), ownership.otherVerifiedFile(old)))
+            .distinct()
+            .toList());
+  }
+
+  /// A wheel that fits its build record may be right, if the verified file has a wrong hash.
+  private static boolean isInTheWay(WheelFile old, List<WheelhouseClient.WheelRequest> listed) {
+    return old.record().isEmpty()
+        && listed.stream()
+            .anyMatch(wheel ->
+                wheel.fileName().equals(Optional.of(old.fileName()))
+                    && !wheel.hash().equals(old.hash()));
   }
 
   /// Removes the temporary files of a killed sync, from each folder that a sync writes to.

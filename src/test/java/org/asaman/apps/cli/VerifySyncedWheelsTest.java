@@ -208,6 +208,7 @@ final class VerifySyncedWheelsTest {
     assertExitCode(0, fixture.sync());
     assertThat(vendoredWheel).exists();
     fixture.runShell("echo >> " + DEMO_WHEEL);
+    assertExitCode(1, fixture.sync("--dry-run"), "may be the only copy");
     assertExitCode(1, fixture.sync(), "may be the only copy");
   }
 
