@@ -33,6 +33,15 @@ def test_switching_between_dev_and_production_installs_leaves_lock_files_unchang
     assert installed_package_origins(uv_project) == all_built_from_source("web-2")
 
 
+def test_first_sync_names_lock_file_to_commit_only_if_git_lacks_it(uv_project, asaman):
+    lock_dependencies(uv_project, "uv", ["web==1"])
+    uv_project.commit()
+    asaman("sync --no-install", "commit these files: asaman.toml, uv.lock.build.toml")
+    uv_project.run("git clean -qfd")
+    lock_dependencies(uv_project, "uv", ["web==2"])
+    asaman("sync --no-install", "commit these files: uv.lock, asaman.toml, uv.lock.build.toml")
+
+
 def test_sync_honours_uv_settings_for_venv_path_dev_group_and_python_version(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
     uv_project.run("uv venv --python python3 ../elsewhere; echo ../elsewhere > .venv; UV_NO_DEV=1 asaman sync --group dev")

@@ -37,7 +37,9 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
             .toList();
     if (plan.project().listed().text().isEmpty()) {
       List<Path> all =
-          Stream.concat(files.stream(), wheelPaths(plan.files().stream()).stream()).toList();
+          Stream.of(findUnstagedInput(), files, wheelPaths(plan.files().stream()))
+              .flatMap(List::stream)
+              .toList();
       return Optional.of(
           new SyncChange.ToCommit(display(all), List.of(), List.of(), findIgnored(all)));
     }
@@ -79,6 +81,15 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
                 changed,
                 wheels.stream().filter(wheel -> !before.contains(wheel)).toList(),
                 Optional.empty()));
+  }
+
+  /// Returns the application's lock if git lacks this version of it, as after hashes were added.
+  private List<Path> findUnstagedInput() {
+    List<Path> input = List.of(plan.request().input());
+    return git()
+        .unstaged(input, input)
+        .map(unstaged -> select(input, unstaged.files()))
+        .orElse(List.of());
   }
 
   private Optional<SyncChange.ToCommit> describe(
