@@ -12,6 +12,7 @@ from typing import Iterator
 
 from layout import Lock, Project, require_inside_repository
 from runner import JobError
+from verified_file import parse_hashes
 
 BUILD_LOCK, VERIFIED_FILE = "build-lock.toml", "verified.txt"
 RECORD_SUFFIX = ".build.json"
@@ -34,7 +35,7 @@ def require_plain_file(file: Path) -> Path:
 
 
 def read_listed_hashes(verified_file: Path) -> set[str]:
-    return set(re.findall(r"--hash=sha256:([0-9a-f]{64})", require_plain_file(verified_file).read_text(errors="replace")))
+    return parse_hashes(require_plain_file(verified_file).read_text(errors="replace"))
 
 
 def hash_file(file: Path) -> str:

@@ -1,11 +1,11 @@
 """Finds the commit that a run compares with. The wheels that this commit lists count as proved."""
 
 import os
-import re
 import subprocess
 
 from layout import Lock, Project
 from runner import CHECKOUT, get_input
+from verified_file import parse_hashes
 
 
 def query_git(*arguments: str) -> str:
@@ -15,9 +15,7 @@ def query_git(*arguments: str) -> str:
 
 
 def read_hashes_at(revision: str, lock: Lock) -> set[str]:
-    """Returns the hashes in a verified file. Like pip, it ignores comments, quotes and line continuations."""
-    text = re.sub(r"(?m)(^|\s)#.*", "", query_git("show", f"{revision}:{lock.verified_file}"))
-    return set(re.findall(r"sha256:([0-9a-f]{64})", re.sub(r"\\\n?|['\"]", "", text).lower()))
+    return parse_hashes(query_git("show", f"{revision}:{lock.verified_file}"))
 
 
 def find_trusted_tip() -> str:

@@ -26,6 +26,7 @@ from runner import (
     run_git,
     set_output,
 )
+from verified_file import parse_hashes
 
 # The number of earlier versions of the verified files in which to look for wheels that the wheelhouse has.
 MAX_EARLIER_COMMITS = 5
@@ -73,7 +74,7 @@ def find_uploaded_commit(project: Project, commits: list[str]) -> str:
             pins = b"\n".join(result.stdout for result in results).decode(errors="replace")
             for name in set(re.findall(r"(?m)^[a-z0-9][a-z0-9-]*", pins)) - set(hashes_by_name):
                 hashes_by_name[name] = read_hashes_in_wheelhouse(name)
-            if set(re.findall(r"--hash=sha256:([0-9a-f]{64})", pins)) <= set().union(*hashes_by_name.values()):
+            if parse_hashes(pins) <= set().union(*hashes_by_name.values()):
                 return commit
     return ""
 

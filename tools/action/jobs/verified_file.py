@@ -1,0 +1,9 @@
+"""Reads a verified file, which a pull request or a build may have written."""
+
+import re
+
+
+def parse_hashes(text: str) -> set[str]:
+    """Returns the SHA-256 hashes in a verified file. Like pip, it ignores comments, quotes and line continuations."""
+    text = re.sub(r"(?m)(^|\s)#.*", "", text)
+    return set(re.findall(r"sha256:([0-9a-f]{64})", re.sub(r"\\\n?|['\"]", "", text).lower()))
