@@ -58,11 +58,8 @@ public record Sync(
     boolean quiet,
     Function<ProjectLayout, SyncRequest> requests,
     List<String> command) {
-  /// @param nextRun what a repeated sync would report, in which every wheel is kept
-  private record Reports(SyncReport thisRun, SyncReport nextRun) {}
-
   /// Runs every step of a sync: read, plan, build, render, write, install.
-  private Reports sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
+  private SyncReport sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
       throws InterruptedException {
     SyncPlan plan = plan(layout, hasher, log);
     List<CratePatch> patches = new CrateUpgradeStep(engine, log).run(plan);
@@ -90,15 +87,13 @@ public record Sync(
     if (plan.request().upgrade().isUpgrade()) {
       log.memory().markUncacheable();
     }
-    SyncReport report =
-        SyncReport.of(
-            plan,
-            environment,
-            wheel ->
-                wheel.origin() == WheelFile.Origin.CACHED && log.wasBuilt(wheel.release())
-                    ? WheelFile.Origin.BUILT
-                    : wheel.origin());
-    return new Reports(report, SyncReport.of(plan, environment, _ -> WheelFile.Origin.KEPT));
+    return SyncReport.of(
+        plan,
+        environment,
+        wheel ->
+            wheel.origin() == WheelFile.Origin.CACHED && log.wasBuilt(wheel.release())
+                ? WheelFile.Origin.BUILT
+                : wheel.origin());
   }
 
   /// Syncs a project, once no other run is working in it.
@@ -107,20 +102,21 @@ public record Sync(
     SyncLog log =
         new SyncLog(new RunInputs(engine.store(), engine.environment()), listener, changes, quiet);
     return FileAccessTracker.runWithChildThreads(() -> {
-      Reports reports;
+      SyncReport report;
       try (FolderLock _ =
               FolderLock.acquire(
                   layout.root(),
                   () -> listener.note("waiting for another run in this project to finish"));
           WheelHasher hasher = new WheelHasher()) {
         // Read the settings again, as another sync may have changed them while this one waited.
-        reports = sync(ProjectLayout.of(layout.input()), hasher, log);
+        report = sync(ProjectLayout.of(layout.input()), hasher, log);
       }
       log.memory().requireMissing(FolderLock.lockFileIn(layout.root()));
       return new SyncResult(
-          reports.thisRun(),
+          report,
           log.snapshotInputs()
-              .map(inputs -> new SyncResult.NextRun(inputs, log.warnings(), reports.nextRun())));
+              .map(inputs ->
+                  new SyncResult.NextRun(inputs, log.messagesToRepeat(), report.withAllKept())));
     });
   }
 

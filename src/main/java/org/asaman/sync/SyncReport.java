@@ -50,6 +50,13 @@ public record SyncReport(
         environment);
   }
 
+  /// Returns what a repeated sync would report.
+  SyncReport withAllKept() {
+    SortedMap<WheelFile.Origin, Integer> counts = new TreeMap<>();
+    wheelCounts.values().forEach(count -> counts.merge(WheelFile.Origin.KEPT, count, Integer::sum));
+    return new SyncReport(counts, pythons, platforms, publishedPackages, environment);
+  }
+
   public int totalWheels() {
     return wheelCounts.values().stream().mapToInt(Integer::intValue).sum();
   }

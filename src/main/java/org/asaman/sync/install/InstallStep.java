@@ -130,7 +130,7 @@ public final class InstallStep {
       if (!log.isQuiet()) {
         new UvReinstallHint(uv, planned, wanted)
             .showOnce(parsed, python.markers(), manifest)
-            .ifPresent(log::onEvent);
+            .ifPresent(log.console()::onEvent);
       }
       log.memory()
           .recordChecked(

@@ -11,7 +11,6 @@ import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.RunInputs;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -25,7 +24,7 @@ public final class SyncLog implements ProgressListener {
   private final Set<Path> written = ConcurrentHashMap.newKeySet();
   private final Set<String> built = ConcurrentHashMap.newKeySet();
   private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();
-  private final List<Message> warnings = new CopyOnWriteArrayList<>();
+  private final List<ProgressEvent> messages = new CopyOnWriteArrayList<>();
   private volatile ProgressListener observer = _ -> {};
   private volatile boolean worked;
 
@@ -92,8 +91,8 @@ public final class SyncLog implements ProgressListener {
 
   private void show(ProgressEvent event) {
     observer.onEvent(event);
-    if (event instanceof ProgressEvent.Warning(Message message)) {
-      warnings.add(message);
+    if (event instanceof ProgressEvent.Warning || event instanceof ProgressEvent.Note) {
+      messages.add(event);
     }
     if (event instanceof ProgressEvent.UncacheableRun) {
       memory.markUncacheable();
@@ -107,14 +106,16 @@ public final class SyncLog implements ProgressListener {
     console.onEvent(event);
   }
 
-  public List<Message> warnings() {
-    return List.copyOf(warnings);
+  /// Returns the notes and warnings that the next run would show. A run that changed files passes
+  /// none on, as they may describe that change.
+  public List<ProgressEvent> messagesToRepeat() {
+    return worked ? List.of() : List.copyOf(messages);
   }
 
   /// Returns what this sync depended on, or empty if the next run must not repeat its output. If a
   /// run changed files and warned, its warnings may no longer apply.
   public Optional<RunInputs.Snapshot> snapshotInputs() {
-    if (worked && !warnings.isEmpty()) {
+    if (worked && messages.stream().anyMatch(ProgressEvent.Warning.class::isInstance)) {
       return Optional.empty();
     }
     memory.watchReads();

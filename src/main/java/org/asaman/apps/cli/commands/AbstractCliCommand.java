@@ -12,6 +12,7 @@ import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.problem.Message;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -63,6 +64,10 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     if (request.packages().isSynced()) {
       console.suggestSyncCommandInHints();
     }
+  }
+
+  void noteUnlessQuiet(CommonCommandOptions commonOptions, Optional<Message> note) {
+    note.filter(_ -> !commonOptions.quiet).ifPresent(console::note);
   }
 
   /// A callback that does a command's work, using the given build service and progress display.

@@ -113,7 +113,7 @@ public final class BuildCommand extends AbstractCliCommand {
     reportWriter.jsonFile = jsonFile;
     reportWriter.prepare(console);
     inputOptions.resolveTargets(release);
-    inputOptions.describeDefaultFile().filter(_ -> !commonOptions.quiet).ifPresent(console::note);
+    noteUnlessQuiet(commonOptions, inputOptions.describeDefaultFile());
     throwUsageIf(
         release && !inputOptions.isSingleProject(),
         "`--release` requires exactly one project directory",

@@ -111,10 +111,8 @@ public final class BundleCommand extends AbstractCliCommand {
     Optional<ProjectLayout> project = findSyncedProject();
     inputOptions.requirementsFiles =
         List.of(project.map(ProjectLayout::input).orElseGet(inputFileOption::resolveFile));
-    inputFileOption
-        .describeChoice(inputOptions.requirementsFiles.getFirst())
-        .filter(_ -> !commonOptions.quiet)
-        .ifPresent(console::note);
+    noteUnlessQuiet(
+        commonOptions, inputFileOption.describeChoice(inputOptions.requirementsFiles.getFirst()));
     inputOptions.buildDeps = buildDeps;
     inputOptions.commandRequiringLock = Optional.of("asaman bundle");
     BuildRequest request =

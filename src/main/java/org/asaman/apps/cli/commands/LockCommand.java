@@ -112,10 +112,7 @@ public final class LockCommand extends AbstractCliCommand {
     upgradeOption.moveFileArgumentsTo(inputFileOption);
     Path inputPath = inputFileOption.findProjectDirectory().orElseGet(inputFileOption::resolveFile);
     boolean isProjectDirectory = inputFileOption.findProjectDirectory().isPresent();
-    inputFileOption
-        .describeChoice(inputPath)
-        .filter(_ -> !commonOptions.quiet)
-        .ifPresent(console::note);
+    noteUnlessQuiet(commonOptions, inputFileOption.describeChoice(inputPath));
     Path lockFile =
         isProjectDirectory
             ? BuildLockFile.pathForProject(inputPath)

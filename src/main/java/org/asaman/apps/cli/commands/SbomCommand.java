@@ -121,10 +121,7 @@ public final class SbomCommand extends AbstractCliCommand {
             && vexFile.map(PathCanonicalizer::of).equals(outputFile.map(PathCanonicalizer::of)),
         "`--vex` and `--output` name the same file",
         Hint.of("pass another file to `--vex`, such as vex.json"));
-    inputFileOption
-        .describeChoice(projectLayout.get().input())
-        .filter(_ -> !commonOptions.quiet)
-        .ifPresent(console::note);
+    noteUnlessQuiet(commonOptions, inputFileOption.describeChoice(projectLayout.get().input()));
     if (projectLayout.get().isManaged()) {
       console.suggestSyncCommandInHints();
     }

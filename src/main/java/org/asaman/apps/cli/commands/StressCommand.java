@@ -96,7 +96,7 @@ public final class StressCommand extends AbstractCliCommand {
   public Integer call() throws InterruptedException {
     reportWriter.prepare(console);
     inputOptions.resolveTargets(true);
-    inputOptions.describeDefaultFile().filter(_ -> !commonOptions.quiet).ifPresent(console::note);
+    noteUnlessQuiet(commonOptions, inputOptions.describeDefaultFile());
     boolean usesLocalSandbox =
         commonOptions.sandbox != SandboxKind.NONE && remoteOptions.serverUrls.isEmpty();
     testWithoutAsaman |=

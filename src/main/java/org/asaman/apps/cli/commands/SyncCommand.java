@@ -255,10 +255,7 @@ public final class SyncCommand extends AbstractCliCommand {
         "`--bundle` cannot be combined with `--fix` or `--upgrade`",
         Hint.of("run that on a machine that is online, and then run `asaman bundle` there"));
     bundle.ifPresent(BundleCommand::requireExists);
-    inputFileOption
-        .describeChoice(projectLayout.get().input())
-        .filter(_ -> !commonOptions.quiet)
-        .ifPresent(console::note);
+    noteUnlessQuiet(commonOptions, inputFileOption.describeChoice(projectLayout.get().input()));
     if (dryRun) {
       DryRun result =
           runWithBuildService(
@@ -336,7 +333,7 @@ public final class SyncCommand extends AbstractCliCommand {
   private void printNextRun(SyncResult.NextRun run, Console output) {
     if (!commonOptions.quiet) {
       inputFileOption.describeChoice(projectLayout.get().input()).ifPresent(output::note);
-      run.warnings().forEach(output::warning);
+      run.messages().forEach(message -> ProgressDisplay.print(message, output));
       SyncReportFormatter.formatLines(run.report()).forEach(output::printWrapped);
     }
   }
