@@ -79,17 +79,15 @@ asaman-prove:
   needs: [{job: asaman-commit, artifacts: false, optional: true}]
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-      # Nobody may have proved another target branch, and the author can change the target after the proof.
-      variables: {ASAMAN_CI_BASE: origin/$CI_DEFAULT_BRANCH}
       # On the default branch, a newer commit must not cancel the proof, because it trusts the commit before it.
       interruptible: true
     - if: $CI_PIPELINE_SOURCE == "schedule"
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       variables: {ASAMAN_CI_BEFORE: $CI_COMMIT_BEFORE_SHA}
   script:
-    # In a fork's pipeline, `origin` is the fork.
+    # Compare with the target project's default branch. Nobody may have proved another branch, and in a fork's pipeline, `origin` is the fork.
     - |
-      if [ "${CI_MERGE_REQUEST_PROJECT_ID:-$CI_PROJECT_ID}" != "$CI_PROJECT_ID" ]; then
+      if [ "$CI_PIPELINE_SOURCE" = merge_request_event ]; then
         git -c credential.helper='!printf "username=gitlab-ci-token\npassword=%s\n" "$CI_JOB_TOKEN" #' \
           fetch -q --no-tags "$CI_MERGE_REQUEST_PROJECT_URL.git" HEAD
         export ASAMAN_CI_BASE="$(git rev-parse FETCH_HEAD)"

@@ -29,19 +29,9 @@ def history(project):
     return commits
 
 
-def test_pull_request_that_is_behind_is_compared_with_merge_base(project, history):
-    merge_base, tip = history
-    commit_pins(project, a=1, b=2, c=3, d=6)
-    assert f"--since={merge_base}" in prove(project, tip)
-
-
-def test_pull_request_with_conflict_is_compared_with_tip(project, history):
-    commit_pins(project, a=6, b=2, c=3, d=4)
-    assert f"--since={history[1]}" in prove(project, history[1])
-
-
-def test_merge_base_does_not_vouch_for_wheel_that_the_merge_would_bring_back(project, history):
-    commit_pins(project, a=1, b=2, c=3, d=1)
+@pytest.mark.parametrize("changes", [{"d": 6}, {"a": 6}, {"d": 1}], ids=["clean merge", "conflict", "replaced wheel comes back"])
+def test_pull_request_that_is_behind_is_compared_with_tip(project, history, changes):
+    commit_pins(project, **{"a": 1, "b": 2, "c": 3, "d": 4} | changes)
     assert f"--since={history[1]}" in prove(project, history[1])
 
 

@@ -86,7 +86,7 @@ def test_workflow_proves_what_each_event_brings(shared, project, index, reposito
     assert workflow.run_workflow_jobs(event, failing=["prove"]) == {"prove": ["base-1", "base-1"]}
 
 
-def test_workflow_proves_only_the_update_of_pull_request_that_is_behind(shared, project, index, repository, pins):
+def test_workflow_proves_every_wheel_that_default_branch_lacks(shared, project, index, repository, pins):
     other_pins = [publish_package_with_build_counter(index, *release) for release in (("base", "2"), ("middle", "1"))]
     project.write({"requirements.txt": pins["base-1"] + other_pins[1] + pins["web-1"]})
     sync_and_commit(project, "requirements.txt", settings="[packages.middle]\nallow-network = true\n")
@@ -95,7 +95,8 @@ def test_workflow_proves_only_the_update_of_pull_request_that_is_behind(shared, 
     project.write({"requirements.txt": other_pins[0] + other_pins[1] + pins["web-1"]}).run("asaman sync --no-install")
     project.commit()
     workflow = WorkflowSimulator(shared, project, index, repository("app.git"))
-    assert workflow.run_workflow_jobs(make_pull_request_event(*project.run("git rev-parse main update").split())) == BUILT_UPDATE
+    builds = workflow.run_workflow_jobs(make_pull_request_event(*project.run("git rev-parse main update").split()))
+    assert (builds["complete"], sorted(builds["prove"])) == (["web-2"], ["base-1", "web-2"])
 
 
 def test_workflow_logs_in_to_private_index(shared, project, index, repository, pins):
@@ -145,6 +146,7 @@ def test_gitlab_jobs_complete_and_prove_merge_request(shared, project, index, re
         job = with_ci_runner_environment(shared, project.at(f"../{folder}/work")).at(TMPDIR=project.at(f"../{folder}/temp"), **variables)
         job.env |= {"CI_PIPELINE_SOURCE": "merge_request_event", "CI_PROJECT_URL": "https://code.example/team/app", "CI_PROJECT_ID": "1"}
         job.env |= {"CI_MERGE_REQUEST_SOURCE_BRANCH_NAME": "update", "CI_DEFAULT_BRANCH": "main", "CI_PIPELINE_ID": "2"}
+        job.env.setdefault("CI_MERGE_REQUEST_PROJECT_URL", job.env["CI_PROJECT_URL"])
         declared = jobs[".asaman"]["variables"] | jobs[name].get("rules", [{}])[0].get("variables", {})
         job.env |= {key: re.sub(r"\$(\w+)", lambda match: job.env[match[1]], value or "") for key, value in declared.items()}
         script = [f"git clone -q --single-branch -b update file://{origin} .", *jobs[".asaman"]["before_script"], *jobs[name]["script"]]
@@ -157,6 +159,8 @@ def test_gitlab_jobs_complete_and_prove_merge_request(shared, project, index, re
     with Index() as api:
         api.files |= make_gitlab_api_files((project / archive).read_bytes())
         run_job("asaman-commit", "commit", "wheels/web-2", CI_API_V4_URL=api.root, ASAMAN_CI_PUSH_TOKEN="made-up")
+    # git prefers a tag to a remote branch of the same name.
+    project.run(f"git -C {origin} tag origin/main update")
     run_job("asaman-prove", "prove", "1 of 1 wheel matches", "\nours\n")
 
     # In a fork's pipeline, the fork's own default branch must not vouch for the new wheel.

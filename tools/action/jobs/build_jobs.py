@@ -61,7 +61,7 @@ def verify_wheels(project: Project, since: str) -> None:
 def prove(project: Project, artifact: Path) -> None:
     """Proves the wheels of the checkout. With a wheelhouse, they come from the artifact."""
     refuse_secrets_of_other_jobs()
-    since = base = find_base(project)
+    since = base = find_base()
     if get_input("WHEELHOUSE"):
         for lock, wheel in list_artifact_wheels(project, artifact):
             copy_into_repository(wheel, lock.output / wheel.name)

@@ -5,5 +5,6 @@ import re
 
 def parse_hashes(text: str) -> set[str]:
     """Returns the SHA-256 hashes in a verified file. Like pip, it ignores comments, quotes and line continuations."""
-    text = re.sub(r"(?m)(^|\s)#.*", "", text)
+    # pip also ends a line, and so a comment, at characters such as a form feed.
+    text = re.sub(r"(?m)(^|\s)#.*", "", "\n".join(text.splitlines()))
     return set(re.findall(r"sha256:([0-9a-f]{64})", re.sub(r"\\\n?|['\"]", "", text).lower()))

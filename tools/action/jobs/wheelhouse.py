@@ -12,7 +12,7 @@ import urllib.request
 from pathlib import Path
 
 from artifact import list_artifact_wheels
-from baseline import choose_merge_base_or_tip, find_trusted_tip
+from baseline import find_trusted_tip
 from layout import Lock, Project
 from runner import (
     ASAMAN,
@@ -105,10 +105,8 @@ def fetch(project: Project, destination: Path) -> None:
         return
     if not re.fullmatch(r"https?://[^@\s]+", get_input("WHEELHOUSE")):
         raise JobError("the input `wheelhouse` must be the URL of an index, without a login", "pass the login as the secret `wheelhouse-login`")
-    tip = find_trusted_tip()
-    if start := tip or get_input("PUSHED"):
-        commits = [choose_merge_base_or_tip(project, tip)] if tip else []
-        set_output("uploaded", find_uploaded_commit(project, commits + list_recent_commits(start, project.locks)))
+    if start := find_trusted_tip() or get_input("PUSHED"):
+        set_output("uploaded", find_uploaded_commit(project, list_recent_commits(start, project.locks)))
     destination.mkdir(parents=True)
     for lock in project.locks:
         download_newest_complete_set(project, lock, destination)
