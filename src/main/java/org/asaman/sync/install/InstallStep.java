@@ -156,10 +156,6 @@ public final class InstallStep {
     }
     Map<Release, WheelFileHashes> expected = hasher.readAll(wanted.files());
     for (int round = 0; ; round++) {
-      // The installed files are hard links into uv's cache, so deleting that changes their ctime.
-      planner.resources().store().awaitAsyncDeletions();
-      log.memory().recordWrite(venv.folder());
-      log.memory().recordWrite(venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME));
       VenvDifferences drift =
           VenvDifferences.compute(environment, expected, request.output(), python);
       EnvironmentCleanup cleanup = new EnvironmentCleanup(environment, manifest);
@@ -282,7 +278,13 @@ public final class InstallStep {
     added.addAll(LocalPackages.installed(environment, folders));
   }
 
+  /// Lists the installed files. It records their times first, so that the next sync notices a file
+  /// that this list has missed.
   private VirtualEnvironment readEnvironment() {
+    // The installed files are hard links into uv's cache, so deleting that changes their ctime.
+    planner.resources().store().awaitAsyncDeletions();
+    log.memory().recordWrite(venv.folder());
+    log.memory().recordWrite(venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME));
     return VirtualEnvironment.of(venv.folder());
   }
 
