@@ -161,20 +161,20 @@ public final class VerifyCommandArgumentParser {
   }
 
   /// Returns the files with a usual name, so that an edit of the settings cannot hide one. Unless
-  /// the project has a main file such as `uv.lock`, it adds the synced files, so that a new
-  /// `docs-requirements.txt` cannot hide those.
+  /// the project syncs its one main file, such as `uv.lock`, this adds the synced files. So a new
+  /// `requirements-docs.txt` cannot hide those.
   private static List<Path> findProjectFiles(Path directory) {
     List<Path> files = DependencyFileFinder.find(directory);
-    return DependencyFileFinder.findPreferred(directory).size() == 1
-        ? files
-        : Stream.concat(
-                files.stream(),
-                findSyncedFiles(directory).stream()
-                    .filter(file ->
-                        files.stream()
-                            .map(PathCanonicalizer::of)
-                            .noneMatch(PathCanonicalizer.of(file)::equals)))
+    List<Path> realFiles = files.stream().map(PathCanonicalizer::of).toList();
+    List<Path> syncedFiles = findSyncedFiles(directory);
+    List<Path> others =
+        syncedFiles.stream()
+            .filter(file -> !realFiles.contains(PathCanonicalizer.of(file)))
             .toList();
+    return DependencyFileFinder.findPreferred(directory).size() == 1
+            && others.size() < syncedFiles.size()
+        ? files
+        : Stream.concat(files.stream(), others.stream()).toList();
   }
 
   /// Returns the lock and requirements files that `[tool.asaman.sync]` names.

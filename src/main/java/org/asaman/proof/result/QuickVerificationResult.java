@@ -2,7 +2,7 @@ package org.asaman.proof.result;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
 
 /// The result of `verify --quick`, which compares a wheel's files with its sdist without building.
@@ -59,18 +59,21 @@ public record QuickVerificationResult(
   }
 
   /// Returns true if a Python module passes only because a build script could have copied it from
-  /// elsewhere in the sdist. Only a build shows whether the script does.
+  /// elsewhere in the sdist. Only a build shows whether the script does. It is no relocation if all
+  /// modules come from one usual directory, such as `src`.
   public boolean hasRelocatedModule() {
-    return memberSources.stream()
-        .filter(origin ->
-            origin.kind() == WheelFileOrigin.Kind.COPIED
-                && origin.explainedBy().isPresent()
-                && origin.path().endsWith(".py"))
-        .anyMatch(origin ->
-            !origin
-                .source()
-                .orElse("")
-                .matches("((src|lib|python)/)?" + Pattern.quote(origin.path())));
+    List<WheelFileOrigin> modules =
+        memberSources.stream()
+            .filter(origin ->
+                origin.kind() == WheelFileOrigin.Kind.COPIED && origin.path().endsWith(".py"))
+            .toList();
+    return modules.stream()
+            .anyMatch(origin ->
+                origin.explainedBy().equals(Optional.of(WheelFileOrigin.COPIED_FILE_RULE)))
+        && Stream.of("", "src/", "lib/", "python/")
+            .noneMatch(root ->
+                modules.stream()
+                    .allMatch(origin -> origin.source().equals(Optional.of(root + origin.path()))));
   }
 
   /// Returns true if the wheel has at most harmless differences from the sdist. The content of

@@ -16,6 +16,8 @@ import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests `asaman verify wheels` on a pure published wheel (`only-binary`) whose sdist does not
 /// build, and what the sync says of it in advance.
@@ -97,13 +99,14 @@ py-modules = ["plain"]
     }
   }
 
-  @Test
-  void failsIfOnlyABuildCouldShowThatAModuleIsCopied() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"tools/extra.py", "lib/plain/extra.py"})
+  void failsIfOnlyABuildCouldShowThatAModuleIsCopied(String original) throws IOException {
     Path sdist =
         new SdistBuilder("plain", "1.0")
             .file("plain.py", "# " + WHEEL_FILE_NAME + "\n")
             .file("plain/__init__.py", "")
-            .file("tools/extra.py", "MARKER = 1\n")
+            .file(original, "MARKER = 1\n")
             .file(
                 "pyproject.toml",
                 "[build-system]\nrequires = ['absent']\nbuild-backend = 'absent'\n")

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.WheelFileOrigin;
 
 /// Lists the rules that recognize harmless file differences, in the order in which they are tried.
 /// A difference that matches no rule is reported to the user.
@@ -126,7 +127,7 @@ public final class HarmlessDifferenceRuleRegistry {
               Set.of(FileTreeComparisonKind.CONTENTS),
               new AllowDeclaredNativeBinaryRule()),
           new NamedHarmlessDifferenceRule(
-              "copied-file",
+              WheelFileOrigin.COPIED_FILE_RULE,
               FindingType.COPY,
               Set.of(FileTreeComparisonKind.CONTENTS),
               new AllowCopiedSourceFileRule()),
