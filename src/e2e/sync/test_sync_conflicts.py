@@ -66,7 +66,8 @@ def cpu_gpu_project(shared, project, index, tensor_version_by_extra):
     "tensor_version_by_extra", [LOCAL_VERSIONS, pytest.param(MIXED_VERSIONS, marks=pytest.mark.heavy)], ids=["local", "mixed"], indirect=True
 )
 def test_each_mutually_exclusive_extra_installs_its_own_package_version(cpu_gpu_project, asaman, tensor_version_by_extra):
-    asaman("sync --extra cpu --extra gpu", "--extra cpu and --extra gpu conflict", "asaman sync --locked --extra cpu", code=2)
+    asaman("sync --extra cpu --extra gpu --dry-run", "--extra cpu and --extra gpu conflict", "running this without `--dry-run`", code=2)
+    asaman("sync --extra cpu --extra gpu", "commit these files", "--extra cpu and --extra gpu conflict", "asaman sync --locked --extra cpu", code=2)
     assert not (cpu_gpu_project / ".venv").exists()
     cpu_gpu_project.commit()
     for extra, version in tensor_version_by_extra.items():

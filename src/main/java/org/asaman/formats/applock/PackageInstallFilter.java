@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -202,8 +203,12 @@ public record PackageInstallFilter(
   }
 
   /// Throws if the project declares a conflict between the extras or groups to install.
+  ///
+  /// @param firstSteps what the user must do before installing one of them
   public void requireNoConflict(
-      DependencyFileReader.ParsedFile input, GroupAndExtraSelection buildSelection) {
+      DependencyFileReader.ParsedFile input,
+      GroupAndExtraSelection buildSelection,
+      List<Hint> firstSteps) {
     List<String> conflictingOptions =
         asUvLock(input)
             .map(lock ->
@@ -212,12 +217,15 @@ public record PackageInstallFilter(
             .orElse(List.of());
     if (!conflictingOptions.isEmpty()) {
       throw AsamanException.usage(
-          String.join(" and ", conflictingOptions)
-              + " conflict, so they cannot be installed together",
-          Hint.of(
-              "select only one of them, as in `asaman sync --locked "
-                  + conflictingOptions.getFirst()
-                  + "`"));
+          Message.of(
+                  String.join(" and ", conflictingOptions)
+                      + " conflict, so they cannot be installed together")
+              .withHints(firstSteps)
+              .withHints(
+                  Hint.of(
+                      "select only one of them, as in `asaman sync --locked "
+                          + conflictingOptions.getFirst()
+                          + "`")));
     }
   }
 

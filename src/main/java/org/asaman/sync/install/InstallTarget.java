@@ -111,9 +111,16 @@ public record InstallTarget(
     return new InstallTarget(environment, python, choice.replacesEnvironment(), part, lines, local);
   }
 
-  /// Throws if the groups and extras to install conflict. A sync still builds the wheels of all.
+  /// Throws if the groups and extras to install conflict. A sync builds the wheels of all first, so
+  /// only a dry run can lack some.
   public void requireNoConflict(SyncPlan plan) {
-    part.requireNoConflict(plan.project().input(), plan.request().build().packages().selection());
+    List<Hint> firstSteps =
+        plan.hasAllWheels()
+            ? List.of()
+            : List.of(
+                Hint.of("first build the wheels of all, by running this without `--dry-run`"));
+    part.requireNoConflict(
+        plan.project().input(), plan.request().build().packages().selection(), firstSteps);
   }
 
   /// Selects one of the plan's wheels for each package to install. Throws if one does not fit.

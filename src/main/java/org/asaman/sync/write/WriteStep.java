@@ -115,7 +115,10 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
     WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
     AsamanException.throwIfAny(
         plan.wheels().stream()
-            .filter(planned -> planned.isMissing() && planned.wheel().isPresent())
+            .filter(planned ->
+                planned.isMissing()
+                    && planned.wheel().isPresent()
+                    && !plan.changesBuildTag(planned))
             .filter(planned ->
                 isInTheWay(planned.chosenWheel(), plan.fetchable(planned))
                     && ownership.isForeign(planned.chosenWheel(), planned))
@@ -127,7 +130,8 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
             .toList());
   }
 
-  /// A wheel that fits its build record may be right, if the verified file has a wrong hash.
+  /// Whether the verified file lists other bytes under this file's name. A wheel that matches its
+  /// build record is left to the real sync, as the listed hash may be the wrong one.
   private static boolean isInTheWay(WheelFile old, List<WheelhouseClient.WheelRequest> listed) {
     return old.record().isEmpty()
         && listed.stream()

@@ -274,29 +274,31 @@ public final class SyncCommand extends AbstractCliCommand {
       return result.errors().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
     List<SyncChange> changes = new ArrayList<>();
-    SyncReport report;
-    boolean finished = false;
+    Optional<SyncReport> report = Optional.empty();
     try {
       report =
-          runWithBuildService(
-              commonOptions,
-              keepFailedOption.wrap((service, progress) -> run(service, progress, changes)));
-      finished = true;
+          Optional.of(
+              runWithBuildService(
+                  commonOptions,
+                  keepFailedOption.wrap((service, progress) -> run(service, progress, changes))));
     } finally {
       if (!commonOptions.quiet) {
-        SyncChangeFormatter.formatChanges(changes, finished).forEach(console::printWrapped);
-      }
-    }
-    if (!commonOptions.quiet) {
-      SyncReportFormatter.formatLines(report).forEach(console::printWrapped);
-      for (SyncChange change : changes) {
-        if (change instanceof SyncChange.ToCommit filesToCommit) {
-          SyncChangeFormatter.formatCommitReminder(filesToCommit).forEach(console::printWrapped);
-          SyncChangeFormatter.createIgnoredFilesWarning(filesToCommit).ifPresent(console::warning);
-        }
+        printSummary(changes, report);
       }
     }
     return ExitCode.OK;
+  }
+
+  /// @param report empty if the sync has failed. It may still have written files to commit
+  private void printSummary(List<SyncChange> changes, Optional<SyncReport> report) {
+    SyncChangeFormatter.formatChanges(changes, report.isPresent()).forEach(console::printWrapped);
+    report.map(SyncReportFormatter::formatLines).orElse(List.of()).forEach(console::printWrapped);
+    for (SyncChange change : changes) {
+      if (change instanceof SyncChange.ToCommit filesToCommit) {
+        SyncChangeFormatter.formatCommitReminder(filesToCommit).forEach(console::printWrapped);
+        SyncChangeFormatter.createIgnoredFilesWarning(filesToCommit).ifPresent(console::warning);
+      }
+    }
   }
 
   private SyncReport run(
