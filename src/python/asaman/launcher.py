@@ -233,7 +233,8 @@ def find_installed_version() -> str | None:
 def exit_if_version_is_requested(arguments: list[str], find_version: Callable[[], str | None]) -> None:
     version = find_version() if arguments in (["--version"], ["-V"]) else None
     if version:
-        print("asaman", version)
+        # print() would end the line with CRLF on Windows, unlike asaman's other output.
+        sys.stdout.buffer.write(f"asaman {version}\n".encode())
         sys.exit(0)
 
 
