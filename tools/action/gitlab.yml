@@ -85,7 +85,8 @@ asaman-prove:
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       variables: {ASAMAN_CI_BEFORE: $CI_COMMIT_BEFORE_SHA}
   script:
-    # Compare with the target project's default branch. Nobody may have proved another branch, and in a fork's pipeline, `origin` is the fork.
+    # Compare with the target project's default branch, as nobody may have proved another one.
+    # In a fork's pipeline, `origin` is the fork.
     - |
       if [ "$CI_PIPELINE_SOURCE" = merge_request_event ]; then
         git -c credential.helper='!printf "username=gitlab-ci-token\npassword=%s\n" "$CI_JOB_TOKEN" #' \
