@@ -56,6 +56,12 @@ final class ElfProgramHeaderComparer {
         countExecutableSegments(publishedImage) == countExecutableSegments(rebuiltImage),
         LINKING,
         "executable segments");
+    // The first segment has the loader's tables but no data, so no data comparison covers it.
+    require(
+        publishedImage.isMapped(0, 1, ElfMemoryImage.WRITE)
+            == rebuiltImage.isMapped(0, 1, ElfMemoryImage.WRITE),
+        LINKING,
+        "writable headers");
     long maxDataAlignment =
         addressMap.rebuiltBlocks.dataBlocks.values().stream()
             .mapToLong(Block::alignment)

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.asaman.proof.result.ElfComparisonSide;
 import org.asaman.proof.result.ElfEquivalenceResult;
 import org.asaman.proof.result.ElfEquivalenceResult.Cause;
 import org.junit.jupiter.api.BeforeAll;
@@ -186,6 +187,21 @@ final class ElfEquivalenceProverTest {
             tempDir, ElfLibraryPairFixture.C_SOURCE, "-Wl,--no-as-needed", "-lm", "-lz");
     assertThat(ElfEquivalenceProver.compare(publishedVariant, rebuiltVariant).isProven())
         .isEqualTo(expectProven);
+  }
+
+  @Test
+  void rejectsEveryChangeToThePermissionsOfSegments() {
+    int segmentCount =
+        new ElfMemoryImage(publishedElf, ElfComparisonSide.PUBLISHED).segments.size();
+    for (int segment = 0; segment < segmentCount; segment++) {
+      for (int flippedFlags = 1; flippedFlags < 8; flippedFlags++) {
+        byte[] forgedElf = publishedElf.clone();
+        forgedElf[64 + 56 * segment + 4] ^= (byte) flippedFlags;
+        assertThat(ElfEquivalenceProver.compare(forgedElf, rebuiltElf).isProven())
+            .as("segment %d, flipped flags %d", segment, flippedFlags)
+            .isFalse();
+      }
+    }
   }
 
   @Test
