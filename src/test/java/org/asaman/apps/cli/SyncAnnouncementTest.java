@@ -252,14 +252,23 @@ final class SyncAnnouncementTest {
   }
 
   @Test
-  void startsTheLongestBuildFirst() {
+  void keepsOneJobForTheLongestBuild() {
     writeRequirements(
-        publishExtension("first", 10),
-        publishExtension("second", 9_000),
-        publishExtension("third", 900));
+        publishExtension("first", 900),
+        publishExtension("second", 900),
+        publishExtension("third", 900),
+        publishExtension("widest", 9_000));
 
-    assertThat(assertExitCode(0, sync("-v", "--jobs", "1")))
-        .containsSubsequence("build  second 1.0", "build  third 1.0", "build  first 1.0");
+    String output = assertExitCode(0, sync("-v", "--jobs", "2"));
+
+    // Packages get ready in any order, so shorter builds may start earlier, but only one at a time.
+    assertThat(output).contains("build  widest 1.0");
+    int runningBuilds = 0;
+    for (String line : output.substring(0, output.indexOf("build  widest 1.0")).lines().toList()) {
+      runningBuilds += line.contains("build  ") ? 1 : 0;
+      runningBuilds -= line.contains("built   ") ? 1 : 0;
+      assertThat(runningBuilds).as(output).isBetween(0, 1);
+    }
   }
 
   private String publishExtension(String name, int statements) {
