@@ -12,7 +12,7 @@ from typing import Iterator
 
 from layout import Lock, Project, require_inside_repository
 from runner import JobError
-from verified_file import parse_hashes
+from verified_file import decode_utf8, parse_hashes
 
 BUILD_LOCK, VERIFIED_FILE = "build-lock.toml", "verified.txt"
 RECORD_SUFFIX = ".build.json"
@@ -35,7 +35,10 @@ def require_plain_file(file: Path) -> Path:
 
 
 def read_listed_hashes(verified_file: Path) -> set[str]:
-    return parse_hashes(require_plain_file(verified_file).read_text(errors="replace"))
+    text = decode_utf8(require_plain_file(verified_file).read_bytes())
+    if text is None:
+        raise JobError(f"cannot read {verified_file}", "save it as UTF-8, without a `coding` comment", cause="the file has another encoding")
+    return parse_hashes(text)
 
 
 def hash_file(file: Path) -> str:

@@ -26,7 +26,7 @@ from runner import (
     run_git,
     set_output,
 )
-from verified_file import parse_hashes
+from verified_file import decode_utf8, parse_hashes
 
 # The number of earlier versions of the verified files in which to look for wheels that the wheelhouse has.
 MAX_EARLIER_COMMITS = 5
@@ -70,8 +70,9 @@ def find_uploaded_commit(project: Project, commits: list[str]) -> str:
     hashes_by_name: dict[str, set[str]] = {}
     for commit in commits:
         results = [subprocess.run(["git", "show", f"{commit}:{lock.verified_file}"], capture_output=True) for lock in project.locks]
-        if all(result.returncode == 0 for result in results):
-            pins = b"\n".join(result.stdout for result in results).decode(errors="replace")
+        texts = [text for result in results if result.returncode == 0 and (text := decode_utf8(result.stdout)) is not None]
+        if len(texts) == len(project.locks):
+            pins = "\n".join(texts)
             for name in set(re.findall(r"(?m)^[a-z0-9][a-z0-9-]*", pins)) - set(hashes_by_name):
                 hashes_by_name[name] = read_hashes_in_wheelhouse(name)
             if parse_hashes(pins) <= set().union(*hashes_by_name.values()):
