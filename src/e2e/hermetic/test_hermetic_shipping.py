@@ -96,13 +96,13 @@ def test_build_explains_why_wheel_has_fewer_c_libraries_than_published_wheel(sha
     distributions = make_shell_script_sdist(
         "asaman_maths", "cc -shared -fPIC a.c -o out/maths/libown.so -lopenblas64 -Wl,--no-as-needed -lfreetype", files
     )
-    bundled = {f"maths.libs/lib{name}-1a2b3c4d.so.1": "" for name in ("scipy_openblas64_", "brotlidec", "yaml", "other")}
+    bundled = {f"maths.libs/lib{name}-1a2b3c4d.so.1": "" for name in ("scipy_openblas64_", "brotlidec", "yaml", "geos")}
     distributions |= make_wheel("asaman_maths", "1.0", {"maths/__init__.py": ""} | bundled)
     project.write({"asaman.toml": "[packages.asaman-maths]\nlibraries = ['openblas-ilp64', 'freetype', 'yaml']\n"})
     hints = [
         r"cause: conda-forge's FreeType.*\n.*: libbrotlidec\nhint: .*--only-binary",
         r"cause: they were available, but.*\n.*: libyaml\nhint: .*--only-binary",
-        r"cause: they were not available.*\n.*: libother\nhint: .*\n  \[packages.asaman-maths\]\n  libraries = ",
+        r"cause: they were not available.*\n.*: libgeos\nhint: .*\n  \[packages.asaman-maths\]\n  libraries = \[.*yaml.*geos",
     ]
     with Index() as server:
         project.write({"requirements.txt": server.publish(distributions)})
