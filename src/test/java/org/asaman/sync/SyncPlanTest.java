@@ -20,6 +20,7 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.sync.check.WheelChecks;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncOutputFolder;
@@ -81,7 +82,11 @@ final class SyncPlanTest {
                 .withPackages(project.storedChoice()));
     try (WheelBuildService service =
         new WheelBuildService(
-            cacheDirectory, "asaman", TestPrerequisites.findUv(), System.getenv())) {
+            cacheDirectory,
+            "asaman",
+            TestPrerequisites.findUv(),
+            System.getenv(),
+            WheelChecks.ALL)) {
       ProgressListener listener = WheelBuildService.deduplicateMessages(events::add);
       SyncRequest options =
           SyncRequest.of(

@@ -2,13 +2,14 @@ package org.asaman.engine.service;
 
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.engine.build.check.NewWheelChecker;
+import org.asaman.engine.build.check.PublishedWheelLister;
+import org.asaman.engine.build.check.WheelCheckStage;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildFrontend;
@@ -17,19 +18,11 @@ import org.asaman.engine.build.frontend.PinnedBuildToolValidator;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.loadtest.DependencyWheelFinder;
 import org.asaman.engine.build.loadtest.ImportTestRunner;
-import org.asaman.engine.build.loadtest.KeptWheel;
 import org.asaman.engine.build.loadtest.WheelLoadActionFactory;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
-import org.asaman.engine.build.output.BundledSystemLibraryCheck;
 import org.asaman.engine.build.output.CrossPythonWheelCache;
-import org.asaman.engine.build.output.MissingWheelFilesCheck;
 import org.asaman.engine.build.output.OutputFolder;
-import org.asaman.engine.build.output.PublishedWheelLister;
 import org.asaman.engine.build.output.ValidatingWheelWriter;
-import org.asaman.engine.build.output.WheelContentCheck;
-import org.asaman.engine.build.output.WheelSizeCheck;
-import org.asaman.engine.build.output.WheelWarningReporter;
-import org.asaman.engine.build.output.YankedReleaseCheck;
 import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.project.ProjectSdistBuilder;
 import org.asaman.engine.build.project.ReproducibleSdistBuilder;
@@ -62,7 +55,6 @@ import org.asaman.engine.execution.sandbox.LibfaketimeLocator;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.OfflinePinCheck;
@@ -88,9 +80,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.InstallerBuildSettings;
-import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
@@ -379,7 +369,10 @@ final class BuildComponentFactory {
   ///
   /// @param earlierWheels wheels that another Python has built for this target
   LockAndBuildResult build(
-      SingleTargetBuildPlan target, List<PackageBuildOutcome.Wheel> earlierWheels, int jobs)
+      SingleTargetBuildPlan target,
+      List<PackageBuildOutcome.Wheel> earlierWheels,
+      List<WheelCheckStage.Entry<?, ?>> checks,
+      int jobs)
       throws InterruptedException {
     List<LocalProjectSdist> projects = List.of();
     ValidatingWheelWriter wheelWriter;
@@ -405,31 +398,26 @@ final class BuildComponentFactory {
       }
       case SingleTargetBuildPlan.ToOutput destination -> {
         projects = destination.projectSdists();
-        wheelWriter = newWheelWriter(destination.reusableWheels());
+        wheelWriter = newWheelWriter(checks, destination.reusableWheels());
       }
-      case SingleTargetBuildPlan.ToCache cache ->
-          wheelWriter = newCacheWheelWriter(cache.existingWheels());
-      case SingleTargetBuildPlan.ToUpdateTest updateTest -> {
-        ValidatingWheelWriter writer = newCacheWheelWriter(updateTest.existingWheels());
-        List<PackageBuildOutcome> failures = new ArrayList<>();
-        for (KeptWheel wheel : updateTest.keptWheels()) {
-          writer
-              .loadChecker()
-              .testKept(wheel, writer.completedWheels())
-              .ifPresent(problem ->
-                  failures.add(
-                      PackageBuildOutcome.Failed.rejected(wheel.entry().release(), problem)));
-        }
-        return new LockAndBuildResult(Optional.empty(), failures);
-      }
-      case SingleTargetBuildPlan.ToLoadTest loadTest -> {
-        return new LockAndBuildResult(
-            Optional.empty(),
-            newCacheWheelWriter(loadTest.existingWheels()).loadTestShared(loadTest.sharedWheels()));
+      case SingleTargetBuildPlan.ToCache cache -> {
+        wheelWriter =
+            new ValidatingWheelWriter(
+                wheelBuilder,
+                wheelDownloader,
+                newWheelChecker(checks, /* hasBuildLock= */ true),
+                new OutputFolder(store.createTempFolder("wheels"), settings.layout(), store),
+                new CrossPythonWheelCache(),
+                /* isAllOrNothing= */ true,
+                listener);
+        wheelWriter.checker().dependencies().addAll(cache.existingWheels());
       }
     }
     for (PackageBuildOutcome.Wheel wheel : earlierWheels) {
-      wheelWriter.completedWheels().add(WheelName.of(wheel.file()).release(), wheel.digest());
+      wheelWriter
+          .checker()
+          .dependencies()
+          .add(WheelName.of(wheel.file()).release(), wheel.digest());
     }
     return target.lock().isPresent()
         ? lockAndBuild(
@@ -442,59 +430,47 @@ final class BuildComponentFactory {
                 buildAll(projects, jobs, wheelWriter), plan.publishedWheels(), jobs));
   }
 
-  private ValidatingWheelWriter newCacheWheelWriter(Map<Release, Path> existingWheels) {
-    ValidatingWheelWriter wheelWriter =
-        newWheelWriter(
-            store.createTempFolder("wheels"),
-            new CrossPythonWheelCache(),
-            /* locked= */ true,
-            /* isAllOrNothing= */ true);
-    existingWheels.forEach((release, wheel) ->
-        wheelWriter
-            .completedWheels()
-            .add(release, FileDependentResultCache.put(PathCanonicalizer.of(wheel), store)));
-    return wheelWriter;
-  }
-
-  ValidatingWheelWriter newWheelWriter(CrossPythonWheelCache reusableWheels) {
-    return newWheelWriter(
-        settings.output(), reusableWheels, plan.isLocked(), /* isAllOrNothing= */ false);
-  }
-
-  private ValidatingWheelWriter newWheelWriter(
-      Path folder, CrossPythonWheelCache reusableWheels, boolean locked, boolean isAllOrNothing) {
-    PublishedWheelLister publishedWheels =
-        new PublishedWheelLister(store, indexes.sdistIndex(), system, listener);
+  ValidatingWheelWriter newWheelWriter(
+      List<WheelCheckStage.Entry<?, ?>> checks, CrossPythonWheelCache reusableWheels) {
     return new ValidatingWheelWriter(
-        store,
-        new OutputFolder(folder, settings.layout(), store),
-        settings.layout(),
-        isAllOrNothing,
         wheelBuilder,
-        publishedWheels,
-        new MissingWheelFilesCheck(store, system, logs),
-        new WheelContentCheck(store, system, publishedWheels),
-        new WheelSizeCheck(store, system),
-        new BundledSystemLibraryCheck(store, system),
         wheelDownloader,
-        new WheelWarningReporter(indexes.sdistIndex(), logs, system, locked, listener),
-        new YankedReleaseCheck(indexes.sdistIndex(), listener),
-        new WheelLoadChecker(
+        newWheelChecker(checks, plan.isLocked()),
+        new OutputFolder(settings.output(), settings.layout(), store),
+        reusableWheels,
+        /* isAllOrNothing= */ false,
+        listener);
+  }
+
+  private NewWheelChecker newWheelChecker(
+      List<WheelCheckStage.Entry<?, ?>> checks, boolean hasBuildLock) {
+    return new NewWheelChecker(
+        checks,
+        new NewWheelChecker.Context(
             store,
             system,
-            new ImportTestRunner(
-                store,
-                system,
-                new WheelLoadActionFactory(store, system, actionFactory),
-                actionRunner,
-                logs,
-                plan.configs(),
-                listener),
+            indexes.sdistIndex(),
+            new PublishedWheelLister(store, indexes.sdistIndex(), system, listener),
+            newLoadChecker(),
             logs,
+            hasBuildLock,
+            listener));
+  }
+
+  WheelLoadChecker newLoadChecker() {
+    return new WheelLoadChecker(
+        store,
+        system,
+        new ImportTestRunner(
+            store,
+            system,
+            new WheelLoadActionFactory(store, system, actionFactory),
+            actionRunner,
+            logs,
+            plan.configs(),
             listener),
         new DependencyWheelFinder(store, plan.python().markers()),
-        reusableWheels,
-        new Lazy<>(() -> Set.copyOf(plan.python().tags())),
+        logs,
         listener);
   }
 

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.asaman.engine.build.loadtest.KeptWheel;
 import org.asaman.engine.build.output.CrossPythonWheelCache;
 import org.asaman.engine.build.patch.PatchCheckResult;
 import org.asaman.engine.build.project.LocalProjectSdist;
@@ -44,20 +43,6 @@ public record SingleTargetBuildPlan(
   /// @param existingWheels previously built wheels, available as dependencies during the import
   ///   test
   public record ToCache(Map<Release, Path> existingWheels) implements Destination {}
-
-  /// Tests that wheels can be imported with the target Python version. Builds nothing.
-  ///
-  /// @param existingWheels the wheels that are available as dependencies during the test
-  /// @param sharedWheels the wheels to test. They were built with another Python version and are
-  ///   reused for this one, as `abi3` wheels can be
-  public record ToLoadTest(Map<Release, Path> existingWheels, List<Path> sharedWheels)
-      implements Destination {}
-
-  /// Tests that wheels of an earlier sync still load with the updated packages. Builds nothing.
-  ///
-  /// @param existingWheels the wheels that are available as dependencies during the test
-  public record ToUpdateTest(Map<Release, Path> existingWheels, List<KeptWheel> keptWheels)
-      implements Destination {}
 
   /// Finds what each wheel lacks of its patches. The wheels themselves are usually cached.
   public record ToPatchCheck(BiConsumer<BuiltWheel, PatchCheckResult> results)

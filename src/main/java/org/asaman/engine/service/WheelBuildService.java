@@ -16,6 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.asaman.engine.build.check.WheelCheckStage;
+import org.asaman.engine.build.loadtest.WheelLoadChecker;
 import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.build.output.CrossPythonWheelCache;
 import org.asaman.engine.build.output.LastBuildResultCache;
@@ -80,18 +82,30 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// that this thread requested.
 public final class WheelBuildService implements AutoCloseable {
   private final SharedBuildResources resources;
+  private final List<WheelCheckStage.Entry<?, ?>> wheelChecks;
   private final AtomicBoolean cacheChecked = new AtomicBoolean();
   private final ComputeOnceMap<Path, OfflineBundle> bundles = new ComputeOnceMap<>();
 
   /// Opens the service, and creates the cache folder if it does not exist.
+  ///
+  /// @param wheelChecks all checks of a wheel, in the order in which they run
   public WheelBuildService(
-      Path cacheFolder, String program, Path uv, Map<String, String> environment) {
+      Path cacheFolder,
+      String program,
+      Path uv,
+      Map<String, String> environment,
+      List<WheelCheckStage.Entry<?, ?>> wheelChecks) {
+    this.wheelChecks = wheelChecks;
     this.resources =
         new SharedBuildResources(program, uv, DiskCacheStore.open(cacheFolder), environment);
   }
 
   public DiskCacheStore store() {
     return resources.store();
+  }
+
+  public List<WheelCheckStage.Entry<?, ?>> wheelChecks() {
+    return wheelChecks;
   }
 
   public String program() {
@@ -173,7 +187,7 @@ public final class WheelBuildService implements AutoCloseable {
                   connections.firstClient(),
                   cachePolicy,
                   listener)
-              .build(target, PackageBuildOutcome.builtWheels(earlier), jobs);
+              .build(target, PackageBuildOutcome.builtWheels(earlier), wheelChecks, jobs);
       result
           .lock()
           .ifPresent(lock ->
@@ -181,6 +195,38 @@ public final class WheelBuildService implements AutoCloseable {
                   .markTrusted(lock));
       return result;
     }
+  }
+
+  /// The resources needed to import existing wheels. Closing the session disconnects from remote
+  /// build servers.
+  public record ImportSession(WheelLoadChecker loadChecker, RemoteBuildConnections connections)
+      implements AutoCloseable {
+    @Override
+    public void close() {
+      connections.close();
+    }
+  }
+
+  /// Prepares to import wheels with the Python of `plan`, where its builds would run.
+  public ImportSession openImportSession(BuildPlan plan, BuildPlanner planner)
+      throws InterruptedException {
+    Optional<RemoteServerOptions.Server> server = selectServer(plan);
+    if (server.isEmpty()) {
+      requireSandbox(plan.request());
+    }
+    ProgressListener listener = planner.listener();
+    RemoteBuildConnections connections =
+        RemoteBuildConnections.open(server.stream().toList(), CachePolicy.USE, resources, listener);
+    return new ImportSession(
+        new BuildComponentFactory(
+                resources,
+                plan,
+                planner.systemFactory().indexClients(plan),
+                connections.firstClient(),
+                CachePolicy.USE,
+                listener)
+            .newLoadChecker(),
+        connections);
   }
 
   /// Implements `asaman build`: builds the requested packages, and writes the wheels and their
@@ -344,14 +390,15 @@ public final class WheelBuildService implements AutoCloseable {
   }
 
   /// Passes each wheel to `callback`, and also writes it to the output folder.
-  private static <T> List<T> buildAndWrite(
+  private <T> List<T> buildAndWrite(
       BuildPlan plan,
       BuildComponentFactory components,
       List<LocalProjectSdist> sdists,
       BuildCompletionCallback<T> callback)
       throws InterruptedException {
     int jobs = plan.request().settings().jobs();
-    ValidatingWheelWriter wheelWriter = components.newWheelWriter(new CrossPythonWheelCache());
+    ValidatingWheelWriter wheelWriter =
+        components.newWheelWriter(wheelChecks, new CrossPythonWheelCache());
     List<ValidatingWheelWriter.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
     List<T> results =
         new ArrayList<>(

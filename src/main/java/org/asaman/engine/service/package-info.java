@@ -10,6 +10,7 @@
 ///   returns their pins and wheels. `asaman build`, `asaman lock`, `asaman sync` and `asaman verify
 ///   wheels` all build through it.
 /// - `rebuild` serves `asaman stress`, and `openRebuildSession` serves `asaman verify`.
+/// - `openImportSession` lets a sync import the wheels that it keeps or shares.
 ///
 /// [BuildComponentFactory] constructs the objects that carry out a plan.
 package org.asaman.engine.service;

@@ -72,8 +72,7 @@ record BuildForecast(SyncPlan plan, DiskCacheStore store) {
     for (PlannedWheel planned : plan.wheels()) {
       planned
           .wheel()
-          .filter(wheel ->
-              wheel.origin() == WheelFile.Origin.BUILT || wheel.origin() == WheelFile.Origin.CACHED)
+          .filter(WheelFile::isNewlyBuilt)
           .ifPresent(wheel -> store.putValue(markerKey(planned), wheel.digest()));
     }
   }

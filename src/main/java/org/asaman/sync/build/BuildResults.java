@@ -31,7 +31,7 @@ public record BuildResults(
     return PackageBuildOutcome.failures(outcomes);
   }
 
-  boolean hasFailed(RequirementLine line) {
+  public boolean hasFailed(RequirementLine line) {
     return line.project().filter(failedOn::containsKey).isPresent();
   }
 

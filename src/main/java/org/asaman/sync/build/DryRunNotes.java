@@ -1,10 +1,10 @@
 package org.asaman.sync.build;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.BuildPlanner;
@@ -77,9 +77,12 @@ public record DryRunNotes(SyncPlan plan, BuildPlanner planner, List<String> comm
             .flatMap(line -> repositories.forMissingSdist(line).stream())
             .toList();
     if (!plan.project().needsNewLock()) {
+      BuildPythonCheck check = new BuildPythonCheck();
       AsamanException.throwIfAny(
-          BuildPythonCheck.failures(plan).stream()
-              .map(PackageBuildOutcome.Failed::problem)
+          plan.wheels().stream()
+              .filter(planned -> !planned.isMissing())
+              .sorted(Comparator.comparing(PlannedWheel::lockedRelease))
+              .flatMap(planned -> check.check(planned).stream())
               .toList());
     }
     // The one command that handles all packages comes last, with the error if there is one.

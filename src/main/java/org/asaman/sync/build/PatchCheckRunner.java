@@ -38,7 +38,7 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
         .anyMatch(note -> note.seal().equals(Optional.of(seal)));
   }
 
-  Optional<PatchCheckResult> findCached(PlannedWheel planned) {
+  public Optional<PatchCheckResult> findCached(PlannedWheel planned) {
     return planned
         .entry()
         .orElseThrow()

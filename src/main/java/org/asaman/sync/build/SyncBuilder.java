@@ -3,7 +3,6 @@ package org.asaman.sync.build;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
@@ -63,18 +62,11 @@ public record SyncBuilder(
     }
     new BuildForecast(results.plan(), engine.store()).markNewWheelsCached();
     SyncProject project = results.plan().project();
-    List<PackageBuildOutcome.Failed> unloadable =
-        project.needsNewLock()
-            ? List.of()
-            : new SharedWheelCheck(engine, engine.newPlanner(project.files(), log)).run(results);
-    List<PackageBuildOutcome.Failed> failures =
-        Stream.of(
-                results.failures(),
-                unloadable,
-                BuildPythonCheck.failures(results.plan()),
-                ReproducibilityCheck.failures(results.plan()))
-            .flatMap(List::stream)
-            .toList();
+    PlannedWheelChecker checker =
+        new PlannedWheelChecker(engine, engine.newPlanner(project.files(), log), results);
+    List<PackageBuildOutcome.Failed> unloadable = checker.run(PlannedWheelChecker.SHARED);
+    checker.run(PlannedWheelChecker.FINAL);
+    List<PackageBuildOutcome.Failed> failures = checker.results().failures();
     if (failures.isEmpty()) {
       review.run(results.plan());
     }
@@ -93,15 +85,14 @@ public record SyncBuilder(
           replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)),
           replanner);
     }
+    if (failures.isEmpty()) {
+      failures = checker.run(PlannedWheelChecker.ACCEPTED);
+    }
     if (!failures.isEmpty()) {
       RepositoryHintFinder repositories = new RepositoryHintFinder(plan, published, engine.store());
       throw new FailureSummary(request, command, published, repositories, results.failedOn())
           .of(failures);
     }
-
-    BuildPythonCheck.warnOfMissingDependencies(results.plan(), log);
-    CopiedVersionCheck.warn(results.plan(), log);
-    new WheelSdistComparison(engine, log).run(results.plan());
     return new BuildTagStep(engine.store()).run(results.plan());
   }
 
@@ -117,8 +108,9 @@ public record SyncBuilder(
   /// Runs the checks whose failures `--fix` may mend.
   private BuildResults checkWheels(BuildResults results, BuildPlanner planner)
       throws InterruptedException {
-    return new PatchCheckStep(engine, planner)
-        .run(new KeptWheelCheck(engine, planner).run(results));
+    PlannedWheelChecker checker = new PlannedWheelChecker(engine, planner, results);
+    checker.run(PlannedWheelChecker.FIXABLE);
+    return checker.results();
   }
 
   /// Only a comparison with the old lock shows that a tool's files have changed. So a failed sync

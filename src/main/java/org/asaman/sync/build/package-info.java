@@ -5,13 +5,13 @@
 /// [FetchStep] downloads listed wheels from wheelhouses, [LockUpdater] renews the build lock, and
 /// [BuildStep] builds the rest. It plans again after each target, because only a wheel's file name
 /// shows which other targets can use it. A [BuildPurpose] receives the wheels.
+/// [PlannedWheelChecker] then runs the checks that `WheelChecks` lists.
 ///
 /// These classes handle special cases:
 ///
 /// - [CrateUpgradeStep] turns `--upgrade CRATE` into a patch of `Cargo.lock`. The sync then goes on
 ///   as with any new patch.
-/// - [PatchCheckStep] checks that new and kept wheels have their patches. It shares
-///   [PatchCheckRunner] with `asaman sbom`.
+/// - [PatchCheckRunner] finds what a wheel lacks of its patches, for a sync and `asaman sbom`.
 /// - [BundleCheck] requires that a bundle has the locked files.
 /// - [BuildTagStep] adds an automatic build tag to an existing wheel, as the tag is no input of its
 ///   build.

@@ -125,6 +125,13 @@ public record PlannedWheel(
         && !chosenWheel().name().hasAutoBuildTag();
   }
 
+  /// Whether the Python of the `build-python` setting builds this wheel.
+  public boolean usesBuildPython() {
+    return entry().isPresent()
+        && buildLock().hermeticToolchain().isPresent()
+        && target.input().buildPython(line).isPresent();
+  }
+
   /// Returns the instructions to build this wheel.
   ///
   /// @param strict whether to fail if the index does not list the file of a pinned build tool

@@ -135,6 +135,11 @@ public record WheelFile(
     return inputs.isPresent();
   }
 
+  /// Whether this run has built the wheel, or has taken the result of a build from the cache.
+  public boolean isNewlyBuilt() {
+    return origin == Origin.BUILT || origin == Origin.CACHED;
+  }
+
   public boolean exists() {
     return origin != Origin.LISTED;
   }

@@ -28,6 +28,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.CommandLineIndexOptions;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.formats.digest.Digest;
+import org.asaman.sync.check.WheelChecks;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +48,11 @@ final class WheelBuildServiceTest {
   void openService() {
     service =
         new WheelBuildService(
-            folder.resolve("store"), "a test", TestPrerequisites.findUv(), System.getenv());
+            folder.resolve("store"),
+            "a test",
+            TestPrerequisites.findUv(),
+            System.getenv(),
+            WheelChecks.ALL);
   }
 
   @AfterEach

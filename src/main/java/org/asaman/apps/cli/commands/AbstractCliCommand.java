@@ -13,6 +13,7 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.Message;
+import org.asaman.sync.check.WheelChecks;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -85,7 +86,11 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     Path uvExecutable = Path.of(System.getProperty("asaman.uv", "uv"));
     try (WheelBuildService service =
             new WheelBuildService(
-                cacheDirectory, AsamanVersion.nameAndVersion(), uvExecutable, environment);
+                cacheDirectory,
+                AsamanVersion.nameAndVersion(),
+                uvExecutable,
+                environment,
+                WheelChecks.ALL);
         InterruptSignalHandler _ = new InterruptSignalHandler(console);
         ProgressDisplay progress =
             ProgressDisplay.create(console, commonOptions.quiet, commonOptions.verbose)) {

@@ -56,7 +56,7 @@ record BuildToolMismatchCheck(ImportTestRunner importTest, DependencyWheelFinder
                     .findMismatch(
                         tool,
                         Optional.ofNullable(kept.workingWheels().get(tool.name()))
-                            .map(importTest::cache),
+                            .map(wheels::cache),
                         response.dependencies())
                     .stream())
             .toList();

@@ -1,5 +1,6 @@
 package org.asaman.engine.build.loadtest;
 
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -15,10 +16,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -61,6 +64,15 @@ public final class DependencyWheelFinder {
 
   public void add(Release release, Digest wheel) {
     wheels.put(release, wheel);
+  }
+
+  public void addAll(Map<Release, Path> files) {
+    files.forEach((release, file) -> add(release, cache(file)));
+  }
+
+  /// Copies a wheel into the cache, from where a test can install it.
+  Digest cache(Path wheel) {
+    return FileDependentResultCache.put(PathCanonicalizer.of(wheel), store);
   }
 
   /// Returns the mismatch if `dependencies` has this build tool in another version.

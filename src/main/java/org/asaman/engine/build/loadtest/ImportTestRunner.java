@@ -1,6 +1,5 @@
 package org.asaman.engine.build.loadtest;
 
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -25,7 +23,6 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Release;
 import tools.jackson.databind.JsonNode;
 
@@ -41,10 +38,6 @@ public record ImportTestRunner(
   /// The size limit for a published wheel plus its dependencies. Above it, the import test is
   /// skipped, because the test extracts all these wheels into memory.
   static final long MAX_TOTAL_WHEEL_BYTES = 300_000_000;
-
-  Digest cache(Path wheel) {
-    return FileDependentResultCache.put(PathCanonicalizer.of(wheel), store);
-  }
 
   static boolean isTooLarge(Digest wheel, DependencyWheelFinder.Dependencies dependencies) {
     return wheel.size() + dependencies.totalBytes() > MAX_TOTAL_WHEEL_BYTES;

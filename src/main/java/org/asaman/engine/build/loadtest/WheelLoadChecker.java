@@ -1,5 +1,6 @@
 package org.asaman.engine.build.loadtest;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -31,10 +32,13 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Tests a wheel by importing its modules in a sandbox. If an import fails, decides whether the
 /// wheel is broken or just needs something that the sandbox lacks, such as a GPU driver.
+///
+/// @param wheels the wheels that a test may install as dependencies
 public record WheelLoadChecker(
     DiskCacheStore store,
     TargetSystem system,
     ImportTestRunner importTest,
+    DependencyWheelFinder wheels,
     BuildLogReporter logs,
     ProgressListener listener) {
   /// The result of trying to import a wheel's modules.
@@ -70,10 +74,7 @@ public record WheelLoadChecker(
   /// Tests a built wheel while other packages are still being built. Returns empty, and reports
   /// nothing, if the result may depend on them. Call [#testBuilt] after the builds in that case.
   public Optional<Verdict> testBuiltEarly(
-      BuiltWheel wheel,
-      List<String> generatedModules,
-      DependencyWheelFinder wheels,
-      PublishedWheelFileList publishedPaths)
+      BuiltWheel wheel, List<String> generatedModules, PublishedWheelFileList publishedPaths)
       throws InterruptedException {
     WheelUnderTest testedWheel = WheelUnderTest.ofBuilt(wheel, generatedModules, system);
     DependencyWheelFinder.Dependencies dependencies = wheels.resolveDependencies(wheel);
@@ -84,35 +85,31 @@ public record WheelLoadChecker(
         importTest.run(
             testedWheel, dependencies, ImportTestRunner.configuredImports(wheel.source()));
     return response.missingModules().isEmpty()
-        ? Optional.of(evaluate(wheel, testedWheel, response, wheels, publishedPaths))
+        ? Optional.of(evaluate(wheel, testedWheel, response, publishedPaths))
         : Optional.empty();
   }
 
   /// Tests a built wheel. Call this once `wheels` has all packages of the run.
   public Verdict testBuilt(
-      BuiltWheel wheel,
-      List<String> generatedModules,
-      DependencyWheelFinder wheels,
-      PublishedWheelFileList publishedPaths)
+      BuiltWheel wheel, List<String> generatedModules, PublishedWheelFileList publishedPaths)
       throws InterruptedException {
     WheelUnderTest testedWheel = WheelUnderTest.ofBuilt(wheel, generatedModules, system);
     ImportTestResponse response =
         importTest.runWithUndeclaredImports(
             testedWheel, wheels, ImportTestRunner.configuredImports(wheel.source()));
-    return evaluate(wheel, testedWheel, response, wheels, publishedPaths);
+    return evaluate(wheel, testedWheel, response, publishedPaths);
   }
 
   /// Tests a wheel of an earlier sync with the application's updated packages. Returns an error if
   /// it no longer fits them, and warns if it fails for another reason.
-  public Optional<Problem> testKept(KeptWheel kept, DependencyWheelFinder wheels)
-      throws InterruptedException {
+  public Optional<Problem> testKept(KeptWheel kept) throws InterruptedException {
     Release release = WheelName.of(kept.file()).release();
     Optional<List<String>> imports = importTest.configuredImports(release);
     if (OperatingSystem.current() != OperatingSystem.LINUX
         || imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
-    WheelUnderTest wheel = WheelUnderTest.ofPublished(release, importTest.cache(kept.file()));
+    WheelUnderTest wheel = WheelUnderTest.ofPublished(release, wheels.cache(kept.file()));
     ImportTestResponse response = importTest.runWithUndeclaredImports(wheel, wheels, imports);
     Optional<Problem> error =
         new BuildToolMismatchCheck(importTest, wheels)
@@ -145,7 +142,6 @@ public record WheelLoadChecker(
       BuiltWheel wheel,
       WheelUnderTest testedWheel,
       ImportTestResponse response,
-      DependencyWheelFinder wheels,
       PublishedWheelFileList publishedPaths)
       throws InterruptedException {
     return new BuildToolMismatchCheck(importTest, wheels)
@@ -243,11 +239,9 @@ public record WheelLoadChecker(
         severity(failures.getFirst(), hasAllDependencies));
   }
 
-  /// Tests that a wheel downloaded from the index can be imported. By default, pure Python wheels
-  /// are skipped. A failed import never fails the build, because the user cannot fix someone else's
-  /// wheel.
-  public void testPublished(WheelName name, Digest wheel, DependencyWheelFinder wheels)
-      throws InterruptedException {
+  /// Tests that a wheel downloaded from the index can be imported, and warns if it cannot. By
+  /// default, pure Python wheels are skipped.
+  public void testPublished(WheelName name, Digest wheel) throws InterruptedException {
     Release release = name.release();
     Optional<List<String>> imports = importTest.configuredImports(release);
     if (OperatingSystem.current() != OperatingSystem.LINUX
@@ -297,15 +291,15 @@ public record WheelLoadChecker(
   /// Tests a wheel on a different Python version than it was built with. For example, an abi3 wheel
   /// built with 3.12 should also import on 3.13. Returns an error if the import crashes or reports
   /// an undefined symbol.
-  public Optional<Problem> testOnOtherPython(
-      Release release, Digest wheel, DependencyWheelFinder wheels) throws InterruptedException {
+  public Optional<Problem> testOnOtherPython(Path wheel) throws InterruptedException {
+    Release release = WheelName.of(wheel).release();
     Optional<List<String>> imports = importTest.configuredImports(release);
     if (imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
     ImportTestResponse response =
         importTest.runWithUndeclaredImports(
-            WheelUnderTest.ofPublished(release, wheel), wheels, imports);
+            WheelUnderTest.ofPublished(release, wheels.cache(wheel)), wheels, imports);
     DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     response

@@ -41,6 +41,7 @@ public final class OutputFolder {
       Hint.of("check its permissions and free space, or choose another output directory");
 
   private final Path folder;
+  private final OutputFolderLayout layout;
   private final Path recordFolder;
   private final Map<String, Digest> writtenWheels = new ConcurrentHashMap<>();
   private final DiskCacheStore store;
@@ -53,6 +54,7 @@ public final class OutputFolder {
   public OutputFolder(Path folder, OutputFolderLayout layout, DiskCacheStore store) {
     this.recordFolder = layout.recordsFolder(folder);
     this.folder = folder;
+    this.layout = layout;
     this.store = store;
     try {
       Files.createDirectories(recordFolder);
@@ -61,6 +63,10 @@ public final class OutputFolder {
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "failed to write to the output directory", e, HINT);
     }
+  }
+
+  OutputFolderLayout layout() {
+    return layout;
   }
 
   /// Writes a wheel and its build record (`*.build.json`). The record is written first, so the

@@ -7,9 +7,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
-import org.asaman.engine.build.loadtest.DependencyWheelFinder;
-import org.asaman.engine.build.loadtest.WheelLoadChecker;
+import org.asaman.engine.build.check.NewWheel;
+import org.asaman.engine.build.check.NewWheelChecker;
 import org.asaman.engine.build.loadtest.WheelLoadResult;
 import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
@@ -19,8 +18,6 @@ import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.WheelDownloadPlan;
@@ -31,35 +28,18 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.PathCanonicalizer;
-import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.formats.wheel.WheelTag;
 
-/// Checks each built wheel, tests that its native modules can be imported, and writes it to the
-/// output folder.
+/// Has each built wheel checked, and writes those that pass to the output folder.
 ///
 /// @param isAllOrNothing true if one failed package discards all wheels, as in `asaman sync`
-/// @param supportedTags the wheel tags that the target Python supports
 public record ValidatingWheelWriter(
-    DiskCacheStore store,
-    OutputFolder output,
-    OutputFolderLayout layout,
-    boolean isAllOrNothing,
     WheelBuilder builder,
-    PublishedWheelLister publishedWheels,
-    MissingWheelFilesCheck incompleteCheck,
-    WheelContentCheck contentCheck,
-    WheelSizeCheck sizeCheck,
-    BundledSystemLibraryCheck bundlingCheck,
     PublishedWheelDownloader wheelDownloader,
-    WheelWarningReporter warningReporter,
-    YankedReleaseCheck yankedCheck,
-    WheelLoadChecker loadChecker,
-    DependencyWheelFinder completedWheels,
+    NewWheelChecker checker,
+    OutputFolder output,
     CrossPythonWheelCache reusableWheels,
-    Supplier<Set<WheelTag>> supportedTags,
+    boolean isAllOrNothing,
     ProgressListener listener)
     implements BuildCompletionCallback<ValidatingWheelWriter.PendingOutcome> {
   /// A build result whose wheel may still need an import test. [#finish] runs that test, so call it
@@ -98,61 +78,27 @@ public record ValidatingWheelWriter(
     boolean areWheelsDiscarded = isAllOrNothing;
     try {
       downloadPublished(publishedPlans)
-          .forEach(outcome -> outcomes.add(() -> loadTestPublished(outcome)));
+          .forEach(outcome -> outcomes.add(() -> checkDownloaded(outcome)));
       List<PackageBuildOutcome> results = ParallelTasks.map(jobs, outcomes, PendingOutcome::finish);
       areWheelsDiscarded &= results.stream().anyMatch(PackageBuildOutcome.Failed.class::isInstance);
       return results;
     } finally {
-      List<ProgressEvent> messages = new ArrayList<>(incompleteCheck.groupedMessages());
-      contentCheck.groupedWarnings().stream()
-          .map(ProgressEvent.Warning::new)
-          .forEach(messages::add);
-      sizeCheck.groupedMessage().map(ProgressEvent.Note::new).ifPresent(messages::add);
-      bundlingCheck.groupedMessage().map(ProgressEvent.Note::new).ifPresent(messages::add);
-      for (ProgressEvent message : messages) {
-        listener.onEvent(areWheelsDiscarded ? new ProgressEvent.VerboseMessage(message) : message);
-      }
+      checker.finish(
+          areWheelsDiscarded
+              ? message -> listener.onEvent(new ProgressEvent.VerboseMessage(message))
+              : listener);
     }
   }
 
-  /// Test-imports wheels that several Python versions share, such as `abi3` wheels. They were built
-  /// with another Python, so they may fail on the current one. Returns the failures.
-  public List<PackageBuildOutcome> loadTestShared(List<Path> files) throws InterruptedException {
-    List<PackageBuildOutcome> failures = new ArrayList<>();
-    for (Path file : files) {
-      Release release = WheelName.of(file).release();
-      loadChecker
-          .testOnOtherPython(
-              release,
-              FileDependentResultCache.put(PathCanonicalizer.of(file), store),
-              completedWheels)
-          .ifPresent(problem ->
-              failures.add(
-                  new PackageBuildOutcome.Failed(
-                      release.displayName(), Optional.of(release.name()), problem, Duration.ZERO)));
-    }
-    return failures;
-  }
-
-  private PackageBuildOutcome loadTestPublished(PackageBuildOutcome outcome)
+  private PackageBuildOutcome checkDownloaded(PackageBuildOutcome outcome)
       throws InterruptedException {
-    if (outcome instanceof PackageBuildOutcome.Published wheel) {
-      WheelName name = WheelName.of(wheel.file());
-      if (name.tags().stream().noneMatch(supportedTags.get()::contains)) {
-        listener.note(
-            WheelLoadChecker.untestedMessage(wheel.subject())
-                .withCause("its wheel needs another C library than the build has"));
-        return outcome;
-      }
-      try {
-        loadChecker.testPublished(name, wheel.digest(), completedWheels);
-      } catch (AsamanException e) {
-        listener.warn(
-            WheelLoadChecker.untestedMessage(wheel.subject())
-                .withCause(ProblemFormatter.message(e.problem())));
-      }
-    }
-    return outcome;
+    return outcome instanceof PackageBuildOutcome.Published wheel
+        ? checker
+            .checkDownloaded(wheel)
+            .<PackageBuildOutcome>map(
+                problem -> PackageBuildOutcome.Failed.rejected(wheel.release(), problem))
+            .orElse(wheel)
+        : outcome;
   }
 
   private List<PackageBuildOutcome> downloadPublished(List<WheelDownloadPlan> publishedPlans)
@@ -164,7 +110,7 @@ public record ValidatingWheelWriter(
           try {
             DistributionFile wheel = wheelDownloader.fetch(plan);
             Digest content = wheel.digest().orElseThrow();
-            completedWheels.add(WheelName.parse(wheel.filename()).release(), content);
+            checker.dependencies().add(WheelName.parse(wheel.filename()).release(), content);
             output.replacementEvent(wheel.filename(), content).ifPresent(listener::onEvent);
             return new PackageBuildOutcome.Published(
                 WheelName.parse(wheel.filename()).release(),
@@ -190,12 +136,12 @@ public record ValidatingWheelWriter(
   @Override
   public Optional<PendingOutcome> findExisting(SourcePackage source) {
     return reusableWheels
-        .find(source, supportedTags)
+        .find(source, () -> Set.copyOf(builder.system().python().tags()))
         .map(wheel -> {
           listener.onEvent(
               new ProgressEvent.Finished(
                   source.subject(), ProgressEvent.Outcome.CACHED, wheel.file().toString()));
-          completedWheels.add(source.release(), wheel.digest());
+          checker.dependencies().add(source.release(), wheel.digest());
           return wheel::asReused;
         });
   }
@@ -208,86 +154,42 @@ public record ValidatingWheelWriter(
 
   @Override
   public void prepare(SourcePackage source) {
-    var _ = publishedWheels.paths(source);
+    checker.prefetch(source);
   }
 
   @Override
   public PendingOutcome onBuilt(BuiltWheel builtWheel) throws InterruptedException {
     listener.onEvent(
         new ProgressEvent.WheelCached(WheelName.parse(builtWheel.fileName()), builtWheel.digest()));
-    warningReporter.report(builtWheel);
-    yankedCheck.check(builtWheel);
-    WheelCheckResults checks =
-        incompleteCheck.check(builtWheel, publishedWheels.paths(builtWheel.source()));
-    List<String> generatedModules = contentCheck.check(builtWheel);
-    sizeCheck.check(builtWheel, publishedWheels.list(builtWheel.source()));
-    bundlingCheck.check(builtWheel);
-    completedWheels.add(builtWheel.release(), builtWheel.digest());
-    Optional<PackageBuildOutcome> outcome =
-        loadChecker.needsTest(
-                builtWheel, generatedModules, publishedWheels.paths(builtWheel.source()))
-            ? loadTestEarlyAndWrite(builtWheel, generatedModules, checks)
-            : Optional.of(writeWheel(builtWheel, checks, builtWheel.startNanos()));
-    if (outcome.isPresent()) {
-      return outcome::get;
+    NewWheel wheel = checker.checkBuilt(builtWheel);
+    checker.dependencies().add(builtWheel.release(), builtWheel.digest());
+    try {
+      if (checker.isReady(wheel)) {
+        PackageBuildOutcome outcome = checkAndWrite(wheel, builtWheel.startNanos());
+        return () -> outcome;
+      }
+    } catch (AsamanException e) {
+      return onFailure(
+          reportFailure(builtWheel, e.problem(), builtWheel.startNanos(), Optional.empty()));
     }
     long elapsedNanos = System.nanoTime() - builtWheel.startNanos();
     listener.onEvent(new ProgressEvent.Waiting(builtWheel.subject()));
-    return () ->
-        loadTestAndWrite(builtWheel, generatedModules, checks, System.nanoTime() - elapsedNanos);
+    return () -> checkAndWrite(wheel, System.nanoTime() - elapsedNanos);
   }
 
-  /// Returns empty if the import test has to wait for the other packages.
-  private Optional<PackageBuildOutcome> loadTestEarlyAndWrite(
-      BuiltWheel builtWheel, List<String> generatedModules, WheelCheckResults checks)
+  private PackageBuildOutcome checkAndWrite(NewWheel wheel, long startNanos)
       throws InterruptedException {
-    long startNanos = builtWheel.startNanos();
     try {
-      return loadChecker
-          .testBuiltEarly(
-              builtWheel,
-              generatedModules,
-              completedWheels,
-              publishedWheels.paths(builtWheel.source()))
-          .map(verdict -> writeUnlessRejected(builtWheel, checks, verdict, startNanos));
+      Optional<Problem> problem = checker.checkInstallable(wheel);
+      return problem.isPresent()
+          ? reportFailure(wheel.built(), problem.get(), startNanos, wheel.results().load())
+          : writeWheel(wheel.built(), wheel.results(), startNanos);
     } catch (AsamanException e) {
-      return Optional.of(reportFailure(builtWheel, e.problem(), startNanos, Optional.empty()));
+      return reportFailure(wheel.built(), e.problem(), startNanos, Optional.empty());
     }
   }
 
-  private PackageBuildOutcome loadTestAndWrite(
-      BuiltWheel builtWheel,
-      List<String> generatedModules,
-      WheelCheckResults checks,
-      long startNanos)
-      throws InterruptedException {
-    try {
-      WheelLoadChecker.Verdict verdict =
-          loadChecker.testBuilt(
-              builtWheel,
-              generatedModules,
-              completedWheels,
-              publishedWheels.paths(builtWheel.source()));
-      return writeUnlessRejected(builtWheel, checks, verdict, startNanos);
-    } catch (AsamanException e) {
-      return reportFailure(builtWheel, e.problem(), startNanos, Optional.empty());
-    }
-  }
-
-  private PackageBuildOutcome writeUnlessRejected(
-      BuiltWheel builtWheel,
-      WheelCheckResults checks,
-      WheelLoadChecker.Verdict verdict,
-      long startNanos) {
-    return verdict
-        .rejection()
-        .map(problem ->
-            reportFailure(builtWheel, problem, startNanos, Optional.of(verdict.result())))
-        .orElseGet(
-            () -> writeWheel(builtWheel, checks.withLoadResult(verdict.result()), startNanos));
-  }
-
-  private PackageBuildOutcome reportFailure(
+  private PackageBuildOutcome.Failed reportFailure(
       BuiltWheel builtWheel,
       Problem problem,
       long startNanos,
@@ -305,12 +207,12 @@ public record ValidatingWheelWriter(
   private PackageBuildOutcome writeWheel(
       BuiltWheel builtWheel, WheelCheckResults checks, long startNanos) {
     SourcePackage source = builtWheel.source();
-    Digest record = store.put(builder.createRecord(builtWheel).toBytes());
+    Digest record = builder.resources().store().put(builder.createRecord(builtWheel).toBytes());
     output
         .replacementEvent(builtWheel.fileName(), builtWheel.digest())
         .ifPresent(listener::onEvent);
     Path file = output.write(builtWheel.fileName(), builtWheel.digest(), record);
-    if (layout != OutputFolderLayout.WHEELS) {
+    if (output.layout() != OutputFolderLayout.WHEELS) {
       writeSdist(source.sdist());
     }
     ProgressEvent.Outcome outcome =
@@ -331,7 +233,7 @@ public record ValidatingWheelWriter(
   }
 
   private void writeSdist(SourcePackage.SdistFile sdist) {
-    if (layout == OutputFolderLayout.RELEASE
+    if (output.layout() == OutputFolderLayout.RELEASE
         && output.wouldReplace(sdist.fileName(), sdist.digest())) {
       listener.note(
           Message.of("replaced " + sdist.fileName() + ", which had different content")

@@ -22,6 +22,10 @@ public record WheelCheckResults(
   public static final WheelCheckResults NONE =
       new WheelCheckResults(Optional.empty(), List.of(), List.of(), Optional.empty());
 
+  public WheelCheckResults withMissing(List<String> files, List<String> libraries) {
+    return new WheelCheckResults(Optional.of(files), libraries, copied, load);
+  }
+
   public WheelCheckResults withLoadResult(WheelLoadResult result) {
     return new WheelCheckResults(lacks, lacksLibraries, copied, Optional.of(result));
   }

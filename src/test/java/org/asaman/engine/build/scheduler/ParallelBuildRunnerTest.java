@@ -13,6 +13,7 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.sync.check.WheelChecks;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,11 @@ final class ParallelBuildRunnerTest {
     }
     try (WheelBuildService service =
         new WheelBuildService(
-            folder.resolve("store"), "asaman", TestPrerequisites.findUv(), System.getenv())) {
+            folder.resolve("store"),
+            "asaman",
+            TestPrerequisites.findUv(),
+            System.getenv(),
+            WheelChecks.ALL)) {
       return service
           .run(
               BuildRequest.of(

@@ -34,6 +34,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
+import org.asaman.sync.check.WheelChecks;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,7 +71,11 @@ class ReleaseToCommitComparerTest {
             .formatted(repository));
     service =
         new WheelBuildService(
-            tempDir.resolve("store"), "a test", TestPrerequisites.findUv(), System.getenv());
+            tempDir.resolve("store"),
+            "a test",
+            TestPrerequisites.findUv(),
+            System.getenv(),
+            WheelChecks.ALL);
     clone = openFreshClone();
     addToCommitAndRelease("src/tool/__init__.py", "# one = 1\n");
   }

@@ -1,13 +1,14 @@
-package org.asaman.sync.build;
+package org.asaman.sync.check;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.build.check.WheelCheck;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.sync.build.PlannedWheelChecker;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -17,28 +18,25 @@ import org.asaman.sync.read.WheelFile;
 
 /// Fails a new wheel if the verified file lists another hash for the same build inputs. Either the
 /// build is not reproducible, or somebody changed that file.
-final class ReproducibilityCheck {
-  private ReproducibilityCheck() {}
-
-  static List<PackageBuildOutcome.Failed> failures(SyncPlan plan) {
-    List<PackageBuildOutcome.Failed> failures = new ArrayList<>();
-    for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
-      WheelFile wheel = planned.chosenWheel();
-      VerifiedFileIndex listed = plan.project().listed();
-      if (wheel.record().isPresent()
-          && !listed.has(wheel)
-          && listed.has(wheel.release())
-          // A published wheel had no build. Its hash outlasts the old lock if a sync is killed.
-          && !planned.line().wheelHashes().containsAll(listed.hashesOf(wheel.release()))
-          && !planned.usesOwnTool()
-          && !plan.changesBuildTag(planned)
-          && !plan.project().changesToolFiles(planned.target(), planned.lockedRelease())
-          && hasSameInputs(plan.project(), planned, wheel)) {
-        Problem problem = hashMismatch(wheel, plan.request());
-        failures.add(PackageBuildOutcome.Failed.rejected(planned.lockedRelease(), problem));
-      }
+record ReproducibilityCheck(PlannedWheelChecker checker) implements WheelCheck<PlannedWheel> {
+  @Override
+  public Optional<Problem> check(PlannedWheel planned) {
+    SyncPlan plan = checker.plan();
+    WheelFile wheel = planned.chosenWheel();
+    VerifiedFileIndex listed = plan.project().listed();
+    if (planned.action() == PlannedWheel.Action.KEEP
+        && wheel.record().isPresent()
+        && !listed.has(wheel)
+        && listed.has(wheel.release())
+        // A published wheel had no build. Its hash outlasts the old lock if a sync is killed.
+        && !planned.line().wheelHashes().containsAll(listed.hashesOf(wheel.release()))
+        && !planned.usesOwnTool()
+        && !plan.changesBuildTag(planned)
+        && !plan.project().changesToolFiles(planned.target(), planned.lockedRelease())
+        && hasSameInputs(plan.project(), planned, wheel)) {
+      return Optional.of(hashMismatch(wheel, plan.request()));
     }
-    return failures;
+    return Optional.empty();
   }
 
   private static Problem hashMismatch(WheelFile wheel, SyncRequest request) {

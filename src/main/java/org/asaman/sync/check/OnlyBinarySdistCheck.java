@@ -1,10 +1,11 @@
-package org.asaman.sync.build;
+package org.asaman.sync.check;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.asaman.engine.build.check.WheelCheck;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.files.UnixFileOwnership;
@@ -15,6 +16,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -23,27 +25,39 @@ import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.service.PublishedWheelScreening;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.proof.service.WheelVerificationService;
+import org.asaman.sync.build.OnlyBinaryWheels;
+import org.asaman.sync.build.PlannedWheelChecker;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
 /// Compares each newly added `only-binary` wheel with its sdist, and says in advance what `asaman
 /// verify wheels` will make of it. It builds nothing, as the user has opted out of that.
-record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
-  void run(SyncPlan plan) throws InterruptedException {
-    Map<Path, WheelsFromAsamanSync.OnlyBinaryWheel> added = new TreeMap<>();
-    for (PlannedWheel planned : plan.wheels()) {
-      if (planned.published().isPresent()
-          && (planned.line().target() instanceof RequirementTarget.Named
-              || !planned.line().listsOnlyWheels())) {
-        planned
-            .wheel()
-            .filter(wheel -> !plan.project().listed().has(wheel))
-            .ifPresent(wheel ->
-                added.put(
-                    wheel.file(),
-                    OnlyBinaryWheels.toVerify(planned, /* isNamedInSettings= */ true)));
-      }
+final class OnlyBinarySdistCheck implements WheelCheck<PlannedWheel> {
+  private final Map<Path, WheelsFromAsamanSync.OnlyBinaryWheel> added = new TreeMap<>();
+  private final WheelBuildService engine;
+  private final SyncPlan plan;
+
+  OnlyBinarySdistCheck(PlannedWheelChecker checker) {
+    this.engine = checker.engine();
+    this.plan = checker.plan();
+  }
+
+  @Override
+  public Optional<Problem> check(PlannedWheel planned) {
+    if (planned.published().isPresent()
+        && (planned.line().target() instanceof RequirementTarget.Named
+            || !planned.line().listsOnlyWheels())
+        && !plan.project().listed().has(planned.chosenWheel())) {
+      added.put(
+          planned.chosenWheel().file(),
+          OnlyBinaryWheels.toVerify(planned, /* isNamedInSettings= */ true));
     }
+    return Optional.empty();
+  }
+
+  /// Compares all collected wheels in one run, which downloads their sdists concurrently.
+  @Override
+  public void finish(ProgressListener log) throws InterruptedException {
     if (added.isEmpty()) {
       return;
     }

@@ -1,4 +1,4 @@
-package org.asaman.engine.build.output;
+package org.asaman.engine.build.check;
 
 import java.util.Comparator;
 import java.util.List;
@@ -6,17 +6,13 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.BuildLogReporter;
-import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.PackageSettings;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -25,7 +21,7 @@ import org.asaman.formats.wheel.PublishedWheelFileList;
 
 /// Detects files that are missing from a built wheel, by comparing its file list with that of the
 /// wheel on the package index. Many builds silently omit modules that they cannot compile.
-public final class MissingWheelFilesCheck {
+public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
   private static final int MAX_LISTED_FILES = 8;
 
   private final List<WheelOmission> fileOmissions = new CopyOnWriteArrayList<>();
@@ -36,21 +32,21 @@ public final class MissingWheelFilesCheck {
   private final TargetSystem system;
   private final MissingWheelFilesAdvisor advisor;
 
-  public MissingWheelFilesCheck(DiskCacheStore store, TargetSystem system, BuildLogReporter logs) {
-    this.advisor = new MissingWheelFilesAdvisor(store, system, logs);
-    this.store = store;
-    this.system = system;
+  public MissingWheelFilesCheck(NewWheelChecker.Context context) {
+    this.store = context.store();
+    this.system = context.system();
+    this.advisor = new MissingWheelFilesAdvisor(store, system, context.logs());
   }
 
-  /// Compares a built wheel with the wheel published on the index. Collects missing files and
-  /// shared libraries for [#groupedMessages].
-  ///
-  /// @throws AsamanException if the built wheel is empty although the published wheel has files
-  WheelCheckResults check(BuiltWheel wheel, PublishedWheelFileList publishedPaths) {
+  /// Rejects an empty wheel if the published wheel has files. Collects other missing files and
+  /// shared libraries for [#finish].
+  @Override
+  public Optional<Problem> check(NewWheel newWheel) {
+    BuiltWheel wheel = newWheel.built();
+    PublishedWheelFileList publishedPaths = newWheel.published().paths();
     if (publishedPaths.paths().isEmpty()) {
       advisor.warnOfSkippedProgram(wheel).ifPresent(programWarnings::add);
-      return new WheelCheckResults(
-          Optional.empty(), List.of(), wheel.prebuiltBinaries(), Optional.empty());
+      return Optional.empty();
     }
     List<String> paths = ZipArchive.listFileNames(store.verifiedPath(wheel.digest())).orElseThrow();
     NormalizedWheelFileList builtContents = NormalizedWheelFileList.of(paths);
@@ -60,7 +56,7 @@ public final class MissingWheelFilesCheck {
       String names = ProblemFormatter.abbreviateList(missingFiles, MAX_LISTED_FILES);
       Message diagnosis = advisor.diagnoseMissingFiles(wheel, missingFiles);
       if (builtContents.files().isEmpty()) {
-        throw new AsamanException(
+        return Optional.of(
             new Problem.BuildFailed(
                 wheel.source().subject(),
                 Message.of("its wheel is empty, but the published wheel has files")
@@ -102,21 +98,18 @@ public final class MissingWheelFilesCheck {
                     wheel.subject(),
                     ProblemFormatter.abbreviateList(names, 3 * MAX_LISTED_FILES),
                     diagnosis)));
-    return new WheelCheckResults(
-        Optional.of(missingFiles), missingLibraries, wheel.prebuiltBinaries(), Optional.empty());
+    newWheel.setResults(newWheel.results().withMissing(missingFiles, missingLibraries));
+    return Optional.empty();
   }
 
-  /// Returns warnings about missing files and notes about missing libraries, one for each cause.
-  List<ProgressEvent> groupedMessages() {
-    return Stream.<ProgressEvent>concat(
-            Stream.concat(
-                    WheelOmission.groupByCause(fileOmissions, "files"),
-                    programWarnings.stream()
-                        .distinct()
-                        .sorted(Comparator.comparing(Message::summary)))
-                .map(ProgressEvent.Warning::new),
-            WheelOmission.groupByCause(libraryOmissions, "shared libraries")
-                .map(ProgressEvent.Note::new))
-        .toList();
+  /// Warns of missing files and notes missing libraries, once for each cause.
+  @Override
+  public void finish(ProgressListener listener) {
+    WheelOmission.groupByCause(fileOmissions, "files").forEach(listener::warn);
+    programWarnings.stream()
+        .distinct()
+        .sorted(Comparator.comparing(Message::summary))
+        .forEach(listener::warn);
+    WheelOmission.groupByCause(libraryOmissions, "shared libraries").forEach(listener::note);
   }
 }

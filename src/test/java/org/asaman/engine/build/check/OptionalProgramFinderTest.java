@@ -1,4 +1,4 @@
-package org.asaman.engine.build.output;
+package org.asaman.engine.build.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,31 +1,24 @@
-package org.asaman.engine.build.output;
+package org.asaman.engine.build.check;
 
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.GeneratedFileFinder;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.formats.wheel.WheelSummary;
 import org.asaman.formats.wheel.WheelSummaryComparison;
 
 /// Compares the contents of a built wheel with the published wheel. It warns about emptied files,
-/// lost entry points, lost requirements and another version, and finds the code that the build has
-/// generated.
-public final class WheelContentCheck {
+/// lost entry points, lost requirements and another version.
+public final class WheelContentCheck implements WheelCheck<NewWheel> {
   private static final int MAX_LISTED_NAMES = 8;
   private static final int MAX_NAME_LENGTH = 100;
 
@@ -37,26 +30,19 @@ public final class WheelContentCheck {
   private final TargetSystem system;
   private final PublishedWheelLister publishedWheels;
 
-  public WheelContentCheck(
-      DiskCacheStore store, TargetSystem system, PublishedWheelLister publishedWheels) {
-    this.store = store;
-    this.system = system;
-    this.publishedWheels = publishedWheels;
+  public WheelContentCheck(NewWheelChecker.Context context) {
+    this.store = context.store();
+    this.system = context.system();
+    this.publishedWheels = context.publishedWheels();
   }
 
-  /// Collects the differences for [#groupedWarnings].
-  ///
-  /// @return the Python files of a pure wheel that match neither the published wheel nor the sdist.
-  ///   Nobody has run that code yet, so the caller should import it
-  List<String> check(BuiltWheel wheel) {
-    WheelSummary published = publishedWheels.list(wheel.source());
-    Path file = store.verifiedPath(wheel.digest());
-    Optional<WheelSummary> built =
-        published.files().isEmpty() ? Optional.empty() : WheelSummary.read(file);
-    if (built.isEmpty()) {
-      return List.of();
-    }
-    WheelSummaryComparison comparison = new WheelSummaryComparison(built.get(), published);
+  @Override
+  public Optional<Problem> check(NewWheel wheel) {
+    wheel.comparison().ifPresent(comparison -> collectWarnings(wheel.built(), comparison));
+    return Optional.empty();
+  }
+
+  private void collectWarnings(BuiltWheel wheel, WheelSummaryComparison comparison) {
     String undeclaredCause =
         "the build does not declare them, perhaps because "
             + (wheel.source().patchReports().isEmpty()
@@ -70,18 +56,14 @@ public final class WheelContentCheck {
         wheel,
         comparison.lostRequirements(wheel.release().name(), system.python().markers()),
         undeclaredCause);
-    SortedMap<String, Optional<String>> changedFiles = comparison.changedFiles();
+
     new ReportedVersionCheck(
             wheel.source().version(), () -> publishedWheels.download(wheel.source()))
-        .findMismatch(WheelName.parse(wheel.fileName()), file, changedFiles)
+        .findMismatch(
+            WheelName.parse(wheel.fileName()),
+            store.verifiedPath(wheel.digest()),
+            comparison.changedFiles())
         .ifPresent(cause -> versionWarnings.add(versionWarning(wheel, cause)));
-    Set<String> changedModules =
-        changedFiles.keySet().stream()
-            .filter(path -> path.endsWith(".py"))
-            .collect(Collectors.toSet());
-    return wheel.pure() && !changedModules.isEmpty()
-        ? GeneratedFileFinder.find(wheel, changedModules::contains, store)
-        : List.of();
   }
 
   private void addOmission(
@@ -111,13 +93,14 @@ public final class WheelContentCheck {
             Hint.of("to state the version in the source, use the package's `patches` setting"));
   }
 
-  List<Message> groupedWarnings() {
-    return Stream.of(
-            WheelOmission.groupByCause(contentOmissions, "file contents"),
-            WheelOmission.groupByCause(entryPointOmissions, "entry points"),
-            WheelOmission.groupByCause(requirementOmissions, "requirements"),
-            versionWarnings.stream().distinct().sorted(Comparator.comparing(Message::summary)))
-        .flatMap(Function.identity())
-        .toList();
+  @Override
+  public void finish(ProgressListener listener) {
+    WheelOmission.groupByCause(contentOmissions, "file contents").forEach(listener::warn);
+    WheelOmission.groupByCause(entryPointOmissions, "entry points").forEach(listener::warn);
+    WheelOmission.groupByCause(requirementOmissions, "requirements").forEach(listener::warn);
+    versionWarnings.stream()
+        .distinct()
+        .sorted(Comparator.comparing(Message::summary))
+        .forEach(listener::warn);
   }
 }

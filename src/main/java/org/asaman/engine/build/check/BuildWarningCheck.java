@@ -1,4 +1,4 @@
-package org.asaman.engine.build.output;
+package org.asaman.engine.build.check;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,41 +7,36 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildHints;
-import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.UnoptimizedBuildDetector;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.event.ProgressEvent;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 
 /// Reports warnings about a built wheel, such as unpinned build tools, network access during the
 /// build, or bundled GPL code.
-public record WheelWarningReporter(
-    PackageIndexClient index,
-    BuildLogReporter logs,
-    TargetSystem system,
-    boolean hasBuildLock,
-    ProgressListener listener) {
+public record BuildWarningCheck(NewWheelChecker.Context context) implements WheelCheck<NewWheel> {
   private static final int MAX_LISTED_FILES = 8;
 
-  void report(BuiltWheel wheel) {
+  @Override
+  public Optional<Problem> check(NewWheel newWheel) {
+    BuiltWheel wheel = newWheel.built();
     List<Message> warnings = new ArrayList<>();
     wheel
         .attempt()
         .requirements()
         .cutoff()
-        .filter(cutoff -> !hasBuildLock && cutoff.reason() == ExcludeNewerCutoff.Reason.TODAY)
+        .filter(
+            cutoff -> !context.hasBuildLock() && cutoff.reason() == ExcludeNewerCutoff.Reason.TODAY)
         .filter(_ -> wheel.source().kind() == SourcePackage.Kind.ARCHIVE)
         .ifPresent(cutoff ->
             warnings.add(
@@ -56,8 +51,8 @@ public record WheelWarningReporter(
                         wheel.source().sdist().url().isPresent()
                             ? Hint.of("to lock them, run `asaman lock` on your requirements")
                             : Hint.of("pass a fixed date with `--exclude-newer`"))));
-    if (!hasBuildLock) {
-      warnings.addAll(wheel.attempt().requirements().cutoffWarnings(index));
+    if (!context.hasBuildLock()) {
+      warnings.addAll(wheel.attempt().requirements().cutoffWarnings(context.index()));
     }
     if (wheel.source().config().allowsNetwork()) {
       warnings.add(
@@ -75,7 +70,7 @@ public record WheelWarningReporter(
       UnoptimizedBuildDetector.findWarning(
               wheel.source(),
               wheel.attempt().toolWheels(),
-              () -> logs.read(wheel.attempt().result()))
+              () -> context.logs().read(wheel.attempt().result()))
           .ifPresent(warnings::add);
     }
     if (!wheel.prebuiltBinaries().isEmpty()) {
@@ -86,7 +81,7 @@ public record WheelWarningReporter(
               .withHints(Hint.of("use the wheel only if you trust the publisher of these files")));
     }
     PackageBuildConfig settings = wheel.source().config();
-    if (!system.rules().bundlesExtraFiles()
+    if (!context.system().rules().bundlesExtraFiles()
         && (settings.get(PackageSettings.INCLUDE).isPresent()
             || settings.get(PackageSettings.SYSTEM_LIBRARIES).isPresent())) {
       warnings.add(
@@ -113,7 +108,7 @@ public record WheelWarningReporter(
                     .withDetail(names)
                     .withHints(Hint.of("check the license terms before you distribute the wheel"))
                     .withHints(lgplVariantHints(wheel))));
-    warnings.forEach(warning -> listener.warn(warning.at(wheel.subject())));
+    warnings.forEach(warning -> context.listener().warn(warning.at(wheel.subject())));
     bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isMissingLicenseText)
         .map(names ->
             new ProgressEvent.Warning(
@@ -121,7 +116,9 @@ public record WheelWarningReporter(
                     .at(wheel.subject())
                     .withCause("conda-forge provides none for " + names)
                     .withHints(Hint.of("include the license text if you distribute the wheel"))))
-        .ifPresent(warning -> listener.onEvent(new ProgressEvent.VerboseMessage(warning)));
+        .ifPresent(
+            warning -> context.listener().onEvent(new ProgressEvent.VerboseMessage(warning)));
+    return Optional.empty();
   }
 
   /// Suggests the LGPL variant of each bundled library that is pinned in its GPL variant.
@@ -147,7 +144,7 @@ public record WheelWarningReporter(
                     Map.of(
                         PackageSettings.LIBRARIES.key(),
                         BuildHints.replaceLibraries(
-                            system.userLibraries(wheel.source()), requirements))));
+                            context.system().userLibraries(wheel.source()), requirements))));
   }
 
   private static Optional<String> bundledLibraryNames(

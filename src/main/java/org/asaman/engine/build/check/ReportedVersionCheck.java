@@ -1,4 +1,4 @@
-package org.asaman.engine.build.output;
+package org.asaman.engine.build.check;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

@@ -1,4 +1,4 @@
-package org.asaman.engine.build.output;
+package org.asaman.engine.build.check;
 
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -22,7 +22,6 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.wheel.PublishedWheelFileList;
 import org.asaman.formats.wheel.WheelSummary;
 
 /// Lists the files of the published wheel that a built wheel is compared with, usually without
@@ -62,10 +61,6 @@ public final class PublishedWheelLister {
     return source.kind() == SourcePackage.Kind.ARCHIVE
         ? listingsBySdist.get(source.sdist().digest(), () -> load(source))
         : WheelSummary.UNKNOWN;
-  }
-
-  PublishedWheelFileList paths(SourcePackage source) {
-    return list(source).paths();
   }
 
   /// Downloads the whole published wheel, unless it is cached. Returns empty if it is too large or

@@ -1,46 +1,44 @@
-package org.asaman.engine.build.output;
+package org.asaman.engine.build.check;
 
 import java.util.List;
-import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.index.PackageIndexClient;
+import java.util.Optional;
 import org.asaman.engine.index.YankedRelease;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 
 /// Warns if the index has yanked a release that was just built.
-public final class YankedReleaseCheck {
-
-  private final PackageIndexClient index;
-  private final ProgressListener listener;
+public final class YankedReleaseCheck implements WheelCheck<NewWheel> {
+  private final NewWheelChecker.Context context;
 
   /// True once a request to the package index has failed. The remaining packages are then not
   /// checked, to avoid waiting for more failing requests.
   private volatile boolean indexUnreachable;
 
-  public YankedReleaseCheck(PackageIndexClient index, ProgressListener listener) {
-    this.index = index;
-    this.listener = listener;
+  public YankedReleaseCheck(NewWheelChecker.Context context) {
+    this.context = context;
   }
 
-  void check(BuiltWheel wheel) {
-    SourcePackage source = wheel.source();
-    if (wheel.cached() || indexUnreachable || source.kind() != SourcePackage.Kind.ARCHIVE) {
-      return;
+  @Override
+  public Optional<Problem> check(NewWheel wheel) {
+    SourcePackage source = wheel.built().source();
+    if (wheel.built().cached() || indexUnreachable || source.kind() != SourcePackage.Kind.ARCHIVE) {
+      return Optional.empty();
     }
     List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));
     try {
       YankedRelease.find(
               source.release(),
-              index.listFiles(source.name()).stream()
+              context.index().listFiles(source.name()).stream()
                   .filter(file ->
                       file.filename().equals(source.sdist().fileName())
                           && file.mayHaveAnyHash(sdistHashes)))
-          .ifPresent(yanked -> listener.warn(yanked.asDependency()));
+          .ifPresent(yanked -> context.listener().warn(yanked.asDependency()));
     } catch (AsamanException | MachineSetupException _) {
       indexUnreachable = true;
     }
+    return Optional.empty();
   }
 }

@@ -1,4 +1,4 @@
-package org.asaman.engine.build.output;
+package org.asaman.engine.build.check;
 
 import java.util.List;
 import java.util.Map;
@@ -8,12 +8,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.BundledLibrary;
@@ -21,7 +23,7 @@ import org.asaman.formats.wheel.PublishedWheelFileList;
 import org.asaman.formats.wheel.WheelSummary;
 
 /// Finds the built wheels that are much larger than the published ones, and what makes them so.
-public final class WheelSizeCheck {
+public final class WheelSizeCheck implements WheelCheck<NewWheel> {
   private static final int MIN_RATIO = 2;
   private static final long MIN_EXTRA_BYTES = 2_000_000;
   private static final int MAX_LISTED_LIBRARIES = 3;
@@ -30,9 +32,9 @@ public final class WheelSizeCheck {
   private final DiskCacheStore store;
   private final TargetSystem system;
 
-  public WheelSizeCheck(DiskCacheStore store, TargetSystem system) {
-    this.store = store;
-    this.system = system;
+  public WheelSizeCheck(NewWheelChecker.Context context) {
+    this.store = context.store();
+    this.system = context.system();
   }
 
   /// The lines about one large wheel.
@@ -41,11 +43,15 @@ public final class WheelSizeCheck {
   ///   half of the difference
   record Finding(boolean isDueToLibraries, List<String> details) {}
 
-  /// Collects the wheel for [#groupedMessage] if it is much larger than the published one.
-  void check(BuiltWheel wheel, WheelSummary published) {
-    if (!isMuchLarger(wheel.digest().size(), published)) {
-      return;
+  @Override
+  public Optional<Problem> check(NewWheel wheel) {
+    if (isMuchLarger(wheel.built().digest().size(), wheel.published())) {
+      collect(wheel.built(), wheel.published());
     }
+    return Optional.empty();
+  }
+
+  private void collect(BuiltWheel wheel, WheelSummary published) {
     try (ZipArchive archive =
         ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
       Map<String, Long> sizesByPath = new TreeMap<>();
@@ -103,10 +109,11 @@ public final class WheelSizeCheck {
         .collect(Collectors.joining(", "));
   }
 
-  /// Returns one note for all large wheels, with the hint for the first as an example.
-  Optional<Message> groupedMessage() {
+  /// Prints one note for all large wheels, with the hint for the first as an example.
+  @Override
+  public void finish(ProgressListener listener) {
     if (findings.isEmpty()) {
-      return Optional.empty();
+      return;
     }
     int count = findings.size();
     Message message =
@@ -120,7 +127,7 @@ public final class WheelSizeCheck {
           message.withCause(
               "conda-forge builds its libraries with more features, which need more libraries");
     }
-    return Optional.of(
+    listener.note(
         message
             .withAbbreviatedDetails(
                 findings.values().stream().flatMap(finding -> finding.details().stream()).toList())

@@ -1,4 +1,4 @@
-package org.asaman.sync.build;
+package org.asaman.sync.check;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -1,4 +1,4 @@
-package org.asaman.engine.build.output;
+package org.asaman.engine.build.check;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,41 +11,45 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// Finds the hermetic wheels that bundle a [KnownSystemLibrary], and writes one note for them all.
 /// pip would have linked such a wheel to the system's copy, which follows the system's settings.
-public final class BundledSystemLibraryCheck {
+public final class BundledSystemLibraryCheck implements WheelCheck<NewWheel> {
   private static final int MAX_LISTED_PACKAGES = 2;
 
   private final List<Finding> findings = new CopyOnWriteArrayList<>();
   private final DiskCacheStore store;
   private final TargetSystem system;
 
-  public BundledSystemLibraryCheck(DiskCacheStore store, TargetSystem system) {
-    this.store = store;
-    this.system = system;
+  public BundledSystemLibraryCheck(NewWheelChecker.Context context) {
+    this.store = context.store();
+    this.system = context.system();
   }
 
   /// The advice for one package, with the hint that shows its settings.
   record Finding(String name, SystemLibraryAdvice advice, Hint settingsHint) {}
 
-  /// Collects the wheel for [#groupedMessage]. With `system-libraries = []`, the user has already
-  /// chosen to bundle everything. A project's own wheel is for other people's systems.
-  void check(BuiltWheel wheel) {
+  /// Collects the wheel for [#finish]. With `system-libraries = []`, the user has already chosen to
+  /// bundle everything. A project's own wheel is for other people's systems.
+  @Override
+  public Optional<Problem> check(NewWheel newWheel) {
+    BuiltWheel wheel = newWheel.built();
     SourcePackage source = wheel.source();
     Optional<List<String>> systemLibraries = source.config().get(PackageSettings.SYSTEM_LIBRARIES);
     if (!system.bundlesLibraries()
         || source.isLocalProject()
         || systemLibraries.filter(List::isEmpty).isPresent()
         || wheel.grafts().stream().allMatch(graft -> KnownSystemLibrary.of(graft).isEmpty())) {
-      return;
+      return Optional.empty();
     }
     SystemLibraryAdvice.of(WheelLinkGraph.read(store.verifiedPath(wheel.digest()), wheel.grafts()))
         .ifPresent(advice -> {
@@ -58,6 +62,7 @@ public final class BundledSystemLibraryCheck {
               new Finding(
                   wheel.name(), advice, source.settingsHint(describePurpose(advice), settings)));
         });
+    return Optional.empty();
   }
 
   static String describePurpose(SystemLibraryAdvice advice) {
@@ -70,12 +75,13 @@ public final class BundledSystemLibraryCheck {
             .collect(Collectors.joining(", ", "if your system has ", ""));
   }
 
-  Optional<Message> groupedMessage() {
-    return findings.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            describe(
-                findings.stream().distinct().sorted(Comparator.comparing(Finding::name)).toList()));
+  @Override
+  public void finish(ProgressListener listener) {
+    if (!findings.isEmpty()) {
+      listener.note(
+          describe(
+              findings.stream().distinct().sorted(Comparator.comparing(Finding::name)).toList()));
+    }
   }
 
   static Message describe(List<Finding> findings) {

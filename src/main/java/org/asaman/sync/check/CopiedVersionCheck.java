@@ -1,28 +1,32 @@
-package org.asaman.sync.build;
+package org.asaman.sync.check;
 
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.build.check.WheelCheck;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.sync.build.PlannedWheelChecker;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
 
 /// Warns if an update leaves behind a copy of the old locked version in `extra-build-requires`.
 /// Older versions of `--fix` saved such copies.
-final class CopiedVersionCheck {
-  private CopiedVersionCheck() {}
-
-  static void warn(SyncPlan plan, ProgressListener listener) {
-    for (PlannedWheel planned : plan.wheels()) {
-      planned.entry().ifPresent(entry -> warn(plan, planned.target(), entry, listener));
-    }
+record CopiedVersionCheck(PlannedWheelChecker checker) implements WheelCheck<PlannedWheel> {
+  @Override
+  public Optional<Problem> check(PlannedWheel planned) {
+    planned
+        .entry()
+        .ifPresent(
+            entry -> warn(checker.plan(), planned.target(), entry, checker.planner().listener()));
+    return Optional.empty();
   }
 
   private static void warn(

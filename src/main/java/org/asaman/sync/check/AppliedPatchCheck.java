@@ -1,47 +1,31 @@
-package org.asaman.sync.build;
+package org.asaman.sync.check;
 
-import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.build.check.WheelCheck;
 import org.asaman.engine.build.patch.PatchCheckReporter;
 import org.asaman.engine.build.patch.PatchCheckReporter.Purpose;
 import org.asaman.engine.build.patch.PatchCheckResult;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.Problem;
+import org.asaman.sync.build.PatchCheckRunner;
+import org.asaman.sync.build.PlannedWheelChecker;
 import org.asaman.sync.plan.PlannedWheel;
-import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncRequest;
-import org.asaman.sync.read.WheelFile;
 
 /// Checks that the wheels of a sync have their patches.
 ///
 /// It skips a wheel that an earlier sync has checked as strictly and then listed. So a colleague or
 /// a deployment repeats no build for this.
-record PatchCheckStep(WheelBuildService engine, BuildPlanner planner) {
-  /// Returns the results with a failure for each wheel that lacks a fix.
-  BuildResults run(BuildResults start) throws InterruptedException {
-    SyncPlan plan = start.plan();
-    if (plan.project().needsNewLock()) {
-      return start;
+record AppliedPatchCheck(PlannedWheelChecker checker) implements WheelCheck<PlannedWheel> {
+  @Override
+  public Optional<Problem> check(PlannedWheel planned) throws InterruptedException {
+    if (checker.plan().project().needsNewLock()
+        || planned.action() != PlannedWheel.Action.KEEP
+        || planned.patches().isEmpty()
+        || checker.results().hasFailed(planned.line())) {
+      return Optional.empty();
     }
-    PatchCheckRunner runner = new PatchCheckRunner(engine, planner, plan);
-    BuildResults results = start;
-    for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
-      if (!planned.patches().isEmpty() && !results.hasFailed(planned.line())) {
-        List<PackageBuildOutcome> failures =
-            check(planned, runner).stream()
-                .<PackageBuildOutcome>map(problem ->
-                    PackageBuildOutcome.Failed.rejected(planned.lockedRelease(), problem))
-                .toList();
-        results = results.with(planned.target().key(), failures, engine.store());
-      }
-    }
-    return results;
-  }
-
-  private Optional<Problem> check(PlannedWheel planned, PatchCheckRunner runner)
-      throws InterruptedException {
+    PatchCheckRunner runner =
+        new PatchCheckRunner(checker.engine(), checker.planner(), checker.plan());
     SyncRequest request = runner.plan().request();
     boolean mayFix =
         request.mode() == SyncRequest.Mode.FIX
@@ -53,8 +37,7 @@ record PatchCheckStep(WheelBuildService engine, BuildPlanner planner) {
       return Optional.empty();
     }
     PatchCheckReporter reporter = runner.reporter(planned);
-    WheelFile.Origin origin = planned.chosenWheel().origin();
-    if (origin == WheelFile.Origin.BUILT || origin == WheelFile.Origin.CACHED) {
+    if (planned.chosenWheel().isNewlyBuilt()) {
       return reporter.report(runner.run(planned, /* mayBuild= */ true), purpose);
     }
     // An existing wheel must stay usable without a network or a compiler, above all with

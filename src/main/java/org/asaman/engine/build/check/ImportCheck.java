@@ -1,0 +1,51 @@
+package org.asaman.engine.build.check;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.asaman.engine.build.loadtest.WheelLoadChecker;
+import org.asaman.formats.problem.Problem;
+
+/// Imports the modules of a built wheel in a sandbox, and rejects the wheel if it is broken.
+public final class ImportCheck implements WheelCheck<NewWheel> {
+  private final Map<NewWheel, WheelLoadChecker.Verdict> earlyVerdicts = new ConcurrentHashMap<>();
+
+  private final WheelLoadChecker loadChecker;
+
+  public ImportCheck(NewWheelChecker.Context context) {
+
+    this.loadChecker = context.loadChecker();
+  }
+
+  /// Only a first import shows whether the wheel needs a package that it does not declare. So this
+  /// runs the test if it can, and keeps the verdict for [#check].
+  @Override
+  public boolean isReady(NewWheel wheel) throws InterruptedException {
+    if (!needsTest(wheel)) {
+      return true;
+    }
+    loadChecker
+        .testBuiltEarly(wheel.built(), wheel.generatedModules(), wheel.published().paths())
+        .ifPresent(verdict -> earlyVerdicts.put(wheel, verdict));
+    return earlyVerdicts.containsKey(wheel);
+  }
+
+  @Override
+  public Optional<Problem> check(NewWheel wheel) throws InterruptedException {
+    if (!needsTest(wheel)) {
+      return Optional.empty();
+    }
+    WheelLoadChecker.Verdict verdict = earlyVerdicts.remove(wheel);
+    if (verdict == null) {
+      verdict =
+          loadChecker.testBuilt(wheel.built(), wheel.generatedModules(), wheel.published().paths());
+    }
+    wheel.setResults(wheel.results().withLoadResult(verdict.result()));
+    return verdict.rejection();
+  }
+
+  private boolean needsTest(NewWheel wheel) {
+    return loadChecker.needsTest(
+        wheel.built(), wheel.generatedModules(), wheel.published().paths());
+  }
+}

@@ -1,0 +1,77 @@
+package org.asaman.engine.build.check;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.scheduler.WheelCheckResults;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.build.wheel.GeneratedFileFinder;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.formats.wheel.WheelSummary;
+import org.asaman.formats.wheel.WheelSummaryComparison;
+
+/// A wheel that was just built, with the facts that several checks share.
+public final class NewWheel {
+  private final BuiltWheel built;
+  private final NewWheelChecker.Context context;
+  private final Supplier<Optional<WheelSummaryComparison>> comparison = new Lazy<>(this::compare);
+  private final Supplier<List<String>> generatedModules = new Lazy<>(this::findGeneratedModules);
+  private volatile WheelCheckResults results;
+
+  NewWheel(BuiltWheel built, NewWheelChecker.Context context) {
+    this.built = built;
+    this.context = context;
+    this.results =
+        new WheelCheckResults(
+            Optional.empty(), List.of(), built.prebuiltBinaries(), Optional.empty());
+  }
+
+  public BuiltWheel built() {
+    return built;
+  }
+
+  /// Returns what the JSON report says about the checks that have run.
+  public WheelCheckResults results() {
+    return results;
+  }
+
+  void setResults(WheelCheckResults newResults) {
+    results = newResults;
+  }
+
+  /// Lists the published wheel. The listing has no files if that wheel is missing or unreadable.
+  WheelSummary published() {
+    return context.publishedWheels().list(built.source());
+  }
+
+  /// Returns the comparison with the published wheel, or empty if either wheel cannot be read.
+  Optional<WheelSummaryComparison> comparison() {
+    return comparison.get();
+  }
+
+  /// Returns the Python files of a pure wheel that match neither the published wheel nor the sdist.
+  /// Nobody has run that code yet.
+  List<String> generatedModules() {
+    return generatedModules.get();
+  }
+
+  private List<String> findGeneratedModules() {
+    Set<String> changedModules =
+        comparison().stream()
+            .flatMap(differences -> differences.changedFiles().keySet().stream())
+            .filter(path -> path.endsWith(".py"))
+            .collect(Collectors.toSet());
+    return built.pure() && !changedModules.isEmpty()
+        ? GeneratedFileFinder.find(built, changedModules::contains, context.store())
+        : List.of();
+  }
+
+  private Optional<WheelSummaryComparison> compare() {
+    return published().files().isEmpty()
+        ? Optional.empty()
+        : WheelSummary.read(context.store().verifiedPath(built.digest()))
+            .map(summary -> new WheelSummaryComparison(summary, published()));
+  }
+}

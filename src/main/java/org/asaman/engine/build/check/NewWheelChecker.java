@@ -1,0 +1,119 @@
+package org.asaman.engine.build.check;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildLogReporter;
+import org.asaman.engine.build.loadtest.DependencyWheelFinder;
+import org.asaman.engine.build.loadtest.WheelLoadChecker;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.wheel.WheelSummary;
+
+/// Runs the checks of the wheels that one run has built or downloaded.
+public final class NewWheelChecker {
+  /// Runs right after a build. A problem counts as a failure of that build.
+  public static final WheelCheckStage<Context, NewWheel> BUILT = new WheelCheckStage<>();
+
+  /// Runs once the dependencies of a built wheel are there, or else after the last build.
+  public static final WheelCheckStage<Context, NewWheel> INSTALLABLE = new WheelCheckStage<>();
+
+  /// Runs after the last build, for each wheel that `only-binary` takes from the index.
+  public static final WheelCheckStage<Context, PackageBuildOutcome.Published> DOWNLOADED =
+      new WheelCheckStage<>();
+
+  private final Context context;
+  private final List<WheelCheck<NewWheel>> builtChecks;
+  private final List<WheelCheck<NewWheel>> installableChecks;
+  private final List<WheelCheck<PackageBuildOutcome.Published>> downloadedChecks;
+
+  /// What the checks of new wheels may use.
+  ///
+  /// @param index the index that has the sdists and the published wheels
+  /// @param hasBuildLock true if a build lock pins the build dependencies
+  public record Context(
+      DiskCacheStore store,
+      TargetSystem system,
+      PackageIndexClient index,
+      PublishedWheelLister publishedWheels,
+      WheelLoadChecker loadChecker,
+      BuildLogReporter logs,
+      boolean hasBuildLock,
+      ProgressListener listener) {}
+
+  public NewWheelChecker(List<WheelCheckStage.Entry<?, ?>> entries, Context context) {
+    this.context = context;
+    builtChecks = create(BUILT.select(entries));
+    installableChecks = create(INSTALLABLE.select(entries));
+    downloadedChecks = create(DOWNLOADED.select(entries));
+  }
+
+  private <W> List<WheelCheck<W>> create(List<Function<Context, WheelCheck<W>>> constructors) {
+    return constructors.stream().map(constructor -> constructor.apply(context)).toList();
+  }
+
+  /// Returns the wheels that an import test may install as dependencies.
+  public DependencyWheelFinder dependencies() {
+    return context.loadChecker().wheels();
+  }
+
+  /// Fetches the listing of the published wheel, so that no check waits for it after the build.
+  public void prefetch(SourcePackage source) {
+    WheelSummary _ = context.publishedWheels().list(source);
+  }
+
+  /// Runs the stage [#BUILT], and throws its first problem.
+  public NewWheel checkBuilt(BuiltWheel built) throws InterruptedException {
+    NewWheel wheel = new NewWheel(built, context);
+    AsamanException.throwIfAny(findProblem(builtChecks, wheel).stream().toList());
+    return wheel;
+  }
+
+  /// Returns true if [#checkInstallable] need not wait for the other builds.
+  public boolean isReady(NewWheel wheel) throws InterruptedException {
+    for (WheelCheck<NewWheel> check : installableChecks) {
+      if (!check.isReady(wheel)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  public Optional<Problem> checkInstallable(NewWheel wheel) throws InterruptedException {
+    return findProblem(installableChecks, wheel);
+  }
+
+  public Optional<Problem> checkDownloaded(PackageBuildOutcome.Published wheel)
+      throws InterruptedException {
+    return findProblem(downloadedChecks, wheel);
+  }
+
+  /// Prints the messages that the checks have collected about several wheels.
+  public void finish(ProgressListener listener) throws InterruptedException {
+    for (WheelCheck<?> check :
+        Stream.of(builtChecks, installableChecks, downloadedChecks)
+            .flatMap(List::stream)
+            .toList()) {
+      check.finish(listener);
+    }
+  }
+
+  private static <W> Optional<Problem> findProblem(List<WheelCheck<W>> checks, W wheel)
+      throws InterruptedException {
+    for (WheelCheck<W> check : checks) {
+      Optional<Problem> problem = check.check(wheel);
+      if (problem.isPresent()) {
+        return problem;
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,27 @@
+package org.asaman.engine.build.check;
+
+import java.util.List;
+import java.util.function.Function;
+
+/// A point in a build or a sync at which some of the checks run.
+///
+/// @param <C> the argument of the checks' constructors
+/// @param <W> the wheel that the checks get
+public final class WheelCheckStage<C, W> {
+  /// An entry in the list of all checks.
+  public record Entry<C, W>(WheelCheckStage<C, W> stage, Function<C, WheelCheck<W>> constructor) {}
+
+  /// Returns the entry for a check that runs at this stage.
+  public Entry<C, W> runs(Function<C, WheelCheck<W>> constructor) {
+    return new Entry<>(this, constructor);
+  }
+
+  /// Returns the constructors of this stage's checks, in the order of `entries`.
+  @SuppressWarnings("unchecked") // An entry has the type arguments of its stage.
+  public List<Function<C, WheelCheck<W>>> select(List<Entry<?, ?>> entries) {
+    return entries.stream()
+        .filter(entry -> entry.stage().equals(this))
+        .map(entry -> ((Entry<C, W>) entry).constructor())
+        .toList();
+  }
+}

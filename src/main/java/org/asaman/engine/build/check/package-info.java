@@ -1,0 +1,19 @@
+/// Defines what a check of a wheel is, and has the checks that need no sync. `WheelChecks` in the
+/// `sync` layer lists all checks in their order.
+///
+/// Start at [WheelCheck]. [NewWheelChecker] runs the checks of a wheel that was just built or
+/// downloaded.
+///
+/// [MissingWheelFilesCheck] compares a wheel's file names with those of the published wheel, which
+/// [PublishedWheelLister] reads. [WheelContentCheck] compares the entry points, the requirements
+/// and the reported version. If the wheel has generated code or machine code, [ImportCheck] imports
+/// it once its dependencies are there. If that test misses a module, it is repeated after all
+/// builds, with the wheels that have the module.
+///
+/// Two checks tell the user what bundling libraries has changed:
+///
+/// - [BundledSystemLibraryCheck] notes the libraries that behave differently in a wheel, such as
+///   OpenSSL. [KnownSystemLibrary] lists them. [SystemLibraryAdvice] uses the [WheelLinkGraph] to
+///   find which of them the wheel can take from the system instead.
+/// - [WheelSizeCheck] notes the wheels that are much larger than the published ones.
+package org.asaman.engine.build.check;

@@ -1,0 +1,145 @@
+package org.asaman.sync.check;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.check.WheelCheck;
+import org.asaman.engine.build.loadtest.KeptWheel;
+import org.asaman.engine.build.loadtest.PackagingTools;
+import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.sync.build.PlannedWheelChecker;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.WheelFile;
+
+/// Tests that a kept wheel still loads after the application has updated a package that the wheel
+/// was built with, such as numpy. It also tests a shared wheel on each target that locks another
+/// version of such a package than the target that built it. Otherwise it starts nothing.
+final class KeptWheelCheck implements WheelCheck<PlannedWheel> {
+  private final PlannedWheelChecker checker;
+  private final SyncPlan plan;
+  private final Map<PythonBuildTarget, List<Release>> updatesByTarget = new HashMap<>();
+
+  KeptWheelCheck(PlannedWheelChecker checker) {
+    this.checker = checker;
+    this.plan = checker.plan();
+  }
+
+  @Override
+  public Optional<Problem> check(PlannedWheel planned) throws InterruptedException {
+    if (plan.project().needsNewLock()
+        || planned.entry().isEmpty()
+        || checker.results().hasFailed(planned.line())) {
+      return Optional.empty();
+    }
+    Set<ProjectName> updatedTools = findUpdatedTools(planned);
+    if (updatedTools.isEmpty()) {
+      return Optional.empty();
+    }
+    SyncTarget target = planned.target();
+    WheelFile wheel = planned.chosenWheel();
+    PlannedWheel original = plan.original(planned);
+    Map<ProjectName, Path> workingWheels = new HashMap<>(findPreviousWheels(target));
+    if (wheel.isNewlyBuilt()) {
+      workingWheels.putAll(findInstallableWheels(original.target(), target));
+    }
+    return checker
+        .loadChecker(target)
+        .testKept(
+            new KeptWheel(
+                wheel.file(),
+                original.entry().orElseThrow(),
+                target
+                    .input()
+                    .config()
+                    .forPackage(wheel.release().name(), wheel.release().version())
+                    .file(),
+                updatedTools,
+                workingWheels));
+  }
+
+  /// Returns the wheel's build tools that its target now has in another version.
+  private Set<ProjectName> findUpdatedTools(PlannedWheel planned) {
+    WheelFile wheel = planned.chosenWheel();
+    List<Release> untestedReleases = findUntestedReleases(planned);
+    if (untestedReleases.isEmpty()) {
+      return Set.of();
+    }
+    return plan.original(planned).entry().orElseThrow().buildRequirements().stream()
+        .filter(tool -> !wheel.name().isForAnyPlatform() || !PackagingTools.contains(tool.name()))
+        .filter(tool ->
+            untestedReleases.stream()
+                .anyMatch(release -> release.name().equals(tool.name()) && !release.equals(tool)))
+        .map(Release::name)
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns the target's releases that the wheel has not been imported with.
+  private List<Release> findUntestedReleases(PlannedWheel planned) {
+    if (!planned.chosenWheel().isNewlyBuilt()) {
+      return findUpdates(planned.target());
+    }
+    if (planned.action() != PlannedWheel.Action.SHARE) {
+      return List.of();
+    }
+    // A new wheel was tested with all packages of the target that built it, but with no others.
+    Collection<Release> testedReleases = plan.original(planned).target().lock().releases();
+    return plan.finished(planned.target()).keySet().stream()
+        .filter(release -> !testedReleases.contains(release))
+        .toList();
+  }
+
+  private List<Release> findUpdates(SyncTarget target) {
+    return updatesByTarget.computeIfAbsent(
+        target.key(),
+        _ ->
+            plan.finished(target).keySet().stream()
+                .filter(release -> isNew(release, plan.project(), target))
+                .toList());
+  }
+
+  /// Returns those wheels of `builder` that `target` can install too.
+  private Map<ProjectName, Path> findInstallableWheels(SyncTarget builder, SyncTarget target) {
+    return plan.finished(builder).entrySet().stream()
+        .filter(wheel -> target.python().canInstall(WheelName.of(wheel.getValue())))
+        .collect(
+            Collectors.toMap(
+                wheel -> wheel.getKey().name(), Map.Entry::getValue, (first, _) -> first));
+  }
+
+  /// Whether the target did not have this release after the last successful sync. A failed sync may
+  /// have written the lock, but never the verified file.
+  private static boolean isNew(Release release, SyncProject project, SyncTarget target) {
+    return !project.listed().has(release)
+        || (project.newLock().isPresent()
+            && project
+                .committedLock()
+                .flatMap(lock -> lock.find(target.key()))
+                .filter(lock -> lock.releases().contains(release))
+                .isEmpty());
+  }
+
+  private Map<ProjectName, Path> findPreviousWheels(SyncTarget target) {
+    SyncProject project = plan.project();
+    List<Release> updates = findUpdates(target);
+    return project.allWheels().stream()
+        .filter(wheel ->
+            project.listed().has(wheel)
+                && target.python().canInstall(wheel.name())
+                && updates.stream().noneMatch(wheel.release()::isBuildOf))
+        .collect(
+            Collectors.toMap(
+                wheel -> wheel.release().name(), WheelFile::file, (first, _) -> first));
+  }
+}

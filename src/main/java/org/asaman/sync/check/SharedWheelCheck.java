@@ -1,0 +1,83 @@
+package org.asaman.sync.check;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.build.check.WheelCheck;
+import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.wheel.NormalizedWheelFileList;
+import org.asaman.sync.build.BuildResults;
+import org.asaman.sync.build.PlannedWheelChecker;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.WheelFile;
+
+/// Checks that a wheel with the stable ABI loads in each Python that shares it.
+final class SharedWheelCheck implements WheelCheck<PlannedWheel> {
+  private final PlannedWheelChecker checker;
+  private final BuildResults builds;
+  private final Map<PythonBuildTarget, Boolean> mayImportByTarget = new HashMap<>();
+
+  SharedWheelCheck(PlannedWheelChecker checker) {
+    this.checker = checker;
+    this.builds = checker.results();
+  }
+
+  @Override
+  public Optional<Problem> check(PlannedWheel planned) throws InterruptedException {
+    if (builds.plan().project().needsNewLock() || !isShared(planned)) {
+      return Optional.empty();
+    }
+    return needsImport(planned)
+            && mayImportByTarget.computeIfAbsent(
+                planned.target().key(), _ -> mayImport(planned.target()))
+        ? checker.loadChecker(planned.target()).testOnOtherPython(planned.chosenWheel().file())
+        : checkModuleNames(planned);
+  }
+
+  private boolean isShared(PlannedWheel planned) {
+    return planned.action() == PlannedWheel.Action.SHARE
+        && planned.entry().isPresent()
+        && !builds.hasFailed(planned.line())
+        && !planned.chosenWheel().name().isForAnyPlatform();
+  }
+
+  /// The import test needs the target's Python, so it runs only for a new wheel or a new target.
+  private boolean needsImport(PlannedWheel planned) {
+    SyncProject project = builds.plan().project();
+    WheelFile wheel = planned.chosenWheel();
+    return wheel.name().tags().stream().anyMatch(tag -> tag.abi().startsWith("abi3"))
+        && (project.committedLock().flatMap(lock -> lock.find(planned.target().key())).isEmpty()
+            || !project.listed().has(wheel));
+  }
+
+  /// Returns false if this check fails anyway, so that a target's Python is not worth downloading.
+  private boolean mayImport(SyncTarget target) {
+    return checker.results().outcomes().size() == builds.outcomes().size()
+        && builds.plan().wheels(target).stream()
+            .noneMatch(planned -> isShared(planned) && checkModuleNames(planned).isPresent());
+  }
+
+  private static Optional<Problem> checkModuleNames(PlannedWheel planned) {
+    WheelFile wheel = planned.chosenWheel();
+    String python = planned.target().key().python();
+    if (PythonVersionName.OLDEST_FIRST.compare(python, "3.15") >= 0) {
+      return Optional.empty();
+    }
+    return ZipArchive.listFileNames(wheel.file()).orElse(List.of()).stream()
+        .filter(NormalizedWheelFileList::needsPython315)
+        .findFirst()
+        .map(path ->
+            new Problem.BadFile(
+                wheel.fileName(),
+                "Python " + python + " cannot find the module " + DisplayTextSanitizer.escape(path),
+                Hint.of("to rebuild the wheel, run `asaman sync` without `--locked`")));
+  }
+}

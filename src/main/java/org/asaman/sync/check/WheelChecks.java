@@ -1,0 +1,51 @@
+package org.asaman.sync.check;
+
+import static org.asaman.engine.build.check.NewWheelChecker.BUILT;
+import static org.asaman.engine.build.check.NewWheelChecker.DOWNLOADED;
+import static org.asaman.engine.build.check.NewWheelChecker.INSTALLABLE;
+import static org.asaman.sync.build.PlannedWheelChecker.ACCEPTED;
+import static org.asaman.sync.build.PlannedWheelChecker.FINAL;
+import static org.asaman.sync.build.PlannedWheelChecker.FIXABLE;
+import static org.asaman.sync.build.PlannedWheelChecker.SHARED;
+
+import java.util.List;
+import org.asaman.engine.build.check.BuildWarningCheck;
+import org.asaman.engine.build.check.BundledSystemLibraryCheck;
+import org.asaman.engine.build.check.ImportCheck;
+import org.asaman.engine.build.check.MissingWheelFilesCheck;
+import org.asaman.engine.build.check.PublishedImportCheck;
+import org.asaman.engine.build.check.WheelCheckStage;
+import org.asaman.engine.build.check.WheelContentCheck;
+import org.asaman.engine.build.check.WheelSizeCheck;
+import org.asaman.engine.build.check.YankedReleaseCheck;
+import org.asaman.sync.build.BuildPythonCheck;
+
+/// The checks of a wheel, in the order in which they run.
+///
+/// `asaman build` and `asaman sync` run the first three stages for each wheel that they build or
+/// download. A sync then runs the other stages for all its wheels, whether new, kept or shared.
+///
+/// `WheelBuilder` has already refused a wheel that is malformed or has the wrong tag. That is part
+/// of the build, so it also applies to build tools and to the rebuilds of `asaman verify`.
+public final class WheelChecks {
+  public static final List<WheelCheckStage.Entry<?, ?>> ALL =
+      List.of(
+          BUILT.runs(BuildWarningCheck::new),
+          BUILT.runs(YankedReleaseCheck::new),
+          BUILT.runs(MissingWheelFilesCheck::new),
+          BUILT.runs(WheelContentCheck::new),
+          BUILT.runs(WheelSizeCheck::new),
+          BUILT.runs(BundledSystemLibraryCheck::new),
+          INSTALLABLE.runs(ImportCheck::new),
+          DOWNLOADED.runs(PublishedImportCheck::new),
+          FIXABLE.runs(KeptWheelCheck::new),
+          FIXABLE.runs(AppliedPatchCheck::new),
+          SHARED.runs(SharedWheelCheck::new),
+          FINAL.runs(_ -> new BuildPythonCheck()),
+          FINAL.runs(ReproducibilityCheck::new),
+          ACCEPTED.runs(BuildPythonDependencyCheck::new),
+          ACCEPTED.runs(CopiedVersionCheck::new),
+          ACCEPTED.runs(OnlyBinarySdistCheck::new));
+
+  private WheelChecks() {}
+}
