@@ -144,7 +144,8 @@ record PythonDiscovery(
                 .filter(folder -> !folder.endsWith("shims"))
                 .flatMap(
                     folder -> listMatching(folder, "python3.{[0-9],[0-9][0-9],[0-9][0-9]t}", "")),
-            listMatching(pyenv.resolve("versions"), "3.*", "bin/python3"),
+            // Skip Python 3.7 and older. They are unsupported, and each run would probe them again.
+            listMatching(pyenv.resolve("versions"), "3.{[89],[1-9][0-9]}*", "bin/python3"),
             listMatching(
                 folderFromEnv("UV_PYTHON_INSTALL_DIR").orElse(data.resolve("uv/python")),
                 "cpython-3.*",

@@ -67,7 +67,8 @@ record PythonInterpreterInspector(
             ClasspathResources.text("engine/python/describe.py"),
             programRunner.fingerprint(),
             program.toString(),
-            Path.of("").toAbsolutePath().toString(),
+            // Only a pyenv shim chooses its Python by the working directory.
+            isPyenvShim(program) ? Path.of("").toAbsolutePath().toString() : "",
             environment.getOrDefault("PYENV_VERSION", ""),
             System.getProperty("os.version"));
     JsonNode info =
@@ -161,7 +162,7 @@ record PythonInterpreterInspector(
     info.path("libraries").valueStream().forEach(path -> files.add(Path.of(path.asString(""))));
     files.add(folder.resolve("pyvenv.cfg"));
     files.add(folder.resolveSibling("pyvenv.cfg"));
-    if (folder.endsWith("shims") && Files.isDirectory(folder.resolveSibling("versions"))) {
+    if (isPyenvShim(program)) {
       // pyenv selects a Python by its global version file and by .python-version files.
       files.add(folder.resolveSibling("version"));
       Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
@@ -170,6 +171,11 @@ record PythonInterpreterInspector(
       return Optional.empty();
     }
     return programRunner.isHost() ? Optional.of(files) : Optional.empty();
+  }
+
+  private static boolean isPyenvShim(Path program) {
+    Path folder = program.resolveSibling("");
+    return folder.endsWith("shims") && Files.isDirectory(folder.resolveSibling("versions"));
   }
 
   /// Returns the files that determine which Python an asdf or mise shim starts. These are the shim,
