@@ -20,7 +20,7 @@ from harness.index import Index
 from harness.project import AUTHOR, Project
 from harness.shared import Shared
 
-pytest_plugins = ["harness.parts", "harness.progress", "harness.browser", "harness.resident_jvm"]
+pytest_plugins = ["harness.parts", "harness.processor_time", "harness.progress", "harness.browser", "harness.resident_jvm"]
 pytest.register_assert_rewrite("installation.installations", "installation.emulation", "hermetic.frozen_samples")
 # Set E2E_FOLDER to choose the tests' working directory. The tests then delete nothing, so the next run can reuse their files.
 RUN_FOLDER_VARIABLE = "E2E_FOLDER"
@@ -105,9 +105,17 @@ def shared():
 
 @pytest.fixture(scope="module")
 def workspace(shared, resident_jvm, request):
-    """Provides a temporary directory for all tests of one test file. These tests also share one asaman cache."""
+    """Provides a temporary directory for all tests of one test file. These tests also share one asaman cache.
+
+    That cache starts as a copy of `shared.prepared_cache()`, unless the file has the marker `conda` or `empty_cache`.
+    """
     folder = create_world_readable_temp_folder(request.path.stem.removeprefix("test_"), os.environ[RUN_FOLDER_VARIABLE])
-    cache = shared.conda_cache if request.node.get_closest_marker("conda") else folder / "cache"
+    cache = folder / "cache"
+    if request.node.get_closest_marker("conda"):
+        cache = shared.conda_cache
+    elif not request.node.get_closest_marker("empty_cache"):
+        cache.mkdir()
+        subprocess.run(["cp", "-a", shared.prepared_cache(), cache], check=True)
     needs_cold_jvm = request.config.option.cold_jvm or request.node.get_closest_marker("cold_jvm")
     yield Project(folder, shared.directory.env | {"XDG_CACHE_HOME": str(cache)}, None if needs_cold_jvm else resident_jvm)
     remove_folder_if_cleanup_is_enabled(folder)

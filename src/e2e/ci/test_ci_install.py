@@ -43,6 +43,7 @@ def test_action_prefers_find_links_wheel_over_newer_asaman_on_index(github_actio
     github_action.project.run([github_action.bin / "uv", "--version"], f"uv {PINNED_UV_VERSION}")
 
 
+@pytest.mark.rotating
 def test_action_uses_its_own_copy_of_asaman_if_the_version_matches(github_action):
     github_action.install(version=">=1")
     assert (github_action.bin / "asaman").samefile(CHECKOUT / "asaman")
@@ -77,6 +78,7 @@ def test_gitlab_examples_pin_the_uv_of_this_checkout(file):
     assert version == PINNED_UV_VERSION and digest in (CHECKOUT / "tools/pins/uv.txt").read_text()
 
 
+@pytest.mark.rotating
 def test_action_fails_on_unknown_mode_input_or_on_windows(github_action):
     github_action.install('"mode" must be', code=2, mode="verfy")
     github_action.env["RUNNER_OS"] = "Windows"

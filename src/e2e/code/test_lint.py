@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 from harness import CHECKOUT
 
+pytestmark = pytest.mark.empty_cache
 REQUIREMENT = r"""(^|[["' ])asaman *(\[[a-z,]*\])? *([<>=!~]=|[<>]) *[0-9]"""
 INSTALLER = "(pip|pipx|tool) (install|download|run)|uv add|uvx|--(spec|from|with)|requires *=|dependencies *[:=]"
 INSTALL_BY_NAME = rf"""{REQUIREMENT}|({INSTALLER})( +(-[a-zA-Z-]+|\[)| *\[?"[^"]*",)* *\[?["']?asaman($|["'`$]|@| [^@])"""

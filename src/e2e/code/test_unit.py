@@ -1,6 +1,6 @@
 """Runs the Java tests, Error Prone and the format check.
 
-These tests are in one file so that they run sequentially. The first test compiles the code, and later tests reuse the classes.
+These tests are in one file so that they run sequentially, as they share Maven's build directory.
 """
 
 import pytest
@@ -26,14 +26,17 @@ def checkout(shared):
 
 
 @pytest.mark.main
-def test_quick_java_tests_pass(checkout, subtests):
+@pytest.mark.included_in("test_all_java_tests_and_maven_checks_pass")
+def test_quick_java_tests_pass(checkout, subtests, request):
     maven.run_tests(checkout, subtests, "target", "test", maven.format_test_filter_option(java_tests.list_quick_classes()))
+    maven.report_processor_times(checkout / "target", request.node)
 
 
 @mark_optional_prerequisites
-def test_slow_java_tests_and_maven_checks_pass(checkout, subtests):
-    quick_classes = [f"!{name}" for name in java_tests.list_quick_classes()]
-    maven.run_tests(checkout, subtests, "target", "verify", maven.format_test_filter_option(["**/*Test", *quick_classes]))
+def test_all_java_tests_and_maven_checks_pass(checkout, subtests, request):
+    share = request.config.option.share
+    maven.run_tests(checkout, subtests, "target", "verify", *([f"-Dshare={share}"] if share else []))
+    maven.report_processor_times(checkout / "target", request.node)
 
 
 @pytest.mark.fast(only=True)
@@ -60,6 +63,7 @@ def test_java_package_to_test_mapping_has_no_stale_entries():
 
 
 @pytest.mark.fast
+@pytest.mark.rotating
 def test_java_test_selection_includes_tests_that_cover_a_changed_file():
     packages = java_tests.find_packages(["src/main/java/org/asaman/sync/verify/ProjectVerifier.java", "README.md"])
     assert "org/asaman/apps/cli/VerifyWheelsPropertyTest" in java_tests.list_test_classes_for_packages(packages)

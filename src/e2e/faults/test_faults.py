@@ -15,6 +15,7 @@ from harness import packages, seed
 from harness.checkouts import find_built_program
 from harness.index import JSON_PAGE
 
+pytestmark = pytest.mark.empty_cache
 BUILD = 'build "$REQUIREMENTS" -o wheels --cache-dir store'
 DENY_FEATURE = 'python3 "$CHECKOUT/src/test/python/deny.py"'
 

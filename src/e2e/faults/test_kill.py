@@ -17,7 +17,7 @@ from harness.project import wait_for
 
 # These tests measure a build's duration to choose when to interrupt the next build, so both builds must start the same way.
 # The cold_jvm marker starts a new JVM for every asaman command.
-pytestmark = pytest.mark.cold_jvm
+pytestmark = [pytest.mark.cold_jvm, pytest.mark.empty_cache]
 PACKAGE_NAMES = ("six", "idna", "zipp", "markupsafe")
 PINS = packages.example_pins(*PACKAGE_NAMES)
 BUILD_ARGUMENTS = "-r requirements.txt -o wheels"

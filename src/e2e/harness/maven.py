@@ -8,9 +8,11 @@ from xml.etree import ElementTree
 
 import pytest
 
-from harness import seed
+from harness import processor_time, seed
 
 MAX_ERROR_LINES = 60
+# ProcessorTimeRecorder.java writes a file for each test class into this subdirectory of the build directory.
+PROCESSOR_TIMES = "surefire-reports/processor-times"
 # Enlarge the heap and the code cache of Maven's JVM. With the defaults, the Error Prone linter wastes much time on GC and JIT recompilation.
 JVM_OPTIONS = "-Xms2g -XX:ReservedCodeCacheSize=256m"
 # -Dconcat makes javac store concatenated strings in a form that SystemPathsTest can find in class files.
@@ -45,7 +47,7 @@ def run_tests(checkout, subtests, target, *goals):
     reports = checkout / target / "surefire-reports"
     shutil.rmtree(reports, ignore_errors=True)
     with subtests.test("the build"):
-        run_maven_with_log_file(checkout, target, goals)
+        run_maven_with_log_file(checkout, target, [f"-DprocessorTimes={checkout / target / PROCESSOR_TIMES}", *goals])
     cases = [case for report in sorted(reports.glob("TEST-*.xml")) for case in ElementTree.parse(report).iter("testcase")]
     assert cases, "Maven ran no tests"
     for case in cases:
@@ -55,3 +57,9 @@ def run_tests(checkout, subtests, target, *goals):
                     pytest.skip(outcome.get("message", ""))
                 if outcome.tag in ("failure", "error"):
                     pytest.fail(outcome.text or "", pytrace=False)
+
+
+def report_processor_times(target, test):
+    """Adds the processor time of each Java test class to the table at the end of the run. The time of the pytest `test` includes them."""
+    times = {file.name: float(file.read_text()) for file in (target / PROCESSOR_TIMES).iterdir()}
+    test.user_properties.append((processor_time.PROPERTY, times))

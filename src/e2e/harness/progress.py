@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 
 import pytest
 
+from harness import processor_time
+
 # If a pytest-xdist worker crashes, the report for its test has this value in `report.when`, and no "teardown" report follows.
 CRASH_PHASE = "???"
 
@@ -34,6 +36,7 @@ def format_elapsed_time(start):
 class FileResult:
     start: float = field(default_factory=time.monotonic)
     outcomes: Counter = field(default_factory=Counter)
+    processor_seconds: float = 0
 
 
 class Progress:
@@ -78,8 +81,10 @@ class Progress:
 
     def pytest_runtest_logreport(self, report):
         category, _, _ = self.config.hook.pytest_report_teststatus(report=report, config=self.config)
+        file = path_from_nodeid(report.nodeid)
         if category:
-            self.results[path_from_nodeid(report.nodeid)].outcomes[category] += 1
+            self.results[file].outcomes[category] += 1
+        self.results[file].processor_seconds += processor_time.get_times(report)[file]
         if report.failed:
             subtest = f" [{report.context.msg}]" if isinstance(report, pytest.SubtestReport) else ""
             self.print_progress_line(f"{category.upper()} {report.nodeid}{subtest}", red=True)
@@ -93,7 +98,7 @@ class Progress:
         if file not in map(path_from_nodeid, self.collected_tests - self.finished_tests):
             result = self.results[file]
             counts = ", ".join(f"{count} {category}" for category, count in sorted(result.outcomes.items()))
-            self.print_progress_line(f"{file}  {counts} in {format_elapsed_time(result.start)}")
+            self.print_progress_line(f"{file}  {counts} in {format_elapsed_time(result.start)}, {result.processor_seconds:.0f}s of processor time")
 
     def print_running_tests_when_output_stalls(self):
         """Lists the running tests after a long silence, so that a slow test does not look like a hang."""

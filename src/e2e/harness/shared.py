@@ -12,6 +12,7 @@ import sys
 import pytest
 
 from harness import CHECKOUT
+from harness.packages import example_pins, tiny
 
 DEBIAN_PACKAGES_BY_KIND = {
     "c": "gcc libc6-dev libffi-dev pkg-config python3-dev python3-pip",
@@ -49,6 +50,18 @@ class Shared:
                 make(self.directory.at(folder)) if callable(make) else self.directory.at(folder).run(make)
                 done.touch()
         return folder
+
+    def prepared_cache(self):
+        """Returns an asaman cache for tests to copy. It has no wheel of a package that a test builds.
+
+        It describes this machine's Pythons and compilers, and has the sdists and build environments of the packages that most tests use.
+        """
+
+        def populate(folder):
+            folder.write(tiny("unused") | {"requirements.txt": example_pins("six", "idna", "markupsafe")})
+            folder.at(XDG_CACHE_HOME=folder).run("asaman lock requirements.txt; asaman build -s unused-1.0.tar.gz; asaman verify wheels")
+
+        return self.create_once("prepared-cache", populate) / "asaman"
 
     def debian_root(self, kind):
         """Returns the path of a tar archive of a Debian 12 root file system. `kind` selects its compilers, and is "c" or "rust"."""

@@ -25,7 +25,7 @@ from installation.installations import (
     command_prefix_hiding_java,
 )
 
-pytestmark = [pytest.mark.root, pytest.mark.openssl, pytest.mark.slow]
+pytestmark = [pytest.mark.root, pytest.mark.openssl, pytest.mark.slow, pytest.mark.empty_cache]
 # The fixture home_with_asaman is slow, because it downloads a JDK and compiles asaman. CI skips the tests that use it.
 # CI runs test_install_with_java.py instead, which is faster.
 HEAVY = {"home_with_asaman"}
@@ -84,11 +84,13 @@ def test_asaman_run_by_uvx_reads_pip_config_of_activated_venv(home_with_asaman, 
 
 
 @pytest.mark.parametrize("version", ["3.8", "3.9"])
+@pytest.mark.rotating
 def test_build_dependencies_of_asaman_resolve_on_python_3_8_and_3_9(project, version):
     project.write({"build.in": "\n".join(tomllib.loads((CHECKOUT / "pyproject.toml").read_text())["build-system"]["requires"])})
     project.run(f"uv venv -q --python {PYTHON} venv; uv pip compile --python venv --python-version {version} build.in", "hatchling==")
 
 
+@pytest.mark.rotating
 def test_pip_install_of_asaman_prints_single_error_when_jdk_download_fails(project):
     copy_checkout(project.at("source"))
     project.run(f"uv venv -q --seed --python {PYTHON} venv")

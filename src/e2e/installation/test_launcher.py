@@ -10,6 +10,7 @@ from harness.checkouts import copy_checkout
 from harness.project import ONE_ERROR, as_user, wait_for
 from installation.installations import command_prefix_hiding_java
 
+pytestmark = pytest.mark.empty_cache
 HEAVY = {"checkout_after_first_run"}
 MAIN_JAVA = "src/main/java/org/asaman/apps/cli/Main.java"
 
@@ -120,10 +121,12 @@ def test_launcher_replaces_own_process_with_jvm(project):
         wait_for(lambda: os.readlink(f"/proc/{process.pid}/exe").endswith("/bin/java"))
 
 
+@pytest.mark.rotating
 def test_launcher_prints_same_version_as_java_without_starting_it(project):
     assert project.run("ulimit -v 1000000; asaman --version; asaman -V") == 2 * project.run("asaman-generate --version --quiet")
 
 
+@pytest.mark.rotating
 def test_launcher_reports_low_address_space_limit_as_single_error(project):
     project.run("ulimit -v 1000000; asaman --help > out", "Could not reserve enough space", ONE_ERROR, code=2)
     assert project.read("out") == ""
@@ -137,6 +140,7 @@ def test_launcher_reports_low_thread_limit(checkout_after_first_run):
     )
 
 
+@pytest.mark.rotating
 def test_launcher_reports_corrupted_jar_as_single_error(project):
     os.truncate(copy_checkout(project, built=True).find_one(".tools/app-*/asaman.jar"), 1000)
     project.run("./asaman --help > /dev/null", "Could not find or load main class", ONE_ERROR, code=2)

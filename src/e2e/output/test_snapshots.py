@@ -14,6 +14,7 @@ from harness.packages import make_sdist, make_wheel, pack_wheel, read_archive, s
 from harness.project import free_port, wait_for
 from harness.snapshots import FOLDER, Snapshots
 
+pytestmark = pytest.mark.empty_cache
 # This is the source of the build backend that all test packages use. It packs one module, named after the package, into a wheel.
 BACKEND = r"""
 import base64, hashlib, pathlib, sys, tomllib, zipfile

@@ -10,7 +10,7 @@ from harness.project import free_port, wait_for
 from harness.scripted import scripted_sdist
 from harness.small_root import create_small_rootfs
 
-pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.heavy]
+pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.heavy, pytest.mark.empty_cache]
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from harness.packages import example_pins, file_hashes
 from harness.project import free_port, wait_for
 from harness.scripted import scripted_sdist
 
-pytestmark = [pytest.mark.faketime, pytest.mark.heavy]
+pytestmark = [pytest.mark.faketime, pytest.mark.heavy, pytest.mark.empty_cache]
 FIVE_PACKAGES = "-r $INPUTS/four.txt -s $INPUTS/slow-1.0.tar.gz --python /usr/bin/python3"
 TWO_PACKAGES = "-r $INPUTS/two.txt --python /usr/bin/python3"
 

@@ -1,11 +1,13 @@
 """Tests that `asaman verify wheels` suggests `asaman sync`, not `asaman lock`, if the project uses `asaman sync`."""
 
+import pytest
 from harness import packages
 
 BACKEND_NEEDING_NETWORK = "raise SystemExit('ERROR: could not get https://example.invalid/a.zip; is the internet available?')\n"
 NON_HERMETIC_SETTINGS = '[sync."requirements.txt"]\nhermetic = false\n'
 
 
+@pytest.mark.rotating
 def test_failed_rebuild_in_synced_project_suggests_sync_command_not_lock_command(project):
     source_files = {
         "pyproject.toml": packages.IN_TREE_BACKEND,

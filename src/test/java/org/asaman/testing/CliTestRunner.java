@@ -47,7 +47,7 @@ public record CliTestRunner(Path folder, Optional<FakeIndex> index, EntryPoint e
   /// Runs an asaman command, using the subfolder `cacheName` of the test's folder as asaman's
   /// cache.
   public Result runWithCache(String cacheName, String... arguments) {
-    PythonProbeCache.populateNewCache(folder.resolve(cacheName), createEnvironment());
+    PreparedCache.populateNewCache(folder.resolve(cacheName), createEnvironment());
     List<String> allArguments = new ArrayList<>(List.of(arguments));
     allArguments.addAll(List.of("--store", folder.resolve(cacheName).toString()));
     return runWithoutCacheOption(allArguments.toArray(String[]::new));

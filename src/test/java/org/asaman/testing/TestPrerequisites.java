@@ -7,33 +7,40 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
 import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PipConfiguration;
 
 /// Locates the tools and package indexes that tests need, and skips a test if one is missing.
 public final class TestPrerequisites {
+  private static final Supplier<Optional<Path>> UV = new Lazy<>(TestPrerequisites::searchForUv);
+
   private TestPrerequisites() {}
 
   /// Returns the path of the uv binary that the `./asaman` launcher downloaded into `.tools`.
   public static Path findUv() {
-    Optional<Path> binary = Optional.empty();
+    require(UV.get().isPresent(), "uv, which ./asaman fetches into .tools");
+    return UV.get().orElseThrow();
+  }
+
+  private static Optional<Path> searchForUv() {
     if (Files.isDirectory(Path.of(".tools"))) {
       try (Stream<Path> files =
           Files.find(
               Path.of(".tools"),
               4,
               (path, attributes) -> path.endsWith("uv") && attributes.isRegularFile())) {
-        binary = files.filter(Files::isExecutable).findFirst().map(Path::toAbsolutePath);
+        return files.filter(Files::isExecutable).findFirst().map(Path::toAbsolutePath);
       } catch (IOException e) {
         fail(e);
       }
     }
-    require(binary.isPresent(), "uv, which ./asaman fetches into .tools");
-    return binary.orElseThrow();
+    return Optional.empty();
   }
 
   /// Skips the current test if a prerequisite is unavailable. On CI, fails the test instead.

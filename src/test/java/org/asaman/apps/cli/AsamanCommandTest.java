@@ -20,7 +20,8 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeIndex;
-import org.asaman.testing.PythonProbeCache;
+import org.asaman.testing.PreparedCache;
+import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
@@ -133,6 +134,7 @@ final class AsamanCommandTest {
   }
 
   @Test
+  @Rotating
   void acceptsSdistWithNonStandardFileName() throws IOException {
     Path demoSdist = new SdistBuilder("demo_1", "2.0").write(tempDir);
     Path otherSdist = new SdistBuilder("other", "1.0").write(tempDir);
@@ -146,6 +148,7 @@ final class AsamanCommandTest {
   }
 
   @Test
+  @Rotating
   void leavesNoTempFilesInCacheAfterUsageError() throws IOException {
     CommandResult result = run("-r", tempDir.resolve("missing.txt").toString());
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -276,6 +279,7 @@ final class AsamanCommandTest {
   }
 
   @Test
+  @Rotating
   void skipsBuildDependenciesWhoseMarkersDoNotMatch() throws IOException {
     Path sdist =
         new SdistBuilder("demo", "1.0")
@@ -431,6 +435,7 @@ final class AsamanCommandTest {
   }
 
   @Test
+  @Rotating
   void keepsVerifyHelpUnder50Lines() {
     assertThat(run("verify", "--help").out())
         .contains("--quick", "--repository", "--help-all")
@@ -440,6 +445,7 @@ final class AsamanCommandTest {
   }
 
   @Test
+  @Rotating
   void omitsRareOptionsFromShortBuildHelp() {
     assertThat(run("build", "--help").out())
         .contains("--hermetic", "--python PYTHON", "--help-all")
@@ -448,6 +454,7 @@ final class AsamanCommandTest {
   }
 
   @Test
+  @Rotating
   void printsHelpWhenRunWithoutArguments() {
     CommandResult result = run();
     assertThat(result.exitCode()).isZero();
@@ -458,6 +465,7 @@ final class AsamanCommandTest {
   }
 
   @Test
+  @Rotating
   void suggestsCorrectionForTyposAndPipStyleArguments() {
     assertThat(run("wheel").err()).contains("unknown command 'wheel'", "\n  asaman build\n");
     assertThat(run("biuld").err()).contains("did you mean `build`?");
@@ -577,7 +585,7 @@ final class AsamanCommandTest {
     if (arguments.length > 0 && !arguments[0].startsWith("--")) {
       allArguments.addAll(List.of("-o", tempDir.resolve("wheels").toString()));
       if (!allArguments.contains("--store")) {
-        PythonProbeCache.populateNewCache(tempDir.resolve("store"), consoleEnvironment);
+        PreparedCache.populateNewCache(tempDir.resolve("store"), consoleEnvironment);
         allArguments.addAll(List.of("--store", tempDir.resolve("store").toString()));
       }
     }

@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
+import org.asaman.testing.PreparedCache;
+import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +75,7 @@ final class CpuSpecificBuildDetectionTest {
     PrintStream out = new PrintStream(output, true, UTF_8);
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.put("TERM", "dumb");
+    PreparedCache.populateNewCache(tempDir.resolve("store"), environment);
     List<String> arguments = new ArrayList<>(List.of(subcommand));
     arguments.addAll(
         List.of("-s", sdist.toString(), "--store", tempDir.resolve("store").toString()));
@@ -100,6 +103,7 @@ final class CpuSpecificBuildDetectionTest {
   }
 
   @Test
+  @Rotating
   void detectsCpuSpecificBuildFromBuildLog() throws IOException {
     assertThat(build(true))
         .contains("the wheel is compiled for this machine's CPU")
@@ -108,6 +112,7 @@ final class CpuSpecificBuildDetectionTest {
   }
 
   @Test
+  @Rotating
   void mentionsCpuSpecificBuildInReproducibilityReport() throws IOException {
     assertThat(build(false, "stress"))
         .contains("reproducible", "note: demo.so was compiled for the processor");

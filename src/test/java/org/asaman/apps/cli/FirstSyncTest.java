@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
+import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,6 +86,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void namesTheFilesToCommitAfterAnUpdate() throws Exception {
     finishFirstSync();
     writeRequirements(publishRelease("second", ""));
@@ -99,6 +101,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void savesADateThatOverridesTheSetting() throws IOException {
     writeRequirements(publishRelease("demo", ""));
     fixture.writeFile(
@@ -109,6 +112,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void warnsOfADateThatOverridesUvsSetting() {
     writeRequirements(publishRelease("demo", ""));
     fixture.writeFile("app/uv.toml", "exclude-newer = '2024-06-01'\n");
@@ -121,6 +125,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void dryRunRefusesWhatTheSyncRefuses() {
     writeRequirements(formatPinnedRequirement("closed", fixture.publishWheel("closed", "1.0")));
     assertExitCode(
@@ -143,6 +148,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void fixesBuildsUnaskedOnlyUntilASyncHasFinished() throws IOException {
     fixture.publishWheel("six", "1.0");
     String needy = publishRelease("needy", "import six");
@@ -170,6 +176,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void rejectsBuildPythonWithoutAHermeticLock() {
     writeRequirements(publishRelease("demo", ""));
     fixture.writeFile(
@@ -231,6 +238,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void printsOneErrorForPackageWithoutSdist() {
     writeRequirements(formatPinnedRequirement("closed", fixture.publishWheel("closed", "1.0")));
     assertThat(assertExitCode(1, sync(), "error: cannot build closed 1.0\n  cause: "))
@@ -243,6 +251,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void doesNotAnnounceBuildWhenWheelIsCached() throws IOException {
     writeRequirements(publishRelease("demo", ""));
     assertThat(assertExitCode(0, sync(), ": 1 built\n"))
@@ -253,6 +262,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void reusesBuiltWheelsWhenFailedSyncIsRetried() {
     // The first backend fails before the build lock is written, and the second one after that.
     String workingRequirement = publishRelease("good", "");
@@ -270,6 +280,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void announcesRebuildWhenPackageSettingsChange() throws IOException {
     writeRequirements(publishRelease("demo", ""), publishRelease("other", ""));
     assertExitCode(0, sync());
@@ -280,6 +291,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void announcesRebuildWhenCachedWheelIsDeleted() throws IOException {
     writeRequirements(publishRelease("demo", ""));
     assertExitCode(0, sync());
@@ -289,6 +301,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void printsHintAboutUvDefaultGroupsOnlyOnce() {
     fixture.writeFile("app/asaman.toml", "[sync.\"uv.lock\"]\nhermetic = false\n");
     fixture.writeFile("app/pyproject.toml", "[tool.uv]\ndefault-groups = ['docs']\n");
@@ -310,6 +323,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void suggestsRightCommandForUpdatingStaleLockFile() {
     fixture.writeRequirements(fixture.publishSdist("demo", "1.0"));
     assertExitCode(0, fixture.lock());
@@ -330,6 +344,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void doesNotMentionBackupWhenDeletedWheelCanBeRebuilt() {
     writeRequirements(publishRelease("demo", ""));
     assertExitCode(0, sync());
@@ -338,6 +353,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void announcesChangesToSettingsFileBeforeBuilding() {
     writeRequirements(publishRelease("broken", "def build_wheel(*args, **options): assert False"));
     CliTestRunner.Result result = sync("-v");
@@ -347,6 +363,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void doesNotSaveAutomaticFixWhenBuildStillFails() throws IOException {
     fixture.publishWheel("six", "1.0");
     fixture.publishWheel("toml", "1.0");
@@ -374,6 +391,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void addsMissingBuildDependencyRegardlessOfReleaseDate() {
     fixture.publishWheel("six-1.0-py3-none-any.whl", "six", "1.0", "2025-01-01T00:00:00Z");
     writeRequirements(publishRelease("needy", "import six"));
@@ -382,6 +400,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void addsMissingTransitiveBuildDependency() throws IOException {
     fixture.publishSdist("six", "1.0");
     publishSdist("toml", "import six");
@@ -425,6 +444,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void suggestsPublishedWheelWhenBuiltOneNeedsNewerGlibc() {
     String tag =
         "py3-none-manylinux_2_99_" + System.getProperty("os.arch").replace("amd64", "x86_64");
@@ -489,6 +509,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void doesNotRepeatWarningsOnSecondSync() throws Exception {
     writeRequirements(publishRelease("demo", ""));
     fixture.writeFile("app/.gitignore", "dist\n*.whl\n");
@@ -510,6 +531,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void warnsBeforeBuildingPackageThatCompilesSlowly() {
     Path wheel =
         fixture.publishWheel(
@@ -530,6 +552,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void restoresDeletedBuildSettingsWithFixOption() throws IOException {
     fixture.publishWheel("six", "1.0");
     writeRequirements(publishRelease("needy", "import six"));
@@ -543,6 +566,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void doesNotAutoFixFailingBuildDependency() throws IOException {
     fixture.publishWheel("six", "1.0");
     Path tool = new SdistBuilder("marker", "1.0").appendToBackend("import six").write(tempDir);
@@ -560,6 +584,7 @@ final class FirstSyncTest {
   }
 
   @Test
+  @Rotating
   void rejectsOnlyBinaryOptionForPackageWithoutWheel() throws IOException {
     writeRequirements(formatPinnedRequirement("demo", fixture.publishSdist("demo", "1.0")));
 

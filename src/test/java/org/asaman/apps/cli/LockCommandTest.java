@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.testing.CliTestRunner.Result;
 import org.asaman.testing.FakeIndex;
+import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,6 +87,7 @@ final class LockCommandTest {
   }
 
   @Test
+  @Rotating
   void fetchesEachIndexPageOnceWhenBuildingFromLock() {
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.lock());
@@ -489,6 +491,7 @@ final class LockCommandTest {
   }
 
   @Test
+  @Rotating
   void replacesCorruptLockFileWhenUpgrading() {
     fixture.writeRequirements(publishDemoSdist());
     assertSucceeds(fixture.lock());
@@ -502,6 +505,7 @@ final class LockCommandTest {
   }
 
   @Test
+  @Rotating
   void keepsBuildFromSourceSettingAfterMergeConflict() {
     fixture.writeRequirements(publishDemoSdist());
     fixture.publishSdist("tool", "1.0");

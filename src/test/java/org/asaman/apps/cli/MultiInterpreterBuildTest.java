@@ -13,8 +13,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
+import org.asaman.testing.PreparedCache;
+import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
+import org.asaman.testing.TestVenv;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,12 +33,7 @@ final class MultiInterpreterBuildTest {
   @BeforeAll
   static void createSecondInterpreter() throws IOException, InterruptedException {
     System.setProperty("asaman.uv", TestPrerequisites.findUv().toString());
-    assertThat(
-            new ProcessBuilder("python3", "-m", "venv", sharedTempDir.resolve("venv").toString())
-                .inheritIO()
-                .start()
-                .waitFor())
-        .isZero();
+    TestVenv.create(sharedTempDir.resolve("venv"));
   }
 
   private static String secondPythonPath() {
@@ -54,6 +52,7 @@ final class MultiInterpreterBuildTest {
             environment, new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8));
     List<String> allArguments = new ArrayList<>(List.of(arguments));
     allArguments.addAll(List.of("-o", tempDir.resolve("wheels").toString()));
+    PreparedCache.populateNewCache(tempDir.resolve("store"), environment);
     allArguments.addAll(List.of("--store", tempDir.resolve("store").toString()));
     int exitCode =
         new CommandLineRunner("asaman", console).run(allArguments.toArray(String[]::new));
@@ -89,6 +88,7 @@ final class MultiInterpreterBuildTest {
   }
 
   @Test
+  @Rotating
   void ignoresDuplicatePythonOption() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
     CommandResult result =
@@ -98,6 +98,7 @@ final class MultiInterpreterBuildTest {
   }
 
   @Test
+  @Rotating
   void requiresSingleInterpreterForReproducibilityCheck() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(tempDir);
     CommandResult result =

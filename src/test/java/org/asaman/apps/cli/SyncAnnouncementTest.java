@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
+import org.asaman.testing.Rotating;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,6 +100,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void namesAllPackagesOnceBeforeAnyCompiles() {
     writeRequirements(
         publish("bundler", sdist("bundler").file("vendor/lib/configure", ""), PLATFORM),
@@ -125,6 +127,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void delaysCompilersUntilTheLastSdistIsRead() {
     writeRequirements(
         publish("late", sdist("late").file("a.c", MUCH_C), PLATFORM),
@@ -138,6 +141,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void namesBuildWhenItStartsIfTheFirstDownloadFailed() {
     writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
     fixture.index.injectFaults(
@@ -173,6 +177,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void judgesReleaseWithoutWheelsByItsBuildScripts() {
     Path _ = fixture.publishWheel("headers", "1.0");
     writeRequirements(
@@ -191,6 +196,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void weighsEachKindOfSource() {
     writeRequirements(
         publish("cpp", sdist("cpp").file("a.cpp", "int x;\n".repeat(6_000)), PLATFORM),
@@ -226,6 +232,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void countsOnlyThePythonFilesThatTheBuildCompiles() {
     String hook = "[tool.hatch.build.targets.wheel.hooks.mypyc]\n";
     writeRequirements(
@@ -252,6 +259,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void keepsOneJobForTheLongestBuild() {
     writeRequirements(
         publishExtension("first", 900),
@@ -279,6 +287,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void suggestsOnlyWheelsThatFit() {
     writeRequirements(
         publish("foreign", sdist("foreign").file("a.c", MUCH_C), "win_amd64"),
@@ -288,6 +297,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void namesPackagesOfEveryPythonWithTheWheelsThatFitIt() {
     fixture.writeFile("app/asaman.toml", "");
     Path wheel =
@@ -312,6 +322,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void suggestsNoOptionUnderLocked() throws IOException {
     writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
     assertExitCode(0, sync(), "compiling large");
@@ -328,6 +339,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void leavesFailedDownloadToTheBuild() {
     writeRequirements(
         publish("gone", sdist("gone"), PLATFORM),
@@ -343,6 +355,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void dryRunSucceedsIfTheIndexRefuses() {
     writeRequirements(publish("large", sdist("large").file("a.c", MUCH_C), PLATFORM));
     fixture.index.requireAuthorization("Basic other");
@@ -373,6 +386,7 @@ final class SyncAnnouncementTest {
   }
 
   @Test
+  @Rotating
   void suggestsRepositoryOnlyIfTheSdistIsAtFault() {
     SdistBuilder empty = sdist("empty");
     empty.file(

@@ -41,7 +41,7 @@ final class VerifyWheelsPropertyTest {
 
   private static final String VERIFIED_PYLOCK = "pylock.verified.toml";
   private static final String PIP_INSTALL_TEMPLATE =
-      "rm -rf ../%1$s; ../pip/bin/pip install --isolated --no-compile --no-cache-dir --target ../%1$s --no-index --find-links %2$s -r "
+      "rm -rf ../%1$s; python3 -m pip install --isolated --no-compile --no-cache-dir --target ../%1$s --no-index --find-links %2$s -r "
           + VERIFIED_REQUIREMENTS;
   private static final List<String> GIT_HISTORY_SCRIPTS =
       List.of(
@@ -224,7 +224,7 @@ final class VerifyWheelsPropertyTest {
     assertExitCode(0, fixture.generate("--format", "pylock"));
     fixture.commit();
     fixture.runShell(
-        "python3 -m venv ../pip; cp -r wheels ../honest-wheels; sha256sum wheels/*.whl | cut -c-64 > ../honest-hashes; "
+        "cp -r wheels ../honest-wheels; sha256sum wheels/*.whl | cut -c-64 > ../honest-hashes; "
             + PIP_INSTALL_TEMPLATE.formatted("honest", "wheels"));
     fixture.addToBundle();
     assertExitCode(0, fixture.syncWithForgedSdist("tool"));

@@ -24,6 +24,7 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.testing.RandomSeed;
+import org.asaman.testing.TestVenv;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,14 +46,7 @@ class BuildBackendSimulatorPropertyTest {
 
   @BeforeAll
   static void installBackends() throws Exception {
-    run("python3", "-m", "venv", venvDirectory.toString());
-    run(
-        venvDirectory + "/bin/pip",
-        "install",
-        "-q",
-        "--no-deps",
-        "-r",
-        "src/test/python/backends.txt");
+    TestVenv.create(venvDirectory, "src/test/python/backends.txt");
   }
 
   static String[] backends() {
@@ -61,7 +55,10 @@ class BuildBackendSimulatorPropertyTest {
   }
 
   private static void run(String... command) throws Exception {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    // Without saved bytecode, each hook of a backend would compile its modules again.
+    builder.environment().remove("PYTHONDONTWRITEBYTECODE");
+    Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as("%s", output).isZero();
   }

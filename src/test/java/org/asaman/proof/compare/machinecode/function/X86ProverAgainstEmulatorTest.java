@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.testing.RandomSeed;
+import org.asaman.testing.TestVenv;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,18 +45,7 @@ class X86ProverAgainstEmulatorTest {
 
   @BeforeAll
   static void installEmulator() throws Exception {
-    var _ =
-        CompilerAndEmulatorRunner.runAndReadStdout(venvDirectory, "", "python3", "-m", "venv", ".");
-    var _ =
-        CompilerAndEmulatorRunner.runAndReadStdout(
-            venvDirectory,
-            "",
-            venvDirectory + "/bin/pip",
-            "install",
-            "-q",
-            "--no-deps",
-            "-r",
-            PYTHON_SCRIPT_DIRECTORY + "/emulator.txt");
+    TestVenv.create(venvDirectory, PYTHON_SCRIPT_DIRECTORY + "/emulator.txt");
   }
 
   @Test

@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
+import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.files.RecursiveDeleter;
@@ -15,29 +17,28 @@ import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.plan.PythonDiscoveryTestHelper;
 import org.asaman.engine.python.PythonInterpreter;
 
-/// Caches the descriptions of this machine's Python interpreters for all tests. asaman gets each
-/// description by running (probing) the interpreter. Probing in every test would take about a third
-/// of the tests' run time.
-public final class PythonProbeCache {
+/// Gives each test a cache that already describes this machine: its Python interpreters, its
+/// compilers and uv. Probing those in every test would take about a third of the tests' run time.
+public final class PreparedCache {
   private static final String ACTION_CACHE_FOLDER = "ac";
   private static final Map<Map<String, String>, Map<Path, byte[]>> CACHE_FILES_BY_ENVIRONMENT =
       new ConcurrentHashMap<>();
 
-  private PythonProbeCache() {}
+  private PreparedCache() {}
 
-  /// Creates an asaman cache directory, and fills it with descriptions of this machine's Python
-  /// interpreters. Does nothing if `cacheDirectory` exists.
+  /// Creates an asaman cache directory, and fills it with the descriptions of this machine. Does
+  /// nothing if `cacheDirectory` exists.
   public static void populateNewCache(Path cacheDirectory, Map<String, String> environment) {
     if (Files.exists(cacheDirectory)) {
       return;
     }
     // Leave the index URL out of the cache key. It differs between tests, but does not affect what
-    // asaman finds out about the Python interpreters.
+    // asaman finds out about this machine.
     Map<String, String> environmentWithoutIndex = new HashMap<>(environment);
     environmentWithoutIndex.remove("PIP_INDEX_URL");
     Map<Path, byte[]> files =
         CACHE_FILES_BY_ENVIRONMENT.computeIfAbsent(
-            environmentWithoutIndex, PythonProbeCache::probePythonInterpreters);
+            environmentWithoutIndex, PreparedCache::probeMachine);
     DiskCacheStore.open(cacheDirectory).close();
     files.forEach((relativePath, content) -> {
       try {
@@ -50,7 +51,7 @@ public final class PythonProbeCache {
     });
   }
 
-  private static Map<Path, byte[]> probePythonInterpreters(Map<String, String> environment) {
+  private static Map<Path, byte[]> probeMachine(Map<String, String> environment) {
     try {
       Path folder = Files.createTempDirectory("answers");
       try {
@@ -58,6 +59,8 @@ public final class PythonProbeCache {
           FileDependentResultCache resultCache = FileDependentResultCache.backedBy(store);
           var _ = PythonInterpreter.probe("python3", environment, ProgramRunner.HOST, resultCache);
           PythonDiscoveryTestHelper.probeAll(environment, resultCache);
+          var _ = SystemToolchain.detect(environment, resultCache);
+          var _ = new DefaultIndexUrlSupplier(TestPrerequisites.findUv(), resultCache).get();
         }
         return readFilesRecursively(folder.resolve("store").resolve(ACTION_CACHE_FOLDER));
       } finally {
