@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.DeflaterOutputStream;
@@ -366,6 +367,24 @@ class ArchitectureTest {
         .resideOutsideOfPackages(
             "java..", "..formats..", "..proof.compare.filetree", "..proof.compare.equivalence")
         .check(PRODUCTION_CLASSES);
+  }
+
+  /// Where an installer puts a file decides what may pass, so only `WheelPath` and
+  /// `InstalledLayout` may parse it.
+  @Test
+  void namesDataDirectoryOnlyInTheWheelModel() throws IOException {
+    Pattern dataDirectory = Pattern.compile("^(?!\\s*//).*[.(|]data(/|\\|dist-info)");
+    List<String> lines = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(SOURCE_ROOT)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (!file.startsWith(SOURCE_ROOT.resolve("formats/wheel"))) {
+          Files.readAllLines(file).stream()
+              .filter(dataDirectory.asPredicate())
+              .forEach(line -> lines.add(file + ": " + line.strip()));
+        }
+      }
+    }
+    assertThat(lines).isEmpty();
   }
 
   @Test

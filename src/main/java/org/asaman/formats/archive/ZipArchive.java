@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.IOFunction;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 
@@ -128,10 +131,26 @@ public final class ZipArchive implements AutoCloseable {
     return members;
   }
 
+  /// Returns the members that are neither directories nor symlinks, by their paths.
+  public Map<String, ZipMember> regularFiles() {
+    return members.stream()
+        .filter(ZipMember::isRegularFile)
+        .collect(Collectors.toMap(ZipMember::name, member -> member));
+  }
+
   /// Opens a member's decompressed content. The stream verifies the size and CRC-32 before it
   /// returns the last byte.
   public InputStream read(ZipMember member) {
     return new ZipMemberInputStream(member, readCompressed(member), rules);
+  }
+
+  /// Applies `reader` to a member's decompressed content, and reports an I/O error to the user.
+  public <T> T read(ZipMember member, IOFunction<InputStream, T> reader) {
+    return ExceptionTranslator.read(file, () -> read(member), reader);
+  }
+
+  public byte[] readFirstBytes(ZipMember member, int maxBytes) {
+    return read(member, in -> in.readNBytes(maxBytes));
   }
 
   public InputStream readCompressed(ZipMember member) {

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// A PEP 508 requirement. The names in `extras` are not normalized.
 public record Requirement(
@@ -50,6 +51,11 @@ public record Requirement(
     return new Requirement(new ProjectName(name), extras, specifier, marker, url);
   }
 
+  /// Returns empty if the text is malformed.
+  public static Optional<Requirement> tryParse(String text) {
+    return ExceptionTranslator.tryParse(() -> parse(text));
+  }
+
   /// Returns true if this requirement has no marker, or its marker holds in the environment.
   ///
   /// @param requestedExtras the enabled extras. For example, `pytest; extra == "test"` applies only
@@ -60,6 +66,13 @@ public record Requirement(
             Stream.concat(Stream.of(""), requestedExtras.stream())
                 .anyMatch(extra -> condition.evaluate(withExtra(markerEnvironment, extra))))
         .orElse(true);
+  }
+
+  /// Like [#appliesTo], but returns false if the marker has an invalid comparison.
+  public boolean isKnownToApply(
+      Map<String, String> markerEnvironment, Set<String> requestedExtras) {
+    return ExceptionTranslator.tryParse(() -> appliesTo(markerEnvironment, requestedExtras))
+        .orElse(false);
   }
 
   private static Map<String, String> withExtra(Map<String, String> environment, String extra) {

@@ -32,7 +32,7 @@ final class CpuSpecificCodeDetector {
   /// Detects whether an ELF file was compiled with `-march=native` or `-mtune=native`. If so,
   /// returns the flag as GCC expanded it for the build machine's CPU, such as `-march=znver3`.
   static Optional<String> detect(InputStream content) throws IOException {
-    if (!ElfSignature.isElf(content)) {
+    if (!MachineCode.isElf(content)) {
       return Optional.empty();
     }
     ByteReader in = new ByteReader(content);

@@ -66,7 +66,7 @@ public final class ElfSectionReader {
 
   /// Returns the sections by name. A repeated name gets a numeric suffix, such as `.text#2`.
   public static Map<String, Section> readSections(byte[] content) throws IOException {
-    if (content.length <= 16 || !ElfSignature.isElf(content)) {
+    if (content.length <= 16 || !MachineCode.isElf(content)) {
       throw new IOException("is no ELF file");
     }
     try {

@@ -1,10 +1,8 @@
 package org.asaman.formats.wheel;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.SequenceInputStream;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -19,10 +17,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.function.IOFunction;
 import org.asaman.formats.archive.ArchiveLimits;
@@ -43,8 +39,6 @@ import org.asaman.formats.requirements.Version;
 public final class ValidatedWheel implements AutoCloseable {
   private static final Pattern VERSIONED_EXTENSION_PATTERN =
       Pattern.compile("\\.(?:cpython-[0-9]+[a-z]*-[^/.]*\\.so|cp[0-9]+-[^/.]*\\.pyd)$");
-
-  private static final Pattern NATIVE_SUFFIX_PATTERN = Pattern.compile("\\.(?:so|pyd|dylib|dll)$");
 
   /// The size limit for METADATA. It is generous, because METADATA includes the whole README.
   private static final int MAX_METADATA_BYTES = 16 << 20;
@@ -69,7 +63,7 @@ public final class ValidatedWheel implements AutoCloseable {
   private final String distInfo;
   private final Map<String, ZipMember> membersByPath;
   private final SortedMap<String, Digest> files = new TreeMap<>(WheelRecordFile.UTF8_ORDER);
-  private final Set<String> elfFiles = new HashSet<>();
+  private final Map<String, WheelMember> scannedMembers = new HashMap<>();
   private final Map<String, byte[]> contentCache = new HashMap<>();
   private long freeCacheBytes;
   private boolean rootIsPurelib;
@@ -81,10 +75,7 @@ public final class ValidatedWheel implements AutoCloseable {
     this.archive = archive;
     this.errors = new WheelErrorCollector(file.toString());
     this.distInfo = new WheelLayoutValidator(name, archive.members(), errors).validate();
-    this.membersByPath =
-        archive.members().stream()
-            .filter(ZipMember::isRegularFile)
-            .collect(Collectors.toMap(ZipMember::name, Function.identity()));
+    this.membersByPath = archive.regularFiles();
     validate();
     errors.throwIfAny();
   }
@@ -144,8 +135,7 @@ public final class ValidatedWheel implements AutoCloseable {
     if (membersByPath.containsKey(entryPointsPath)) {
       checkRequiredFile(entryPointsPath, MAX_METADATA_BYTES, validator::checkEntryPoints);
     }
-    membersByPath.forEach(
-        (path, member) -> files.put(path, read(member, in -> scanMember(member, in))));
+    membersByPath.values().forEach(this::scanMember);
     checkRequiredFile(
         WheelRecordFile.path(distInfo), MAX_RECORD_BYTES, (_, content) -> checkRecord(content));
   }
@@ -253,6 +243,13 @@ public final class ValidatedWheel implements AutoCloseable {
     return archive.members();
   }
 
+  /// Returns the regular files in archive order.
+  public List<WheelMember> regularFiles() {
+    return members().stream()
+        .flatMap(member -> Stream.ofNullable(scannedMembers.get(member.name())))
+        .toList();
+  }
+
   /// Returns the digest of every file, including RECORD, sorted bytewise by path.
   public SortedMap<String, Digest> files() {
     return files;
@@ -275,16 +272,11 @@ public final class ValidatedWheel implements AutoCloseable {
 
   /// Returns the files that contain machine code, judged by file extension or ELF header.
   public SortedMap<String, Digest> nativeFiles() {
-    SortedMap<String, Digest> nativeFiles = new TreeMap<>(files);
-    nativeFiles.keySet().removeIf(path -> !hasNativeSuffix(path) && !elfFiles.contains(path));
+    SortedMap<String, Digest> nativeFiles = new TreeMap<>(WheelRecordFile.UTF8_ORDER);
+    scannedMembers.values().stream()
+        .filter(WheelMember::isElfOrUnversionedLibrary)
+        .forEach(member -> nativeFiles.put(member.path(), member.digest()));
     return nativeFiles;
-  }
-
-  private static boolean hasNativeSuffix(String path) {
-    return NATIVE_SUFFIX_PATTERN
-        .matcher(path)
-        .region(Math.max(0, path.lastIndexOf('.')), path.length())
-        .lookingAt();
   }
 
   /// Returns messages for the user about problems that do not make the wheel invalid.
@@ -312,14 +304,12 @@ public final class ValidatedWheel implements AutoCloseable {
 
   /// Returns a warning for the first file that was compiled for the build machine's CPU.
   private Optional<String> cpuSpecificCodeWarning() {
-    for (ZipMember member : members()) {
+    for (WheelMember member : regularFiles()) {
       Optional<String> cpuFlag =
-          elfFiles.contains(member.name())
-              ? read(member, CpuSpecificCodeDetector::detect)
-              : Optional.empty();
+          member.isElf() ? read(member.entry(), CpuSpecificCodeDetector::detect) : Optional.empty();
       if (cpuFlag.isPresent()) {
         return Optional.of(
-            member.name()
+            member.path()
                 + " was compiled for the processor of this machine (its debug information has "
                 + cpuFlag.get()
                 + "): it may crash on other machines");
@@ -361,21 +351,14 @@ public final class ValidatedWheel implements AutoCloseable {
     return member == null ? new byte[0] : read(member, in -> in.readNBytes(MAX_METADATA_BYTES));
   }
 
-  /// Returns the digest of a file. In the same pass, records whether it is an ELF file, and caches
-  /// its content if there is room.
-  private Digest scanMember(ZipMember member, InputStream content) throws IOException {
-    boolean fitsInCache = member.size() < freeCacheBytes;
-    byte[] head = content.readNBytes(fitsInCache ? Integer.MAX_VALUE : 4);
-    if (ElfSignature.isElf(head)) {
-      elfFiles.add(member.name());
+  /// Hashes a file, and caches its content if there is room.
+  private void scanMember(ZipMember entry) {
+    if (entry.size() < freeCacheBytes) {
+      contentCache.put(entry.name(), read(entry, InputStream::readAllBytes));
+      freeCacheBytes -= entry.size();
     }
-    if (fitsInCache) {
-      freeCacheBytes -= head.length;
-      contentCache.put(member.name(), head);
-      return Digest.of(head);
-    }
-    return Digest.copyAndHash(
-        new SequenceInputStream(new ByteArrayInputStream(head), content),
-        OutputStream.nullOutputStream());
+    WheelMember member = read(entry, in -> WheelMember.read(entry, in));
+    scannedMembers.put(member.path(), member);
+    files.put(member.path(), member.digest());
   }
 }

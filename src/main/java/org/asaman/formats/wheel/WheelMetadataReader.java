@@ -2,16 +2,12 @@ package org.asaman.formats.wheel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
-import org.asaman.formats.archive.ZipMember;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.Requirement;
@@ -38,34 +34,23 @@ public final class WheelMetadataReader {
   /// cannot parse either.
   public static List<Requirement> readRequirements(Path wheel) {
     return readHeaders(wheel).values("Requires-Dist").stream()
-        .flatMap(text -> ExceptionTranslator.tryParse(() -> Requirement.parse(text)).stream())
+        .flatMap(text -> Requirement.tryParse(text).stream())
         .toList();
   }
 
   /// Returns up to `maxBytes` of METADATA, or empty if the wheel has no such file.
   public static Optional<byte[]> readMetadata(Path wheel, int maxBytes) {
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
-      Optional<ZipMember> metadata = findDistInfoFile(archive, "METADATA");
-      if (metadata.isEmpty()) {
-        return Optional.empty();
-      }
-      try (InputStream in = archive.read(metadata.get())) {
-        return Optional.of(in.readNBytes(maxBytes));
-      }
-    } catch (IOException e) {
-      throw AsamanException.unreadable(wheel, e);
+      return readDistInfoFile(archive, "METADATA", maxBytes);
     }
   }
 
-  public static Optional<ZipMember> findDistInfoFile(ZipArchive archive, String fileName) {
-    return archive.members().stream()
-        .filter(member -> isDistInfoFile(member.name(), fileName))
-        .findFirst();
-  }
-
-  static boolean isDistInfoFile(String path, String fileName) {
-    String suffix = ".dist-info/" + fileName;
-    return path.endsWith(suffix) && path.matches("[^/]+" + Pattern.quote(suffix));
+  /// Returns up to `maxBytes` of a file such as `WHEEL`, or empty if the wheel has no such file.
+  public static Optional<byte[]> readDistInfoFile(ZipArchive wheel, String fileName, int maxBytes) {
+    return wheel.members().stream()
+        .filter(member -> WheelPath.isDistInfoFile(member.name(), fileName))
+        .findFirst()
+        .map(member -> wheel.readFirstBytes(member, maxBytes));
   }
 
   /// Returns the paths listed in a wheel's RECORD file. Returns empty if the file is malformed, or

@@ -90,6 +90,11 @@ public record WheelName(
     return tags().stream().allMatch(WheelTag::isAnyPlatform);
   }
 
+  /// Like [#isForAnyPlatform], but also true for mixed tags such as `py3-none-any.linux_x86_64`.
+  public boolean hasAnyPlatformTag() {
+    return tags.stream().anyMatch(WheelTag::isAnyPlatform);
+  }
+
   @Override
   public String toString() {
     return fileName;

@@ -65,8 +65,4 @@ record BuildSimulationContext(
             path.endsWith(".py") ? projectFiles.hasFile(path) : projectFiles.hasDirectory(path))
         .findFirst();
   }
-
-  static boolean isBytecode(String path) {
-    return path.endsWith(".pyc") || ("/" + path).contains("/__pycache__/");
-  }
 }

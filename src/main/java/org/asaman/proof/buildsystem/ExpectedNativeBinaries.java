@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.formats.wheel.TestFiles;
 
 /// The extension modules and executables that a project's build is expected to compile. Module
 /// names use slashes, such as `pkg/_speedups`.
@@ -37,8 +37,7 @@ public final class ExpectedNativeBinaries {
     mayHaveUnknownBinaries |=
         projectFiles.tree.paths().stream()
             .anyMatch(path ->
-                NATIVE_SOURCE_PATTERN.matcher(path).matches()
-                    && !FileExecutionRisk.isTestOrSample(path));
+                NATIVE_SOURCE_PATTERN.matcher(path).matches() && !TestFiles.isTestOrSample(path));
   }
 
   public boolean mayHaveBinaries() {

@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
@@ -34,13 +36,15 @@ final class FlitBackendSimulator implements BuildBackendSimulator {
             context.addFilesToWheel(
                 path,
                 modulePath + (path.endsWith(".py") ? ".py" : ""),
-                file -> !BuildSimulationContext.isBytecode(file)));
+                file -> !FileKind.isPycOrInPycache(file)));
     flitSettings
         .tableAt("external-data")
         .optionalString("directory")
         .ifPresent(dataDirectory ->
             context.addFilesToWheel(
-                dataDirectory, ".data/data", file -> !file.contains("/__pycache__/")));
+                dataDirectory,
+                InstalledLayout.ENVIRONMENT_ROOT,
+                file -> !file.contains("/__pycache__/")));
     List<PathGlobMatcher> sdistExcludes =
         flitSettings.tableAt("sdist").strings("exclude").stream()
             .map(projectFiles::compileGlob)

@@ -13,13 +13,14 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistFileTree;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// Predicts the wheel that hatchling builds, from `[tool.hatch]`, `hatch.toml`, `.gitignore` and
 /// `.hgignore`.
@@ -52,11 +53,11 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     }
     Map.of(
             "shared-data",
-            ".data/data/",
+            InstalledLayout.ENVIRONMENT_ROOT,
             "shared-scripts",
-            ".data/scripts/",
+            InstalledLayout.SCRIPTS,
             "extra-metadata",
-            ".dist-info/extra_metadata/")
+            InstalledLayout.DIST_INFO + "extra_metadata/")
         .forEach((key, wheelDirectory) ->
             wheelSelector
                 .selectExplicitPaths(buildSettings.tableAt("targets.wheel." + key).toStringMap())
@@ -151,7 +152,7 @@ final class HatchlingBackendSimulator implements BuildBackendSimulator {
     new HatchlingFileSelector(context.withFiles(originalLayout), buildSettings, "wheel", false)
         .selectFiles()
         .forEach((path, source) -> {
-          if (!FileExecutionRisk.runsAtPythonStartup(path)) {
+          if (!FileKind.runsAtPythonStartup(path)) {
             context.predictedContents().addFile(path, originalLayout.originalPath(source));
           }
         });

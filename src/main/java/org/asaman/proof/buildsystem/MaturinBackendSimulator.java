@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.PredictedWheelContents.ExpectedPresence;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.compare.filetree.CommitFileTree;
@@ -77,7 +78,9 @@ final class MaturinBackendSimulator implements BuildBackendSimulator {
         projectFiles, predictedContents, pythonSourceRoot, packages, ExpectedPresence.ALWAYS);
     addIncludedFiles(projectFiles, predictedContents, pythonSourceRoot, settings);
     context.addFilesToWheel(
-        settings.optionalString("data").orElse(moduleName + ".data"), ".data", _ -> true);
+        settings.optionalString("data").orElse(moduleName + ".data"),
+        InstalledLayout.DATA,
+        _ -> true);
     String extensionPath =
         moduleName.contains(".")
             ? moduleName.replace('.', '/')

@@ -15,8 +15,8 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
+import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// Predicts the wheel that meson-python would build, by scanning the `meson.build` files. The
 /// prediction misses files whose names are computed at build time.
@@ -161,7 +161,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
                 : buildFile.listSubdirectoryBuildFiles(context));
       } else if (tokens.get(i + 1).is("(") && COMPILING_FUNCTIONS.contains(token.text())) {
         context.predictedContents().nativeBinaries.mayHaveUnknownBinaries |=
-            !FileExecutionRisk.isTestOrSample(scriptPath);
+            !TestFiles.isTestOrSample(scriptPath);
         PythonToken nameToken = tokens.get(i + 2);
         if (token.is("extension_module") && nameToken.kind() == PythonToken.Kind.STRING) {
           findSubdirArgument(readRestOfStatement(context, tokens, i + 2))
@@ -172,7 +172,7 @@ final class MesonBackendSimulator implements BuildBackendSimulator {
                       .extensionModules
                       .add(ArchiveMemberPaths.join(directory, nameToken.text())));
         }
-      } else if (token.is("install_sources") && !FileExecutionRisk.isTestOrSample(scriptPath)) {
+      } else if (token.is("install_sources") && !TestFiles.isTestOrSample(scriptPath)) {
         List<PythonToken> callTokens = readRestOfStatement(context, tokens, i + 2);
         int firstColonIndex = callTokens.indexOf(new PythonToken(PythonToken.Kind.OPERATOR, ":"));
         Optional<String> installDirectory =

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 
@@ -128,7 +129,7 @@ final class PdmBackendSimulator implements BuildBackendSimulator {
                   .globFiles(entry.getFirst(), true)
                   .forEach(path ->
                       predictedContents.addFile(
-                          ".data/"
+                          InstalledLayout.DATA
                               + scheme
                               + "/"
                               + (entry.getLast().isEmpty()

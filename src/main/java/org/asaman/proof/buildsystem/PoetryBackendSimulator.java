@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.RequirementSetComparer;
@@ -175,8 +177,7 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
               context.addFilesToWheel(
                   path,
                   ArchiveMemberPaths.fileName(path),
-                  file ->
-                      !excludedFiles.contains(file) && !BuildSimulationContext.isBytecode(file)));
+                  file -> !excludedFiles.contains(file) && !FileKind.isPycOrInPycache(file)));
     }
   }
 
@@ -191,7 +192,8 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
         .map(script -> ArchiveMemberPaths.normalize(script.string("reference")))
         .filter(projectFiles::hasFile)
         .forEach(path ->
-            predictedContents.addFile(".data/scripts/" + ArchiveMemberPaths.fileName(path), path));
+            predictedContents.addFile(
+                InstalledLayout.SCRIPTS + ArchiveMemberPaths.fileName(path), path));
   }
 
   /// Returns true if the project's `pyproject.toml` is compatible with poetry-core 1.x.
@@ -217,6 +219,6 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
   private static Stream<String> findMatchingFiles(ProjectFileReader projectFiles, String pattern) {
     return projectFiles.glob(pattern, true).stream()
         .flatMap(path -> projectFiles.listFiles(path).stream())
-        .filter(path -> !BuildSimulationContext.isBytecode(path));
+        .filter(path -> !FileKind.isPycOrInPycache(path));
   }
 }

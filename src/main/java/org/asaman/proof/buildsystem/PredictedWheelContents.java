@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 
@@ -71,7 +72,7 @@ public final class PredictedWheelContents {
   /// @param presence whether the file is required or optional in the wheel
   void addFile(String installedPath, String sourcePath, ExpectedPresence presence) {
     String path =
-        ArchiveMemberPaths.normalize(installedPath).replaceFirst("^\\.data/(pure|plat)lib/", "");
+        InstalledLayout.withoutPurelibOrPlatlib(ArchiveMemberPaths.normalize(installedPath));
     files.merge(
         path,
         new PredictedFile(sourcePath, presence),

@@ -5,7 +5,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.TestFiles;
 
 /// Finds a project's packages in conventional locations such as `src`. Used to predict the wheel
 /// contents when the build settings list no packages.
@@ -67,8 +68,8 @@ final class PythonPackageAutoDiscovery {
   private static boolean isPackageCandidate(ProjectFileReader projectFiles, String path) {
     String name = ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(path));
     return !DEVELOPMENT_NAME_PATTERN.matcher(name).matches()
-        && (name.startsWith("_") || !FileExecutionRisk.isTestOrSample(name + "/"))
-        && !FileExecutionRisk.runsAtPythonStartup(name + ".py")
+        && (name.startsWith("_") || !TestFiles.isTestOrSample(name + "/"))
+        && !FileKind.runsAtPythonStartup(name + ".py")
         && projectFiles.listFiles(path).stream()
             .anyMatch(file -> file.endsWith(".py") || file.endsWith(".pyi"));
   }
@@ -96,9 +97,7 @@ final class PythonPackageAutoDiscovery {
                       || ArchiveMemberPaths.fileName(path).equals("setup.py")
                       || (relativePath.isEmpty() && !isRequired)
                   ? PredictedWheelContents.ExpectedPresence.OPTIONAL
-                  : isRequired
-                          && isInRegularPackage
-                          && !FileExecutionRisk.isTestOrSample(relativePath)
+                  : isRequired && isInRegularPackage && !TestFiles.isTestOrSample(relativePath)
                       ? PredictedWheelContents.ExpectedPresence.ALWAYS
                       : PredictedWheelContents.ExpectedPresence.WITH_FOLDER);
     }

@@ -5,8 +5,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// Predicts the Python packages that scikit-build-core copies into a wheel. The prediction is
 /// incomplete, because CMake can install arbitrary files.
@@ -62,7 +62,7 @@ final class ScikitBuildBackendSimulator implements BuildBackendSimulator {
                 settings.tableAt("cmake").optionalString("source-dir").orElse(""),
                 "CMakeLists.txt"));
     context.projectFiles().tree.paths().stream()
-        .filter(path -> path.endsWith("/CMakeLists.txt") && !FileExecutionRisk.isTestOrSample(path))
+        .filter(path -> path.endsWith("/CMakeLists.txt") && !TestFiles.isTestOrSample(path))
         .forEach(context.buildScripts()::addHelperScript);
     predictedContents.nativeBinaries.mayHaveUnknownBinaries =
         !wheelSettings.has("cmake") || wheelSettings.isTrue("cmake") || settings.has("overrides");

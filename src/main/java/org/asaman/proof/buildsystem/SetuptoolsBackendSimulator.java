@@ -11,10 +11,10 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// Predicts the wheel that setuptools builds from `pyproject.toml`, `setup.cfg`, `setup.py` and
 /// `MANIFEST.in`. The prediction is exact if `setup.py` passes only literal values to `setup()`.
@@ -196,8 +196,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
       Map<String, String> pthConstants = new HashMap<>();
       for (PythonAstNode node : commandClass.walk()) {
         context.projectFiles().consumeSteps(50);
-        if (node.kind() == PythonAstNode.Kind.STRING
-            && FileExecutionRisk.isPthOrStartFile(node.text())) {
+        if (node.kind() == PythonAstNode.Kind.STRING && FileKind.isPthOrStartFile(node.text())) {
           Stream.of(node.text(), "src/" + node.text())
               .filter(context.projectFiles()::hasFile)
               .forEach(path ->

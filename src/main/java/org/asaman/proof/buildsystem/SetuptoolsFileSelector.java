@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonAstNode;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.PredictedWheelContents.ExpectedPresence;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
@@ -383,16 +384,17 @@ final class SetuptoolsFileSelector {
     PartiallyKnownList<String> scripts =
         markIncompleteIfUncertain(converter.flattenToStrings(options.get("scripts")));
     forEachPossibleItem(
-        scripts, (path, presence) -> addFileToDirectory(".data/scripts", path, presence));
+        scripts, (path, presence) -> addFileToDirectory(InstalledLayout.SCRIPTS, path, presence));
     if (scripts.mayHaveUnknownItems()) {
       Stream.of("bin/*", "scripts/*")
           .flatMap(pattern -> projectFiles.globFiles(pattern, false).stream())
           .filter(context.buildScripts()::hasStringLiteral)
-          .forEach(path -> addFileToDirectory(".data/scripts", path, ExpectedPresence.OPTIONAL));
+          .forEach(
+              path -> addFileToDirectory(InstalledLayout.SCRIPTS, path, ExpectedPresence.OPTIONAL));
     }
     forEachPossibleItem(
         markIncompleteIfUncertain(converter.flattenToStrings(options.get("headers"))),
-        (path, presence) -> addFileToDirectory(".data/headers", path, presence));
+        (path, presence) -> addFileToDirectory(InstalledLayout.HEADERS, path, presence));
     PartiallyKnownList<Map.Entry<String, String>> dataFiles =
         markIncompleteIfUncertain(
             converter.mergeAlternatives(
@@ -404,7 +406,9 @@ final class SetuptoolsFileSelector {
         dataFiles,
         (file, presence) ->
             addFileToDirectory(
-                file.getKey().startsWith("/") ? file.getKey() : ".data/data/" + file.getKey(),
+                file.getKey().startsWith("/")
+                    ? file.getKey()
+                    : InstalledLayout.ENVIRONMENT_ROOT + file.getKey(),
                 file.getValue(),
                 presence));
     if (dataFiles.mayHaveUnknownItems()) {
@@ -412,7 +416,9 @@ final class SetuptoolsFileSelector {
           .filter(path -> path.matches("(.*/)?man/(.*/)?[^/]+\\.\\d"))
           .forEach(path ->
               addFileToDirectory(
-                  ".data/data/share/man/man" + path.charAt(path.length() - 1),
+                  InstalledLayout.ENVIRONMENT_ROOT
+                      + "share/man/man"
+                      + path.charAt(path.length() - 1),
                   path,
                   ExpectedPresence.OPTIONAL));
     }

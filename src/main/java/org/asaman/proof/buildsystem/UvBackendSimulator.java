@@ -5,6 +5,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 
 /// Predicts the wheel that `uv_build` builds: the configured modules and data directories, minus
@@ -42,7 +43,7 @@ final class UvBackendSimulator implements BuildBackendSimulator {
         .tableAt("data")
         .toStringMap()
         .forEach((scheme, sourceDirectory) ->
-            context.addFilesToWheel(sourceDirectory, ".data/" + scheme, isIncluded));
+            context.addFilesToWheel(sourceDirectory, InstalledLayout.DATA + scheme, isIncluded));
     return DeclaredProjectMetadata.fromPyproject(
         context.pyproject(), DeclaredProjectMetadata.UNKNOWN);
   }

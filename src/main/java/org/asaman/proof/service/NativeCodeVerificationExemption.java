@@ -3,14 +3,13 @@ package org.asaman.proof.service;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.wheel.WheelTag;
-import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.MachineCode;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.rules.NonRuntimeFileDetector;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.WheelsFromAsamanSync;
@@ -30,29 +29,17 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
   private static final Set<FindingType> ADDED_FILE_FINDING_TYPES =
       Set.of(
           FindingType.ADDED_FILE, FindingType.MISPLACED_FILE, FindingType.UNEXPECTED_MACHINE_CODE);
-  private static final Pattern PACKAGE_DIRECTORY_PATTERN =
-      Pattern.compile("([^/]+\\.data/(pure|plat)lib/)?\\w+/");
-  private static final Pattern NATIVE_LIBRARY_PATTERN =
-      Pattern.compile(".*\\.(so(\\.[\\d.]+)?|dylib|dll|pyd|a)");
-
-  /// Matches the modules that the `.pth` files of virtualenv, uv and setuptools import whenever
-  /// Python starts.
-  private static final Pattern STARTUP_MODULE_PATTERN =
-      Pattern.compile("_virtualenv|_distutils_hack|__editable__.*");
 
   /// Returns an exemption from verification for the wheel's native binaries. Returns empty unless
   /// the wheel has binaries and the user listed the package in `only-binary`.
   static Optional<NativeCodeVerificationExemption> forWheel(
       WheelsFromAsamanSync.OnlyBinaryWheel wheel) {
-    if (!wheel.isNamedInSettings()
-        || wheel.name().tags().stream().anyMatch(WheelTag::isAnyPlatform)) {
+    if (!wheel.isNamedInSettings() || wheel.name().hasAnyPlatformTag()) {
       return Optional.empty();
     }
     try (WheelFileTree tree = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
       Set<String> binaryPaths =
-          tree.paths().stream()
-              .filter(path -> AllowDeclaredNativeBinaryRule.isMachineCode(tree, path))
-              .collect(Collectors.toSet());
+          tree.paths().stream().filter(tree::isMachineCode).collect(Collectors.toSet());
       return binaryPaths.isEmpty()
           ? Optional.empty()
           : Optional.of(new NativeCodeVerificationExemption(wheel.name().name(), binaryPaths));
@@ -73,8 +60,7 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
             .filter(memberSource ->
                 memberSource.kind() == WheelFileOrigin.Kind.COPIED
                     || memberSource.kind() == WheelFileOrigin.Kind.MACHINE_CODE)
-            .map(memberSource -> findPackageDirectory(memberSource.path()))
-            .filter(directory -> !directory.isEmpty())
+            .flatMap(memberSource -> WheelPath.of(memberSource.path()).packageDirectory().stream())
             .collect(Collectors.toSet());
     List<VerificationFinding> findings =
         quickCheck.findings().stream()
@@ -99,15 +85,16 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
     String path = finding.path();
     boolean isAdded = ADDED_FILE_FINDING_TYPES.contains(finding.type());
     if ((!isAdded && finding.type() != FindingType.CHANGED_FILE)
-        || FileExecutionRisk.mayRunAtPythonStartup(path)) {
+        || FileKind.mayRunAtPythonStartup(path)) {
       return false;
     }
     // A file is not exempt if it replaces a script or is inside another project's package.
-    boolean isInPackage = packageDirectories.contains(findPackageDirectory(path));
+    boolean isInPackage =
+        WheelPath.of(path).packageDirectory().filter(packageDirectories::contains).isPresent();
     if (binaryPaths.contains(path)) {
       // Allow changed libraries too, because auditwheel and strip modify prebuilt libraries that
       // come from the sdist.
-      return (isAdded || NATIVE_LIBRARY_PATTERN.matcher(path).matches())
+      return (isAdded || MachineCode.hasSharedOrStaticLibraryName(path))
           && (isInPackage || isProjectBinaryOutsidePackages(path, packageDirectories));
     }
     return isInPackage
@@ -118,22 +105,17 @@ record NativeCodeVerificationExemption(ProjectName project, Set<String> binaryPa
   /// Returns true if a binary belongs to the project despite lying outside the project's package
   /// directories. For example, `numpy.libs/libopenblas.so` belongs to numpy.
   private boolean isProjectBinaryOutsidePackages(String path, Set<String> packageDirectories) {
-    String name = ArchiveMemberPaths.topLevelName(path.replaceFirst("^[^/]+\\.data/scripts/", ""));
+    WheelPath file = WheelPath.of(path);
+    boolean isScript = file.scheme() == WheelPath.Scheme.SCRIPTS;
+    String name = ArchiveMemberPaths.topLevelName(isScript ? file.installedPath() : path);
     boolean hasProjectName = (ProjectName.normalize(name) + "-").startsWith(project.value() + "-");
-    if (path.matches("[^/]+\\.(libs|dylibs|data/scripts)/[^/]+")) {
+    if (isScript ? !file.installedPath().contains("/") : path.matches("[^/]+\\.(dy)?libs/[^/]+")) {
       return hasProjectName || packageDirectories.contains(name + "/");
     }
     // A private top-level module, such as `_cffi_backend`, need not be named after the project.
     boolean isPrivate = name.startsWith("_") || name.endsWith("__mypyc");
     return !path.contains("/")
         && (hasProjectName || isPrivate)
-        && !STARTUP_MODULE_PATTERN.matcher(name).matches();
-  }
-
-  /// Returns the directory of the top-level package that contains `path`, or an empty string if
-  /// there is none.
-  private static String findPackageDirectory(String path) {
-    Matcher matcher = PACKAGE_DIRECTORY_PATTERN.matcher(path);
-    return matcher.lookingAt() ? matcher.group() : "";
+        && !FileKind.isImportedAtPythonStartup(name);
   }
 }

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
@@ -32,6 +31,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
@@ -45,9 +45,6 @@ record EnvironmentInstaller(
   private static final List<String> UV_INDEX_VARIABLES =
       List.of(
           "UV_FIND_LINKS", "UV_INDEX", "UV_DEFAULT_INDEX", "UV_INDEX_URL", "UV_EXTRA_INDEX_URL");
-  private static final Pattern INTERPRETER_FILE =
-      Pattern.compile(
-          "(?i)[^/]*\\.data/(.*/)?((scripts|bin)/+(python|pypy)[\\d.t]*(\\.exe)?|pyvenv\\.cfg)");
 
   void create() {
     String binary = python.binary().toString();
@@ -65,7 +62,7 @@ record EnvironmentInstaller(
     StringBuilder lines = new StringBuilder();
     for (WheelFile wheel : wheels) {
       hasher.read(wheel).sha256ByPath().keySet().stream()
-          .filter(INTERPRETER_FILE.asMatchPredicate())
+          .filter(WheelPath::mayReplaceInterpreter)
           .findFirst()
           .ifPresent(member -> {
             throw AsamanException.outdated(

@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.rebuild.PackageComparisonFixture;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
@@ -221,9 +223,8 @@ class BuildBackendSimulatorPropertyTest {
       // code.
       List<String> paths =
           files.keySet().stream()
-              .filter(path ->
-                  !VerificationFinding.isDistInfoPath(path)
-                      && !files.get(path).startsWith("\177ELF"))
+              .filter(
+                  path -> !WheelPath.isInDistInfo(path) && !files.get(path).startsWith("\177ELF"))
               .toList();
       String path = paths.get(random.nextInt(paths.size()));
       String source = List.copyOf(sdistFiles.keySet()).get(random.nextInt(sdistFiles.size()));
@@ -245,7 +246,7 @@ class BuildBackendSimulatorPropertyTest {
     try (WheelFileTree tree = new WheelFileTree("wheel", wheel)) {
       Map<String, String> files =
           readAllFiles(tree.toInstalledLayout(PackageComparisonFixture.RELEASE));
-      files.keySet().removeIf(path -> path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY));
+      files.keySet().removeIf(path -> path.startsWith(InstalledLayout.DIST_INFO));
       return files;
     }
   }

@@ -25,6 +25,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.ElfSectionReader;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelPath;
 import org.jspecify.annotations.Nullable;
 
 /// The files of a wheel, and which files of the source they stand for.
@@ -147,17 +148,13 @@ public record WheelFiles(SortedMap<String, Digest> files, SortedMap<String, Dige
 
   private Optional<String> findInstalled(Predicate<String> filter) {
     return files.keySet().stream()
-        .filter(name -> !isMetadata(name) && filter.test(name))
+        .filter(name -> !WheelPath.isInDistInfo(name) && filter.test(name))
         .map(WheelFiles::installedPath)
         .findFirst();
   }
 
-  static boolean isMetadata(String path) {
-    return ArchiveMemberPaths.topLevelDirectory(path).endsWith(".dist-info/");
-  }
-
   private static String installedPath(String path) {
-    return path.replaceFirst("^[^/]+\\.data/[^/]+/", "");
+    return WheelPath.of(path).installedPath();
   }
 
   /// Whether `path` is `installedPath` below a directory such as `src`. One such as `tests` does

@@ -17,6 +17,7 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.FileTimeNormalizer;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.wheel.TestFiles;
 
 /// Creates `.pyc` files for the build tools in a virtual environment, so that builds start faster.
 /// Modules with identical source are compiled only once per run. The modules are never executed.
@@ -122,9 +123,7 @@ final class PythonBytecodeCache {
   /// Returns true if a build is likely to import the module, so that precompiling it pays off. A
   /// wrong guess is harmless, because Python compiles modules on import.
   private static boolean isLikelyImported(String path) {
-    return !path.contains("/test/")
-        && !path.contains("/tests/")
-        && !path.contains("/Tests/")
+    return !TestFiles.isInTestSubdirectory(path)
         && !RARELY_IMPORTED_PATTERN.matcher(path).lookingAt();
   }
 }

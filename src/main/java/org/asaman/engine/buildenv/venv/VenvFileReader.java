@@ -11,8 +11,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.commons.io.function.IOPredicate;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -124,11 +122,7 @@ final class VenvFileReader implements AutoCloseable {
   private OpenWheel openWheel(BuildToolWheel tool) {
     ZipArchive archive =
         ZipArchive.open(store.verifiedPath(tool.digest()), BuildToolInstaller.WHEEL_LIMITS);
-    return new OpenWheel(
-        archive,
-        archive.members().stream()
-            .filter(ZipMember::isRegularFile)
-            .collect(Collectors.toMap(ZipMember::name, Function.identity())));
+    return new OpenWheel(archive, archive.regularFiles());
   }
 
   @Override

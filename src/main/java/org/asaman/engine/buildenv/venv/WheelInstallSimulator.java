@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -17,13 +16,14 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.ValidatedWheel;
+import org.asaman.formats.wheel.WheelMember;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelPath;
 
 /// Predicts which files uv would install from a wheel, without extracting the wheel. Generated
 /// files (console scripts and `RECORD`) are written to the cache.
@@ -77,7 +77,7 @@ record WheelInstallSimulator(DiskCacheStore store, PythonInterpreter interpreter
     return wheel.members().stream()
             .noneMatch(member ->
                 member.isSymlink()
-                    || member.name().contains(".data/")
+                    || WheelPath.mayBeInDataDirectory(member.name())
                     || member.name().contains("/RECORD."))
         && PackageMetadataHeaders.parse(wheel.readDistInfoFile("METADATA"))
             .values("Requires-Python")
@@ -119,16 +119,14 @@ record WheelInstallSimulator(DiskCacheStore store, PythonInterpreter interpreter
       extraRecordEntries.put("../".repeat(sitePackages.split("/").length) + path, script);
     });
     String recordPath = wheel.distInfo() + "/RECORD";
-    for (ZipMember member : wheel.members()) {
-      String path = sitePackages + "/" + member.name();
-      if (member.isRegularFile() && !(path + "/").contains("/__pycache__/")) {
-        entries.add(
-            new BuildEnvironment.Entry.File(
-                path,
-                member.isExecutable(),
-                member.name().equals(recordPath)
-                    ? store.put(wheel.installedRecord(extraRecordEntries))
-                    : Objects.requireNonNull(wheel.files().get(member.name()))));
+    for (WheelMember member : wheel.regularFiles()) {
+      String path = sitePackages + "/" + member.path();
+      if (!(path + "/").contains("/__pycache__/")) {
+        Digest content =
+            member.path().equals(recordPath)
+                ? store.put(wheel.installedRecord(extraRecordEntries))
+                : member.digest();
+        entries.add(new BuildEnvironment.Entry.File(path, member.entry().isExecutable(), content));
       }
     }
     return entries;

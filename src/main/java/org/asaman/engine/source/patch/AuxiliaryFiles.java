@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.TestFiles;
 
 /// Recognizes changelogs, documentation and tests by their paths. Only changes to these files may
 /// be skipped.
@@ -11,11 +12,9 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 /// A path proves little, as `django/test/client.py` is code. So the check of the built wheel also
 /// looks for each of these files.
 public final class AuxiliaryFiles {
-  private static final Pattern FILE_PATTERN =
+  private static final Pattern DOCUMENT_PATTERN =
       Pattern.compile(
-          "(?i).*\\.(md|rst|adoc)|(change(s|log)|history|news|release[-_]?notes|readme|authors|contributors|credits|thanks)([-_.][\\d.]+)?(\\.txt)?|test_.*\\.py|.*_tests?\\.py|(conftest|tests)\\.py");
-  private static final Pattern TEST_DIRECTORY_PATTERN =
-      Pattern.compile("(?i)(\\w+[-_]|unit)?tests?|test[-_]?(suite|data|cases)");
+          "(?i).*\\.(md|rst|adoc)|(change(s|log)|history|news|release[-_]?notes|readme|authors|contributors|credits|thanks)([-_.][\\d.]+)?(\\.txt)?");
 
   /// Inside a package, these are also ordinary names for code, as in `botocore/docs`.
   private static final Pattern OTHER_DIRECTORY_PATTERN =
@@ -51,7 +50,8 @@ public final class AuxiliaryFiles {
   }
 
   static boolean contains(String path) {
-    return FILE_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches()
+    return DOCUMENT_PATTERN.matcher(ArchiveMemberPaths.fileName(path)).matches()
+        || TestFiles.hasTestSuiteName(path)
         || isInAuxiliaryDirectory(path);
   }
 
@@ -66,7 +66,7 @@ public final class AuxiliaryFiles {
 
   public static boolean isInAuxiliaryDirectory(String path) {
     List<String> directories = List.of(ArchiveMemberPaths.parent(path).split("/", -1));
-    return directories.stream().anyMatch(TEST_DIRECTORY_PATTERN.asMatchPredicate())
+    return TestFiles.isInTestSuiteDirectory(path)
         || directories.stream()
             .limit(isPython(path) || isCompiled(path) ? 1 : directories.size())
             .anyMatch(OTHER_DIRECTORY_PATTERN.asMatchPredicate());

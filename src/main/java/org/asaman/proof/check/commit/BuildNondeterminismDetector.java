@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.formats.wheel.ElfSignature;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
@@ -26,7 +26,7 @@ final class BuildNondeterminismDetector {
     }
     if (Stream.of(firstBuild, secondBuild, releaseWheel)
         .allMatch(
-            wheel -> wheel.hasFile(path) && ElfSignature.isElf(wheel.readFirstBytes(path, 4)))) {
+            wheel -> wheel.hasFile(path) && MachineCode.isElf(wheel.readFirstBytes(path, 4)))) {
       return true; // ELF files cannot be compared line by line.
     }
     List<List<String>> linesPerWheel =

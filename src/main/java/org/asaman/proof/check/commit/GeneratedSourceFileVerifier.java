@@ -23,6 +23,7 @@ import org.asaman.formats.python.CythonOutput;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
@@ -161,7 +162,7 @@ public record GeneratedSourceFileVerifier(
   }
 
   public static boolean isMetadata(String path) {
-    return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || VerificationFinding.isDistInfoPath(path);
+    return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || WheelPath.isInDistInfo(path);
   }
 
   /// Parses a package metadata file, such as `PKG-INFO`, into a value that can be compared with

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.rules.FindingCollector;
@@ -23,7 +24,7 @@ import org.asaman.proof.result.VerificationFinding;
 /// could make it install extra packages.
 final class PkgInfoRequirementsCheck {
   private static final String PKG_INFO = "PKG-INFO";
-  private static final String METADATA = WheelFileTree.DIST_INFO_DIRECTORY + "METADATA";
+  private static final String METADATA = InstalledLayout.DIST_INFO + "METADATA";
 
   private PkgInfoRequirementsCheck() {}
 

@@ -11,6 +11,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.TestFiles;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.CommitToSdistPathMapper;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
@@ -22,7 +23,6 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.compare.filetree.WheelFileTree;
-import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
@@ -136,7 +136,7 @@ public final class ReleaseToCommitComparer {
     Release release = project.release();
 
     Optional<String> name = project.metadata().name();
-    boolean isInTestOrSampleDirectory = FileExecutionRisk.isTestOrSample(commit.projectDirectory());
+    boolean isInTestOrSampleDirectory = TestFiles.isTestOrSample(commit.projectDirectory());
     boolean isSampleProject =
         (name.isEmpty() && isInTestOrSampleDirectory)
             || ((name.isEmpty() || isInTestOrSampleDirectory)

@@ -13,6 +13,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.python.CythonOutput;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.buildsystem.EggInfoMetadata;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
@@ -23,7 +24,6 @@ import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.SdistFileTree;
-import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingType;
 
 /// Compares an sdist with its Git commit file by file, without running a build.
@@ -172,7 +172,7 @@ record SdistToCommitComparer(
           } else if (isSelectedForWheel(entry)
               && (sdistEntry == null
                   || (!isSelectedForWheel(sdistEntry)
-                      && !FileExecutionRisk.isTestOrSample(installedPath)))) {
+                      && !TestFiles.isTestOrSample(installedPath)))) {
             reportUndeclared(
                 sourcePath,
                 ReasonCode.NOT_INSTALLED.with(),
@@ -194,7 +194,7 @@ record SdistToCommitComparer(
     // package.
     return isSelectedForWheel(commitFile)
         || (commitProject.predictedContents().isInstalledPathInPackage(pathInWheel)
-            && !FileExecutionRisk.isTestOrSample(pathInWheel)
+            && !TestFiles.isTestOrSample(pathInWheel)
             && ((pathInWheel.endsWith(".py") && !isSetuptoolsDataFile(commitFile))
                 || (commitProject.usesAnyBackend("meson-python", "scikit-build-core", "unknown")
                     && !pathInWheel.contains("/."))));

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.compare.filetree.FileTree;
@@ -59,7 +60,7 @@ public record UncommittedFileInWheelDetector(
         .flatMap(path ->
             Stream.ofNullable(findingsByContentHash.get(wheel.fingerprint(path).normalizedSha256()))
                 .filter(finding ->
-                    !(VerificationFinding.isDistInfoPath(path)
+                    !(WheelPath.isInDistInfo(path)
                         && ArchiveMemberPaths.isDocumentName(finding.path()))))
         .distinct()
         .toList();

@@ -10,6 +10,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
@@ -23,7 +25,6 @@ import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
-import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
@@ -39,7 +40,7 @@ public final class WheelToSdistComparer {
 
   private final WheelFileTree wheel;
   private final StaticallyAnalyzedProject source;
-  private final String distInfoDirectory;
+  private final InstalledLayout layout;
   private final FileTreeWithRenamedPaths publishedFiles;
   private final FileTreeWithRenamedPaths expectedFiles;
   private final PublishedAndExpectedFileTrees fileTrees;
@@ -52,7 +53,7 @@ public final class WheelToSdistComparer {
       WheelName name, WheelFileTree wheel, StaticallyAnalyzedProject source) {
     this.wheel = wheel;
     this.source = source;
-    distInfoDirectory = wheel.findDistInfoDirectory(name.release());
+    layout = InstalledLayout.of(wheel.paths(), name.release());
     publishedFiles = wheel.toInstalledLayout(name.release());
     expectedFiles = source.predictedContents().toInstalledTree(source.files());
     fileTrees =
@@ -103,7 +104,6 @@ public final class WheelToSdistComparer {
     publishedFiles
         .originalPaths()
         .forEach((path, member) -> installPathsByMember.put(member, path));
-    String nameAndVersion = distInfoDirectory.replace(WheelFileTree.DIST_INFO_DIRECTORY, "");
     findingCollector.attachMissingFingerprints(finding -> {
       String member = finding.path();
       return fileTrees.attachFingerprint(
@@ -111,11 +111,7 @@ public final class WheelToSdistComparer {
               finding, installPathsByMember.getOrDefault(member, member)),
           wheel,
           installPathsByMember.getOrDefault(
-              member,
-              !wheel.hasFile(member)
-                      && member.matches("\\Q" + nameAndVersion + "\\E\\.(data|dist-info)/.*")
-                  ? member.substring(nameAndVersion.length())
-                  : member));
+              member, wheel.hasFile(member) ? member : layout.withoutPrefix(member)));
     });
     List<VerificationFinding> findings =
         SuspiciousFileExcerptLoader.attachExcerptsFromArchive(
@@ -183,10 +179,10 @@ public final class WheelToSdistComparer {
               ? FindingType.FOREIGN_RECORD
               : FindingType.MALFORMED_METADATA,
           zipEntryName);
-    } else if (AllowDeclaredNativeBinaryRule.isMachineCode(publishedFiles, installedPath)
+    } else if (publishedFiles.isMachineCode(installedPath)
         && findSourceWithSameContent(installedPath).isEmpty()) {
       findingCollector.add(FindingType.UNEXPECTED_MACHINE_CODE, zipEntryName);
-    } else if (FileExecutionRisk.runsAtPythonStartup(zipEntryName)) {
+    } else if (FileKind.runsAtPythonStartup(zipEntryName)) {
       findingCollector.add(
           VerificationFinding.of(FindingType.ADDED_FILE, zipEntryName)
               .withMessageDetail(
@@ -217,7 +213,7 @@ public final class WheelToSdistComparer {
   private Optional<String> findSourceWithSameContent(String path) {
     FileContentFingerprint fingerprint = publishedFiles.fingerprint(path);
     return Optional.ofNullable(sourcesByContent.get().get(fingerprint.normalizedSha256()))
-        .filter(_ -> fingerprint.size() > 0 && !path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY));
+        .filter(_ -> fingerprint.size() > 0 && !path.startsWith(InstalledLayout.DIST_INFO));
   }
 
   /// Maps the content hash of each sdist file to the file's path. Returns an empty map if the
@@ -254,11 +250,10 @@ public final class WheelToSdistComparer {
               && HarmlessDifferenceRuleRegistry.findMatchingRule(fileTrees, path).isEmpty()) {
             findingCollector.addMissingFile(
                 FindingType.MISSING_MODULE,
-                path.startsWith(WheelFileTree.DATA_DIRECTORY)
-                    ? distInfoDirectory.replace(WheelFileTree.DIST_INFO_DIRECTORY, "") + path
-                    : path);
+                path.startsWith(InstalledLayout.DATA) ? layout.prefix() + path : path);
           }
         });
+    String distInfoDirectory = layout.distInfoDirectory();
     REQUIRED_DIST_INFO_FILES.stream()
         .map(distInfoDirectory::concat)
         .filter(member -> !wheel.hasFile(member))
@@ -266,7 +261,7 @@ public final class WheelToSdistComparer {
     if (!wheel.hasFile(distInfoDirectory + "entry_points.txt")) {
       findingCollector.addMetadataMismatch(
           fileTrees,
-          WheelFileTree.DIST_INFO_DIRECTORY + "entry_points.txt",
+          InstalledLayout.DIST_INFO + "entry_points.txt",
           distInfoDirectory + "entry_points.txt");
     }
   }

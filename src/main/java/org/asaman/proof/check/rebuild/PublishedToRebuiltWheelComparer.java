@@ -10,6 +10,7 @@ import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
@@ -183,7 +184,7 @@ record PublishedToRebuiltWheelComparer(
                 .allMatch(finding ->
                     finding.existsInPublished()
                         && finding.existsInReference()
-                        && !WheelArchiveProperties.hasLibraryName(finding.path()))
+                        && !MachineCode.hasLibraryName(finding.path()))
         ? RebuildSimilarityLevel.SOURCE_ONLY_DIFFERS_IN
         : RebuildSimilarityLevel.DIFFERENT;
   }

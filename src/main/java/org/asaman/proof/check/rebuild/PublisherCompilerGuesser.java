@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.conda.ToolchainSpec;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.rules.AllowRebuiltBinaryDifferenceRules;
 import org.asaman.proof.compare.diff.ElfCompilerInfo;
 import org.asaman.proof.compare.filetree.WheelFileTree;
@@ -42,7 +44,7 @@ record PublisherCompilerGuesser(WheelName wheelName, List<ElfCompilerInfo> binar
           files.paths().stream()
               .sorted()
               .filter(path ->
-                  (WheelArchiveProperties.hasLibraryName(path) || path.contains(".data/scripts/"))
+                  (MachineCode.hasLibraryName(path) || WheelPath.mayBeScript(path))
                       && !path.contains(".libs/"))
               .flatMap(path ->
                   files

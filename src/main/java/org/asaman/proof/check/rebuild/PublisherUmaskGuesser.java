@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.formats.wheel.WheelMember;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings.SourceFileAttributes;
 
@@ -34,10 +35,10 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
     Map<String, Integer> writableModes = findGroupOrWorldWritableModes();
     int matchesMinusMismatches = 0;
     // Ignore `.py` files, because setuptools sets their permissions from the umask.
-    for (Map.Entry<String, Integer> file : wheel.modesByPath().entrySet()) {
-      Integer sdistMode = writableModes.get(wheel.sha256(file.getKey()));
-      if (sdistMode != null && !file.getKey().endsWith(".py")) {
-        matchesMinusMismatches += sdistMode.equals(file.getValue()) ? 1 : -1;
+    for (WheelMember file : wheel.files().values()) {
+      Integer sdistMode = writableModes.get(file.digest().hash());
+      if (sdistMode != null && !file.path().endsWith(".py")) {
+        matchesMinusMismatches += sdistMode.equals(file.permissions()) ? 1 : -1;
       }
     }
     return matchesMinusMismatches > 0 && wheel.zipSystem() != 0
@@ -51,7 +52,7 @@ record PublisherUmaskGuesser(WheelArchiveProperties wheel, SdistFileListing sdis
     boolean hasWritableFiles = !findGroupOrWorldWritableModes().isEmpty();
     return Stream.concat(
             Stream.of(guessUmask()),
-            wheel.modesByPath().values().stream().map(PublisherUmaskGuesser::umaskForMode))
+            wheel.files().values().stream().map(file -> umaskForMode(file.permissions())))
         .distinct()
         .flatMap(umask ->
             Stream.of(SourceFileAttributes.values())

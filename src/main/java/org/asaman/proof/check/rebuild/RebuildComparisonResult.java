@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.formats.wheel.MachineCode;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.ByteForByteMatchStatus;
 import org.asaman.proof.result.FindingCategory;
@@ -83,7 +85,7 @@ record RebuildComparisonResult(
               case NOT_IN_SDIST, INERT, METADATA ->
                   finding.isFileOutsideDistInfo()
                       && !finding.existsInReference()
-                      && !WheelArchiveProperties.hasLibraryName(finding.path())
+                      && !MachineCode.hasLibraryName(finding.path())
                       && !RebuildMismatchCauseFinder.isVersionFile(finding.path());
               default -> false;
             });
@@ -117,10 +119,11 @@ record RebuildComparisonResult(
   }
 
   private static boolean dependsOnBuildEnvironment(String path) {
-    return VerificationFinding.isDistInfoPath(path)
-        || WheelArchiveProperties.hasLibraryName(path)
+    return WheelPath.isInDistInfo(path)
+        || MachineCode.hasLibraryName(path)
         || RebuildMismatchCauseFinder.isVersionFile(path)
-        || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
+        || WheelPath.mayBeScript(path)
+        || path.matches(".*(-nspkg\\.pth|\\.pyc)");
   }
 
   /// Returns a copy of this result in which "built with another compiler" no longer excuses

@@ -11,13 +11,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.MachineCode;
+import org.asaman.formats.wheel.WheelMember;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck.InstallMismatch;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck.MismatchKind;
 import org.asaman.proof.result.ArchiveDifference;
-import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
@@ -45,8 +48,8 @@ record RebuildDifferenceClassifier(
             mismatch.kind() == MismatchKind.CONTENT || mismatch.kind() == MismatchKind.LINK)
         .forEach(mismatch -> differencesByMember.put(mismatch.path(), new ArrayList<>()));
     Map<String, String> pathsByEscapedName = new HashMap<>();
-    Set<String> allPaths = new TreeSet<>(publishedProperties.sha256ByPath().keySet());
-    allPaths.addAll(rebuiltProperties.sha256ByPath().keySet());
+    Set<String> allPaths = new TreeSet<>(publishedProperties.files().keySet());
+    allPaths.addAll(rebuiltProperties.files().keySet());
     // Compare the hashes of all files, because `archiveDifferences` may be truncated.
     for (String path : allPaths) {
       pathsByEscapedName.put(DisplayTextSanitizer.escape(path), path);
@@ -63,11 +66,12 @@ record RebuildDifferenceClassifier(
       differencesByMember.computeIfAbsent(path, _ -> new ArrayList<>()).add(difference);
     }
     Set<String> sourceRoots =
-        rebuiltProperties.sha256ByPath().entrySet().stream()
+        rebuiltProperties.files().values().stream()
             .flatMap(file ->
                 wheels
                     .sdist
-                    .findSourceRoots(file.getValue(), stripDataPrefix(file.getKey()))
+                    .findSourceRoots(
+                        file.digest().hash(), WheelPath.of(file.path()).installedPath())
                     .stream())
             .collect(Collectors.toSet());
     RebuildDifferenceClassifier classifier =
@@ -91,7 +95,7 @@ record RebuildDifferenceClassifier(
         alreadyReportedFindings.stream()
             .filter(VerificationFinding::isUnprovenMachineCode)
             .map(VerificationFinding::path)
-            .filter(WheelArchiveProperties::hasLibraryName)
+            .filter(MachineCode::hasLibraryName)
             .collect(Collectors.toSet());
     Set<String> emptyDirectories = wheels.published.emptyDirectories();
     List<VerificationFinding> findings = new ArrayList<>();
@@ -130,7 +134,7 @@ record RebuildDifferenceClassifier(
     Optional<VerificationFindingDetail> headlineDetail =
         switch (findingType) {
           case ADDED_FILE ->
-              FileExecutionRisk.runsAtPythonStartup(path)
+              FileKind.runsAtPythonStartup(path)
                   ? addedLineFinder
                       .findFirstAddedLine()
                       .map(VerificationFindingDetail.AddedLine::new)
@@ -189,7 +193,7 @@ record RebuildDifferenceClassifier(
       return FindingType.MISSING_CONTENT;
     }
 
-    if (isInSdist(path) && !FileExecutionRisk.runsAtPythonStartup(path)) {
+    if (isInSdist(path) && !FileKind.runsAtPythonStartup(path)) {
       return FindingType.SOURCE_FILE;
     }
     if (!wheels.rebuilt.hasFile(path)) {
@@ -197,7 +201,9 @@ record RebuildDifferenceClassifier(
           ? FindingType.BUNDLED_LIBRARY
           : FindingType.ADDED_FILE;
     }
-    if (publishedProperties.machineCodePaths().contains(path)
+    if (Optional.ofNullable(publishedProperties.files().get(path))
+            .filter(WheelMember::isElfOrLibrary)
+            .isPresent()
         || differences.stream()
             .anyMatch(difference -> difference.kind() == ArchiveDifference.Kind.ELF)) {
       return FindingType.MACHINE_CODE;
@@ -216,12 +222,8 @@ record RebuildDifferenceClassifier(
     // meant to be installed.
     return wheels
         .sdist
-        .findSourceRoots(publishedProperties.sha256(path), stripDataPrefix(path))
+        .findSourceRoots(publishedProperties.sha256(path), WheelPath.of(path).installedPath())
         .stream()
         .anyMatch(sourceRoots::contains);
-  }
-
-  private static String stripDataPrefix(String path) {
-    return path.replaceFirst("^[^/]+\\.data/[^/]+/", "");
   }
 }

@@ -4,6 +4,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.FindingCategory;
 import org.asaman.proof.result.FindingType;
@@ -111,7 +112,7 @@ record RebuildMismatchCauseFinder(
   private VerificationResultCause classifyAddedOrMissingFile(String member) {
     return isVersionFile(member)
         ? VerificationResultCause.VERSION_FILE
-        : WheelArchiveProperties.hasLibraryName(member)
+        : MachineCode.hasLibraryName(member)
             ? VerificationResultCause.EXTENSION_MODULES
             : VerificationResultCause.CHECKOUT;
   }

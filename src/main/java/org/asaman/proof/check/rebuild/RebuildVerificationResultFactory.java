@@ -133,7 +133,7 @@ record RebuildVerificationResultFactory(
       remarks.add("the rebuilt wheel is called " + comparison.rebuiltWheel().fileName());
     }
     if (comparison.similarity().compareTo(RebuildSimilarityLevel.SAME_CONTENT) > 0) {
-      int fileCount = wheel.properties().sha256ByPath().size();
+      int fileCount = wheel.properties().files().size();
       long differingCount =
           RebuildComparisonResult.selectFindingsForRanking(comparison.findings()).stream()
               .filter(VerificationFinding::existsInPublished)

@@ -142,7 +142,7 @@ record WheelBuildSettingsFinder(
             new Lazy<>(() ->
                 checksMachineCode
                     ? PublisherCompilerGuesser.of(wheel)
-                        .findMypycSources(wheel.properties().sha256ByPath().keySet())
+                        .findMypycSources(wheel.properties().files().keySet())
                     : List.of()),
             interpreters
                 .preferredRebuilder()

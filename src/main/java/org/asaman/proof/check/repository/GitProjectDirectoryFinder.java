@@ -11,10 +11,10 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// Locates a Python project within a Git commit, by looking for the project's name in files such as
 /// `pyproject.toml`.
@@ -63,7 +63,7 @@ final class GitProjectDirectoryFinder {
     List<CommitFileTree> projects =
         configFilesByDirectory.keySet().stream()
             .sorted(
-                Comparator.comparing(FileExecutionRisk::isTestOrSample)
+                Comparator.comparing(TestFiles::isTestOrSample)
                     .thenComparing(directory ->
                         !ProjectName.normalize(directory).contains(release.name().value())))
             .limit(MAX_DIRECTORIES)
@@ -78,7 +78,7 @@ final class GitProjectDirectoryFinder {
             projects.stream()
                 .filter(project -> project.paths().stream().allMatch(project::isPublishedUnchanged))
                 .toList());
-    if (matchingDirectories.stream().allMatch(FileExecutionRisk::isTestOrSample)) {
+    if (matchingDirectories.stream().allMatch(TestFiles::isTestOrSample)) {
       tree.prefetch(
           projects.stream()
               .flatMap(project ->
@@ -88,10 +88,9 @@ final class GitProjectDirectoryFinder {
               .toList());
       matchingDirectories = findMatchingDirectories(projects);
     }
-    boolean hasOnlySamples =
-        matchingDirectories.stream().allMatch(FileExecutionRisk::isTestOrSample);
+    boolean hasOnlySamples = matchingDirectories.stream().allMatch(TestFiles::isTestOrSample);
     return matchingDirectories.stream()
-        .filter(directory -> hasOnlySamples || !FileExecutionRisk.isTestOrSample(directory))
+        .filter(directory -> hasOnlySamples || !TestFiles.isTestOrSample(directory))
         .map(ArchiveMemberPaths::normalize)
         .toList();
   }

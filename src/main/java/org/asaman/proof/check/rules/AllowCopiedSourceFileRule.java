@@ -6,11 +6,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.FilenameUtils;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.InstalledLayout;
+import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.buildsystem.ProjectBuildScripts;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.WheelFileTree;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// Accepts an unexpected file in a wheel if a build script, such as `setup.py`, could have copied
 /// the file from the project's source. The copy must be in the project's own packages, scripts or
@@ -18,8 +19,6 @@ import org.asaman.proof.result.FileExecutionRisk;
 final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
   private static final Pattern PACKAGING_FILE_PATTERN =
       Pattern.compile("(?i)-info/|^(\\.|(build|dist)/)|(^|/)(PKG-INFO|setup\\.(py|cfg))$");
-  private static final Pattern ALLOWED_DATA_PATH_PATTERN =
-      Pattern.compile("(?s)\\.data/(headers|data/(share|etc|include|man))/.*");
 
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
@@ -30,8 +29,8 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
   public Optional<String> findSourcePath(PublishedAndExpectedFileTrees trees, String path) {
     if (!trees.project().predictedContents().isIncomplete()
         || !trees.isAdded(path)
-        || FileExecutionRisk.runsAtPythonStartup(path)
-        || path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY)
+        || FileKind.runsAtPythonStartup(path)
+        || path.startsWith(InstalledLayout.DIST_INFO)
         || trees.shadowsModuleOrPackage(path)) {
       return Optional.empty();
     }
@@ -56,17 +55,17 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
   /// Returns true if renaming `sourcePath` to `path` keeps the file's purpose. For example,
   /// renaming `notes.txt` to `notes.py` is unsafe, because it turns text into code.
   private static boolean isSafeRename(String sourcePath, String path) {
-    return path.startsWith(".data/scripts/")
+    return path.startsWith(InstalledLayout.SCRIPTS)
         ? ArchiveMemberPaths.topLevelName(ArchiveMemberPaths.fileName(sourcePath))
             .equals(ArchiveMemberPaths.fileName(path))
-        : !path.startsWith(WheelFileTree.DATA_DIRECTORY)
+        : !path.startsWith(InstalledLayout.DATA)
             && FilenameUtils.getExtension(sourcePath).equals(FilenameUtils.getExtension(path));
   }
 
   /// Returns true unless the path is a test, an example or a packaging file such as `PKG-INFO`.
   static boolean isProductionSourceFile(String sourcePath) {
     // Packaging files are excluded because the publisher may have generated them.
-    return !FileExecutionRisk.mayBeTestOrSample(sourcePath)
+    return !TestFiles.mayBeTestOrSample(sourcePath)
         && !PACKAGING_FILE_PATTERN.matcher(sourcePath).find();
   }
 
@@ -84,14 +83,15 @@ final class AllowCopiedSourceFileRule implements HarmlessDifferenceRule {
   private static boolean isAllowedDestination(
       PublishedAndExpectedFileTrees trees, String sourcePath, String path) {
     ProjectBuildScripts buildScripts = trees.project().buildScripts();
-    if (path.startsWith(".data/scripts/")) {
+    if (path.startsWith(InstalledLayout.SCRIPTS)) {
       return sourcePath.matches("(bin|scripts)/[^/]+")
           || buildScripts.referencesPathSegment(ArchiveMemberPaths.fileName(sourcePath));
     }
     // An extra top-level package must keep its source name and be named in a build script. This
     // does not apply to setuptools, where `setup.py` may name a package only to exclude it.
     return trees.isInProjectPackage(path)
-        || ALLOWED_DATA_PATH_PATTERN.matcher(path).matches()
+        || path.startsWith(InstalledLayout.HEADERS)
+        || InstalledLayout.isInEnvironmentDirectory(path, "share", "etc", "include", "man")
         || (sourcePath.replaceFirst("^(src|lib|python)/", "").equals(path)
             && !trees.project().usesAnyBackend("setuptools")
             && buildScripts.referencesPathSegment(path.split("/", 2)[0]));

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
-import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.formats.wheel.FileKind;
 
 /// Accepts a boilerplate file that the build generates, such as setuptools' `*-nspkg.pth` or
 /// maturin's `__init__.py`. The file must have the text that the build configuration would produce.
@@ -34,7 +34,7 @@ final class AllowGeneratedBoilerplateRule implements HarmlessDifferenceRule {
                               ::contains));
     }
     if (!trees.published.hasFile(path)
-        || !(FileExecutionRisk.isPthOrStartFile(path) || path.endsWith("/__init__.py"))) {
+        || !(FileKind.isPthOrStartFile(path) || path.endsWith("/__init__.py"))) {
       return false;
     }
     // Older maturin versions omit the final `if hasattr` block from `__init__.py`.

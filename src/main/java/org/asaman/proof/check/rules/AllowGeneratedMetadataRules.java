@@ -7,11 +7,12 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelMetadataReader;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
-import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// Accepts the files that build tools generate in `.dist-info` and `.egg-info` directories, if each
 /// file has its expected format.
@@ -30,8 +31,8 @@ final class AllowGeneratedMetadataRules {
   /// an empty string if `path` is not a metadata file.
   static String toMetadataFileName(PublishedAndExpectedFileTrees trees, String path) {
     if (trees.comparisonKind != FileTreeComparisonKind.SOURCE) {
-      return path.startsWith(WheelFileTree.DIST_INFO_DIRECTORY)
-          ? path.substring(WheelFileTree.DIST_INFO_DIRECTORY.length())
+      return path.startsWith(InstalledLayout.DIST_INFO)
+          ? path.substring(InstalledLayout.DIST_INFO.length())
           : "";
     }
     return (path.equals("PKG-INFO") || EGG_INFO_FILE_PATTERN.matcher(path).matches())
@@ -78,8 +79,7 @@ final class AllowGeneratedMetadataRules {
     boolean mustCompareRootIsPurelib =
         trees.comparisonKind == FileTreeComparisonKind.REBUILD
             && trees.published instanceof FileTreeWithRenamedPaths(FileTree wheel, _)
-            && wheel.paths().stream()
-                .anyMatch(file -> file.matches("(?s)[^/]+\\.data/(pure|plat)lib/.*"));
+            && wheel.paths().stream().map(WheelPath::of).anyMatch(WheelPath::isInPurelibOrPlatlib);
     Function<byte[], List<String>> readRootIsPurelib =
         content -> PackageMetadataHeaders.parse(content).values("Root-Is-Purelib");
     return trees.publishedContentMatches(

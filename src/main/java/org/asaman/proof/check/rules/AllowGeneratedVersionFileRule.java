@@ -13,9 +13,9 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// Accepts the version files, such as `_version.py`, that setuptools-scm, hatch, PDM and versioneer
 /// generate. A version file is executable code, so every statement must match the tool's template
@@ -80,7 +80,7 @@ final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRule {
     // Only a Python or plain text file may hold the version. Plain text must not contain `#`, which
     // starts a comment only in Python.
     if (!fileName.matches("[^.]+(\\.(py|txt))?")
-        || FileExecutionRisk.runsAtPythonStartup(fileName)
+        || FileKind.runsAtPythonStartup(fileName)
         || !trees.publishedContentMatches(
             path,
             content ->

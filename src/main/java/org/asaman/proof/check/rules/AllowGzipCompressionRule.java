@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.io.input.BoundedInputStream;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
@@ -15,7 +16,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 /// `data.json.gz` in place of `data.json`.
 final class AllowGzipCompressionRule implements HarmlessDifferenceRule {
   private static final Pattern TEXT_DATA_PATH_PATTERN =
-      Pattern.compile("(?s)(?!.*(?i:dist|egg)-info/|\\.data/scripts/).*\\.(json|txt|csv|tsv|xml)");
+      Pattern.compile("(?s)(?!.*(?i:dist|egg)-info/).*\\.(json|txt|csv|tsv|xml)");
   private static final int GZIP_FLAG_FNAME = 8;
   private static final int GZIP_HEADER_BYTES = 10;
 
@@ -45,6 +46,7 @@ final class AllowGzipCompressionRule implements HarmlessDifferenceRule {
 
   private static boolean isTextDataFile(FileTree tree, String path) {
     return TEXT_DATA_PATH_PATTERN.matcher(path).matches()
+        && !path.startsWith(InstalledLayout.SCRIPTS)
         && FileContentClassifier.isPlainText(tree.readFirstBytes(path, 4096));
   }
 

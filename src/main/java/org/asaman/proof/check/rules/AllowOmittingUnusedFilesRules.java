@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
-import org.asaman.proof.result.FileExecutionRisk;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.TestFiles;
 
 /// Allows a published wheel or sdist to omit source files that the installed package never uses.
 final class AllowOmittingUnusedFilesRules {
@@ -53,12 +54,10 @@ final class AllowOmittingUnusedFilesRules {
   /// Returns true if `path` is a test or build helper that the wheel can safely omit, because no
   /// other module imports it.
   static boolean isMissingTestOrBuildHelper(PublishedAndExpectedFileTrees trees, String path) {
-    if (!trees.isMissing(path)
-        || path.startsWith(".")
-        || FileExecutionRisk.runsAtPythonStartup(path)) {
+    if (!trees.isMissing(path) || path.startsWith(".") || FileKind.runsAtPythonStartup(path)) {
       return false;
     }
-    Optional<String> testName = FileExecutionRisk.findTestModuleName(path);
+    Optional<String> testName = TestFiles.findTestModuleName(path);
     if (testName.isPresent()) {
       PythonImportScanner importScanner = trees.expectedImports.get();
       String moduleName =

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
-import org.asaman.formats.wheel.ElfSignature;
+import org.asaman.formats.wheel.InstalledLayout;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// Accepts ordinary differences between the native binaries of a published wheel and a rebuilt
 /// wheel, such as those caused by using different compilers.
@@ -24,16 +24,11 @@ public final class AllowRebuiltBinaryDifferenceRules {
     }
     List<String> tags =
         PackageMetadataHeaders.parse(
-                trees
-                    .published
-                    .readText(WheelFileTree.DIST_INFO_DIRECTORY + "WHEEL")
-                    .getBytes(UTF_8))
+                trees.published.readText(InstalledLayout.DIST_INFO + "WHEEL").getBytes(UTF_8))
             .values("Tag");
     return !tags.isEmpty()
         && tags.stream().allMatch(tag -> tag.endsWith("-none-any"))
-        && trees.published.paths().stream()
-            .noneMatch(otherPath ->
-                AllowDeclaredNativeBinaryRule.isMachineCode(trees.published, otherPath));
+        && trees.published.paths().stream().noneMatch(trees.published::isMachineCode);
   }
 
   /// Returns true if every suspicious symbol or string in the published binary also occurs in the
@@ -62,7 +57,7 @@ public final class AllowRebuiltBinaryDifferenceRules {
 
   private static boolean isElf(FileTree tree, String path) {
     return tree.hasFile(path)
-        && ElfSignature.isElf(tree.readFirstBytes(path, 4))
+        && MachineCode.isElf(tree.readFirstBytes(path, 4))
         && tree.fingerprint(path).size() <= MAX_BINARY_BYTES;
   }
 

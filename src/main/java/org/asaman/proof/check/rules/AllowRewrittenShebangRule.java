@@ -1,5 +1,6 @@
 package org.asaman.proof.check.rules;
 
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 
 /// Accepts a wheel script whose only change is a shebang rewritten to `#!python`, the placeholder
@@ -7,7 +8,7 @@ import org.asaman.proof.compare.filetree.FileContentClassifier;
 final class AllowRewrittenShebangRule implements HarmlessDifferenceRule {
   @Override
   public boolean isHarmless(PublishedAndExpectedFileTrees trees, String path) {
-    return path.startsWith(".data/scripts/")
+    return path.startsWith(InstalledLayout.SCRIPTS)
         && trees.testPublishedAndExpected(
             path,
             (publishedContent, expectedContent) -> {

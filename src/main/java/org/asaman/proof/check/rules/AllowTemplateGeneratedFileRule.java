@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;
@@ -54,7 +55,7 @@ final class AllowTemplateGeneratedFileRule implements HarmlessDifferenceRule {
     if (templatePaths.isEmpty()
         || !trees.published.hasFile(path)
         || !(isPythonFile
-            ? !FileExecutionRisk.runsAtPythonStartup(path)
+            ? !FileKind.runsAtPythonStartup(path)
             : FileExecutionRisk.of(path) == FileExecutionRisk.DATA)
         || !(trees.project().predictedContents().isIncomplete()
             || trees.project().buildScripts().referencesPathSegment(templateFileName))

@@ -6,6 +6,8 @@ import java.util.stream.Collectors;
 import org.asaman.formats.applock.LockFileAdapter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.result.FileExecutionRisk;
@@ -43,7 +45,7 @@ final class AllowUnusedSdistFileRule implements HarmlessDifferenceRule {
     String topLevelName = path.split("/", 2)[0];
     if (!trees.published.hasFile(path)
         || trees.isInstalled(path)
-        || FileExecutionRisk.isPthOrStartFile(path)
+        || FileKind.isPthOrStartFile(path)
         || BACKEND_LOADED_PATH_PATTERN.matcher(path).find()
         || project.buildScripts().mentionsInCodeOrDocs(topLevelName)) {
       return false;
@@ -83,7 +85,7 @@ final class AllowUnusedSdistFileRule implements HarmlessDifferenceRule {
           && isDeclarativeBuild
           && !project.metadata().requirements().mayHaveUnknownItems();
     }
-    return ((FileExecutionRisk.isTestOrSample(topLevelName + "/")
+    return ((TestFiles.isTestOrSample(topLevelName + "/")
                 || DEV_TOOL_DIRECTORY_PATTERN.matcher(topLevelName).matches())
             && !topLevelName.equals(path))
         || (isDeclarativeBuild

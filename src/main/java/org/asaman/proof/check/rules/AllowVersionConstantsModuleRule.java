@@ -14,8 +14,8 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PythonAstNode;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// Accepts a version module that the project's build generates, if the module only defines
 /// constants such as `__version__ = "1.2"`.
@@ -38,7 +38,7 @@ final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
         Optional.of(path)
             .filter(_ ->
                 path.endsWith(".py")
-                    && !FileExecutionRisk.runsAtPythonStartup(ArchiveMemberPaths.fileName(path)))
+                    && !FileKind.runsAtPythonStartup(ArchiveMemberPaths.fileName(path)))
             .flatMap(_ -> trees.published.readBytes(path, MAX_FILE_BYTES))
             .flatMap(AllowVersionConstantsModuleRule::parseModule)
             .flatMap(AllowVersionConstantsModuleRule::parseLiteralAssignments)

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.InstalledLayout;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.compare.equivalence.WheelInstallPathCollision;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
@@ -49,10 +51,7 @@ public final class ArchiveStructureFindingFactory {
     // Ordinary build tools add and drop empty directories. So the finding is informational, unless
     // Python could import the directory as a new top-level package.
     String topLevelDirectory =
-        ArchiveMemberPaths.topLevelDirectory(
-            directory.replaceFirst(
-                "^[^/]+\\.data/(purelib|platlib|scripts|data/bin|data/.*?(site|dist)-packages)/",
-                ""));
+        ArchiveMemberPaths.topLevelDirectory(WheelPath.of(directory).onImportPath().orElse(""));
     return isAdded
             && topLevelDirectory.matches("[^.]+/")
             && !isExpectedTopLevelDirectory.test(topLevelDirectory)
@@ -95,7 +94,7 @@ public final class ArchiveStructureFindingFactory {
         && trees.published.isExecutable(path)
         && !trees.expected.isExecutable(path)
         && trees.isInstalled(path)
-        && !path.startsWith(".data/scripts/")
+        && !path.startsWith(InstalledLayout.SCRIPTS)
         && FileContentClassifier.isProgram(trees.published.readFirstBytes(path, 4));
   }
 }

@@ -5,9 +5,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.FileNameNormalizer;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
-import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 
 /// Detects files that are never executed or loaded at run time, such as type stubs and `.DS_Store`.
@@ -16,8 +17,9 @@ public final class NonRuntimeFileDetector {
   private static final Pattern STUB_OR_COMPILER_INPUT_PATTERN =
       Pattern.compile(
           "(?s).*(\\.(pyi|pxd|pc|cmake|c|cc|cpp|cxx|h|hh|hpp|hxx|cuh|inl|ipp)|/CMakeLists\\.txt)");
-  private static final Pattern DEVELOPMENT_DATA_PATH_PATTERN =
-      Pattern.compile("(?s)\\.data/data/(include|share|lib(64)?/(cmake|pkgconfig))/.*");
+  private static final String[] DEVELOPMENT_DIRECTORIES = {
+    "include", "share", "lib/cmake", "lib/pkgconfig", "lib64/cmake", "lib64/pkgconfig"
+  };
 
   private static final Map<String, String> OS_METADATA_MAGIC_BY_NAME_REGEX =
       Map.of(
@@ -61,8 +63,8 @@ public final class NonRuntimeFileDetector {
     // Reject installed files like `._a.txt`, because code that loads `*.txt` would load them
     // too. Also reject a file in a new directory, which Python could import as a namespace package.
     return !(fileName.startsWith("._") && !fileName.endsWith(".py") && trees.isInstalled(path))
-        && !FileExecutionRisk.runsAtPythonStartup(fileName)
-        && !path.startsWith(WheelFileTree.DATA_DIRECTORY)
+        && !FileKind.runsAtPythonStartup(fileName)
+        && !path.startsWith(InstalledLayout.DATA)
         && trees.expected.hasDirectory(ArchiveMemberPaths.parentDirectory(path))
         && isOsMetadataFileName(fileName)
         && trees.publishedContentMatches(path, content -> hasOsMetadataContent(fileName, content));
@@ -103,12 +105,12 @@ public final class NonRuntimeFileDetector {
     }
     String topLevelName = ArchiveMemberPaths.topLevelName(path).replaceFirst("-stubs$", "");
     return trees.isInProjectPackage(path)
-        || path.startsWith(".data/headers/")
+        || path.startsWith(InstalledLayout.HEADERS)
         || (path.endsWith(".pyi")
             && (trees.expected.hasFile(topLevelName + ".py")
                 || trees.expected.hasFile(topLevelName + "/__init__.py")
                 || trees.isProjectName(topLevelName)))
-        || (DEVELOPMENT_DATA_PATH_PATTERN.matcher(path).matches()
+        || (InstalledLayout.isInEnvironmentDirectory(path, DEVELOPMENT_DIRECTORIES)
             && Stream.of(path.split("[/.]")).anyMatch(trees::isProjectName));
   }
 

@@ -12,8 +12,8 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
+import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// Finds the imports in a tree of Python files. To save time, tokenizes only the files that contain
 /// a given search term.
@@ -124,8 +124,7 @@ final class PythonImportScanner {
     List<String> paths =
         files.paths().stream()
             .filter(path -> path.endsWith(".py"))
-            .filter(path ->
-                !search.skipsTests() || FileExecutionRisk.findTestModuleName(path).isEmpty())
+            .filter(path -> !search.skipsTests() || TestFiles.findTestModuleName(path).isEmpty())
             .toList();
     files.prefetch(paths);
     Importers importers = new Importers(new HashMap<>(), new HashMap<>());

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// Checks that a generated file such as `_version.py` matches the template in the project's
 /// setuptools-scm settings.
@@ -39,7 +39,7 @@ final class SetuptoolsScmTemplateMatcher {
             .filter(text -> text.length() <= MAX_TEMPLATE_CHARS);
     if (template.isEmpty()
         || trees.shadowsModuleOrPackage(path)
-        || FileExecutionRisk.mayRunAtPythonStartup(path)) {
+        || FileKind.mayRunAtPythonStartup(path)) {
       return false;
     }
     String version = trees.release().version().toString();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;
@@ -88,7 +89,7 @@ public final class SuspiciousFileExcerptLoader {
     return ExceptionTranslator.read(
             finding.path(), () -> reader.readFirstBytes(finding.path(), maxBytes))
         .filter(bytes ->
-            (FileExecutionRisk.isPthOrStartFile(finding.path())
+            (FileKind.isPthOrStartFile(finding.path())
                     && finding.executionRisk() == FileExecutionRisk.STARTUP)
                 || FileContentClassifier.decodeLatin1(bytes).indexOf(0) < 0);
   }

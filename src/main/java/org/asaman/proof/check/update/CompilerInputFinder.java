@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
-import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.VerificationFinding;
@@ -32,9 +32,7 @@ final class CompilerInputFinder {
   }
 
   private static Set<String> findMachineCode(FileTree files) {
-    return files.paths().stream()
-        .filter(path -> AllowDeclaredNativeBinaryRule.isMachineCode(files, path))
-        .collect(Collectors.toSet());
+    return files.paths().stream().filter(files::isMachineCode).collect(Collectors.toSet());
   }
 
   /// Returns the paths of the wheel's compiled files.
@@ -57,7 +55,7 @@ final class CompilerInputFinder {
   }
 
   private boolean mayBeInput(FileTree sdist, String path) {
-    if (AllowDeclaredNativeBinaryRule.isMachineCode(sdist, path)) {
+    if (sdist.isMachineCode(path)) {
       return true;
     }
     // Deeper in the tree, a directory named `test` may well be part of a library.
@@ -77,7 +75,7 @@ final class CompilerInputFinder {
     return Stream.of(path, path.substring(path.indexOf('/') + 1))
         .anyMatch(copy ->
             copy.contains("/")
-                && !VerificationFinding.isDistInfoPath(copy)
+                && !WheelPath.isInDistInfo(copy)
                 && wheel.hasFile(copy)
                 && wheel.fingerprint(copy).equals(sdist.fingerprint(path)));
   }

@@ -7,10 +7,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
-import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.VerificationFinding;
 
 /// The generated files of a release that Python cannot load, such as JavaScript bundles and type
@@ -49,9 +50,9 @@ record GeneratedAssets(FileTree installed, Set<String> paths) {
 
   /// @param path the file's installed path
   static boolean isAsset(FileTree files, String path) {
-    if (FileExecutionRisk.mayRunAtPythonStartup(path)
-        || path.startsWith(".data/scripts/")
-        || path.startsWith(".data/data/bin/")) {
+    if (FileKind.mayRunAtPythonStartup(path)
+        || path.startsWith(InstalledLayout.SCRIPTS)
+        || InstalledLayout.isInEnvironmentDirectory(path, "bin")) {
       return false;
     }
     return isStub(path)

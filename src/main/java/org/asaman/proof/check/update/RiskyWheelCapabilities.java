@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -15,16 +14,14 @@ import java.util.stream.IntStream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ReasonCode;
-import org.asaman.formats.wheel.CoreMetadata;
-import org.asaman.formats.wheel.ElfSignature;
 import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
-import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
 import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// The risky things that a wheel can do, such as running code at Python startup or opening sockets
 /// from native code. They are found without running the wheel, so a careful attacker can hide them.
@@ -40,7 +37,6 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
 
   static RiskyWheelCapabilities of(WheelName name, WheelFileTree wheel) {
     Map<Ability, String> pathByCapability = new LinkedHashMap<>();
-    BiConsumer<Ability, String> addCapability = pathByCapability::putIfAbsent;
     String distInfoDirectory = wheel.findDistInfoDirectory(name.release());
     findStartupFiles(wheel).forEach((path, capability) -> pathByCapability.put(capability, path));
     // An oversized file could hide any dependency or entry point, so it counts as a capability.
@@ -57,15 +53,11 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
                       path);
                   return new byte[0];
                 });
-    CoreMetadata.parse(metadataReader.apply(distInfoDirectory + "METADATA"))
-        .interpretations()
-        .stream()
-        .flatMap(interpretation -> interpretation.requirements().stream())
-        .map(DeclaredRequirement::parse)
+    WheelDeclarations.parseRequirements(metadataReader.apply(distInfoDirectory + "METADATA"))
         .filter(DeclaredRequirement::mayApplyWithoutExtras)
         .map(DeclaredRequirement::requiredPackage)
         .forEach(dependency ->
-            addCapability.accept(
+            pathByCapability.putIfAbsent(
                 dependency.url().isEmpty()
                     ? new Ability(
                         ReasonCode.DEPENDENCY.with(dependency.name()),
@@ -78,12 +70,12 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
     EntryPoints.parseLeniently(new String(entryPoints, UTF_8).replace("\r\n", "\n"))
         .map(line -> EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"))
         .forEach(line ->
-            addCapability.accept(
+            pathByCapability.putIfAbsent(
                 new Ability(ReasonCode.ENTRY_POINT.with(line), "has a new entry point: " + line),
                 distInfoDirectory + "entry_points.txt"));
     for (String path : wheel.paths()) {
-      if (AllowDeclaredNativeBinaryRule.isMachineCode(wheel, path)) {
-        addCapability.accept(
+      if (wheel.isMachineCode(path)) {
+        pathByCapability.putIfAbsent(
             new Ability(ReasonCode.MACHINE_CODE.with(), "is the package's first machine code"),
             path);
         if (BUNDLED_LIBRARY_PATH.matcher(path).matches()) {
@@ -92,27 +84,27 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
                   ReasonCode.BUNDLED_LIBRARY.with(wheel.fingerprint(path).sha256()),
                   "is a bundled library that is new or changed"),
               path);
-        } else if (ElfSignature.isElf(wheel.readFirstBytes(path, 4))) {
+        } else if (MachineCode.isElf(wheel.readFirstBytes(path, 4))) {
           ElfSymbolAndStringComparer.RiskIndicators riskIndicators =
               ElfSymbolAndStringComparer.scanRiskIndicators(
                   wheel.readBytes(path, MAX_BINARY_BYTES).orElse(new byte[0]));
           riskIndicators
               .riskyImports()
               .forEach(symbol ->
-                  addCapability.accept(
+                  pathByCapability.putIfAbsent(
                       new Ability(
                           ReasonCode.IMPORTED_SYMBOL.with(symbol), "newly imports " + symbol),
                       path));
           riskIndicators
               .hosts()
               .forEach(host ->
-                  addCapability.accept(
+                  pathByCapability.putIfAbsent(
                       new Ability(ReasonCode.HOST_NAME.with(host), "names a new host: " + host),
                       path));
           riskIndicators
               .libraries()
               .forEach(library ->
-                  addCapability.accept(
+                  pathByCapability.putIfAbsent(
                       new Ability(
                           ReasonCode.LINKED_LIBRARY.with(library),
                           "needs a new library: " + library),
@@ -127,7 +119,7 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
                           "has a new constructor, which runs when it is loaded"),
                       path));
           if (!riskIndicators.readable()) {
-            addCapability.accept(
+            pathByCapability.putIfAbsent(
                 new Ability(
                     ReasonCode.UNREADABLE_MACHINE_CODE.with(),
                     "is machine code that could not be read"),
@@ -143,7 +135,7 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
   static SortedMap<String, Ability> findStartupFiles(FileTree wheel) {
     SortedMap<String, Ability> files = new TreeMap<>();
     for (String path : wheel.paths()) {
-      if (FileExecutionRisk.runsAtPythonStartup(path)) {
+      if (FileKind.runsAtPythonStartup(path)) {
         files.put(
             path,
             new Ability(

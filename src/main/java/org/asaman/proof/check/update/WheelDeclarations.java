@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// Reads the requirements and entry points of a wheel, in a form that stays the same from release
 /// to release.
 final class WheelDeclarations {
-  static final String METADATA = WheelFileTree.DIST_INFO_DIRECTORY + "METADATA";
-  private static final String ENTRY_POINTS = WheelFileTree.DIST_INFO_DIRECTORY + "entry_points.txt";
+  static final String METADATA = InstalledLayout.DIST_INFO + "METADATA";
+  private static final String ENTRY_POINTS = InstalledLayout.DIST_INFO + "entry_points.txt";
 
   private WheelDeclarations() {}
 

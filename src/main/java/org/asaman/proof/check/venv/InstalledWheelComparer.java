@@ -7,10 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
@@ -23,9 +22,6 @@ import org.asaman.proof.result.VerificationFinding;
 
 /// Compares the files in a wheel with their installed copies in a virtual environment.
 public final class InstalledWheelComparer {
-  private static final Pattern DATA_MEMBER_PATTERN =
-      Pattern.compile("(?s)[^/]+\\.data/([^/]+)/(.+)");
-
   private final VirtualEnvironment environment;
   private final Set<String> installPaths = new HashSet<>();
   private final Map<String, VerificationFinding> findingsByPath = new TreeMap<>();
@@ -70,15 +66,12 @@ public final class InstalledWheelComparer {
   /// Returns the path in the environment where a wheel member is installed. Returns empty for C
   /// headers, whose location depends on the installer.
   private static Optional<String> resolveInstallPath(String member, String sitePackagesPath) {
-    Matcher dataMatcher = DATA_MEMBER_PATTERN.matcher(member);
-    if (!dataMatcher.matches()) {
-      return Optional.of(sitePackagesPath + member);
-    }
-    return switch (dataMatcher.group(1)) {
-      case "purelib", "platlib" -> Optional.of(sitePackagesPath + dataMatcher.group(2));
-      case "scripts" -> Optional.of(VirtualEnvironment.scriptsDirectory() + dataMatcher.group(2));
-      case "data" -> Optional.of(dataMatcher.group(2));
-      default -> Optional.empty();
+    WheelPath path = WheelPath.of(member);
+    return switch (path.scheme()) {
+      case ROOT, PURELIB, PLATLIB -> Optional.of(sitePackagesPath + path.installedPath());
+      case SCRIPTS -> Optional.of(VirtualEnvironment.scriptsDirectory() + path.installedPath());
+      case DATA -> Optional.of(path.installedPath());
+      case HEADERS, UNKNOWN -> Optional.empty();
     };
   }
 

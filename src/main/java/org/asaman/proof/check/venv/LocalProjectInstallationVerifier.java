@@ -10,9 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.check.rules.AllowDeclaredNativeBinaryRule;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
@@ -20,7 +20,6 @@ import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
-import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.venv.InstalledDistInfo;
 import org.asaman.proof.input.venv.InstalledUserProject;
 import org.asaman.proof.input.venv.VirtualEnvironment;
@@ -76,10 +75,9 @@ final class LocalProjectInstallationVerifier {
       return path.substring(distInfo.sitePackagesPath().length());
     }
     String scriptsDirectory = VirtualEnvironment.scriptsDirectory();
-    return WheelFileTree.DATA_DIRECTORY
-        + (path.startsWith(scriptsDirectory)
-            ? "scripts/" + path.substring(scriptsDirectory.length())
-            : "data/" + path);
+    return path.startsWith(scriptsDirectory)
+        ? InstalledLayout.SCRIPTS + path.substring(scriptsDirectory.length())
+        : InstalledLayout.ENVIRONMENT_ROOT + path;
   }
 
   List<EntryPointScript> listEntryPointScripts() {
@@ -121,7 +119,7 @@ final class LocalProjectInstallationVerifier {
   /// Returns true if the file is a native binary, such as an extension module, that the project's
   /// build configuration declares.
   boolean isDeclaredNativeBinary(String path) {
-    return AllowDeclaredNativeBinaryRule.isMachineCode(files, path)
+    return files.isMachineCode(path)
         && classifyBuildOutput(path).equals(Optional.of(FindingType.BUILT_CODE));
   }
 

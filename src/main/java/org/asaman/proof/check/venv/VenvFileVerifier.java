@@ -13,6 +13,8 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.input.venv.InstalledDistInfo;
 import org.asaman.proof.input.venv.InstalledUserProject;
@@ -152,7 +154,7 @@ public final class VenvFileVerifier {
       boolean belongsToPackage =
           path.startsWith(distInfo.sitePackagesPath())
               ? distInfo.hasDirectUrl()
-                  || !FileExecutionRisk.runsAtPythonStartup(
+                  || !FileKind.runsAtPythonStartup(
                       path.substring(distInfo.sitePackagesPath().length()))
               : ArchiveMemberPaths.parentDirectory(path)
                       .equals(VirtualEnvironment.scriptsDirectory())
@@ -185,7 +187,7 @@ public final class VenvFileVerifier {
   List<String> listUncheckedStartupFiles() {
     return uncomparedPaths.stream()
         .map(environment::relativizeToSitePackages)
-        .filter(FileExecutionRisk::runsAtPythonStartup)
+        .filter(FileKind::runsAtPythonStartup)
         .sorted()
         .toList();
   }
@@ -202,7 +204,7 @@ public final class VenvFileVerifier {
             !importPath.shadowsWheelModule(path) && !VenvBaseInterpreter.isPythonExecutable(path))
         .filter(path ->
             path.startsWith(distInfo.distInfoPath())
-                || !VerificationFinding.isDistInfoPath(environment.relativizeToSitePackages(path)))
+                || !WheelPath.isInDistInfo(environment.relativizeToSitePackages(path)))
         .toList();
   }
 

@@ -2,7 +2,7 @@ package org.asaman.proof.compare.filetree;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.asaman.formats.wheel.ElfSignature;
+import org.asaman.formats.wheel.MachineCode;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -26,9 +26,7 @@ public final class FileContentClassifier {
   /// Returns true if the content starts like an ELF binary, a `#!` script or a ZIP archive. ZIP
   /// archives count because Python can import code from them.
   public static boolean isProgram(byte[] content) {
-    return ElfSignature.isElf(content)
-        || startsWith(content, "#!")
-        || startsWith(content, "PK\3\4");
+    return MachineCode.isElf(content) || startsWith(content, "#!") || startsWith(content, "PK\3\4");
   }
 
   public static boolean isPlainText(byte[] content) {

@@ -10,6 +10,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedSet;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.wheel.MachineCode;
 
 /// A read-only view of the files in a Git commit, sdist, wheel or directory. A directory path ends
 /// with a slash, and the root directory is the empty string.
@@ -63,6 +64,11 @@ public interface FileTree {
 
   default byte[] readFirstBytes(String path, int maxBytes) {
     return ExceptionTranslator.read(path, () -> open(path), in -> in.readNBytes(maxBytes));
+  }
+
+  /// Returns true if the name and header of the file at `path` identify a binary.
+  default boolean isMachineCode(String path) {
+    return MachineCode.hasBinaryNameAndHeader(path, maxBytes -> readFirstBytes(path, maxBytes));
   }
 
   /// Reads a file as UTF-8 and replaces each CRLF with LF. Returns an empty string if the file is

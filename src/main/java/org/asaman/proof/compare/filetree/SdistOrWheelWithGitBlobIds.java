@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.wheel.WheelPath;
 
 /// The files of an sdist or wheel, together with the blob ID that Git would assign to each file.
 /// The archive is read on demand, so it must stay on disk until this object is closed.
@@ -133,9 +133,9 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
   }
 
   public byte[] readMetadataBytes() {
-    String metadataPathRegex = isWheel() ? "[^/]+\\.dist-info/METADATA" : "PKG-INFO";
     return files.paths().stream()
-        .filter(Pattern.compile(metadataPathRegex).asMatchPredicate())
+        .filter(path ->
+            isWheel() ? WheelPath.isDistInfoFile(path, "METADATA") : path.equals("PKG-INFO"))
         .findFirst()
         .flatMap(files::readBytes)
         .orElse(new byte[0]);

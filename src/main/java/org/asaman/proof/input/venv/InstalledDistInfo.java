@@ -12,10 +12,10 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelRecordFile;
 import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
-import org.asaman.proof.compare.filetree.WheelFileTree;
 
 /// A `.dist-info` directory in a virtual environment. Its content is untrusted, because any
 /// installed package could have written it.
@@ -37,10 +37,9 @@ public record InstalledDistInfo(
       DiskFileTree files, String sitePackagesPath, String directoryName) {
     try {
       return Optional.of(directoryName)
-          .filter(name -> name.endsWith(WheelFileTree.DIST_INFO_DIRECTORY) && name.contains("-"))
+          .filter(name -> name.endsWith(InstalledLayout.DIST_INFO) && name.contains("-"))
           .map(name ->
-              Release.parse(
-                  name.replace(WheelFileTree.DIST_INFO_DIRECTORY, "").replaceFirst("-", "==")))
+              Release.parse(name.replace(InstalledLayout.DIST_INFO, "").replaceFirst("-", "==")))
           .map(release ->
               new InstalledDistInfo(
                   release, files, sitePackagesPath, sitePackagesPath + directoryName));

@@ -15,10 +15,11 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.buildsystem.metadata.PartiallyKnownList;
 import org.asaman.proof.compare.filetree.DiskFileTree;
-import org.asaman.proof.result.FileExecutionRisk;
 
 /// One of the user's own projects, installed into a virtual environment from a local directory.
 public record InstalledUserProject(
@@ -154,7 +155,7 @@ public record InstalledUserProject(
   /// Returns the source files that a file in the wheel may have been copied from, such as
   /// `src/pkg/a.py` for `pkg/a.py`.
   public Stream<String> findCandidateSources(String pathInWheel) {
-    String pathSuffix = "/" + pathInWheel.replaceFirst("^\\.data/\\w+/", "");
+    String pathSuffix = "/" + InstalledLayout.withoutScheme(pathInWheel);
     Optional<String> predictedSource =
         analyzedProject
             .predictedContents()
@@ -162,7 +163,7 @@ public record InstalledUserProject(
             .filter(analyzedProject.files()::hasFile);
     return predictedSource.isEmpty()
             && analyzedProject.predictedContents().isIncomplete()
-            && !FileExecutionRisk.runsAtPythonStartup(pathInWheel)
+            && !FileKind.runsAtPythonStartup(pathInWheel)
         ? analyzedProject.files().paths().stream().filter(path -> ("/" + path).endsWith(pathSuffix))
         : predictedSource.stream();
   }

@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.wheel.WheelMember;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings.SourceFileAttributes;
 import org.junit.jupiter.api.Test;
@@ -34,16 +36,20 @@ final class PublisherUmaskGuesserTest {
 
   private static PublisherUmaskGuesser createGuesser(
       int sdistFileMode, int moduleMode, int licenseMode) {
-    TreeMap<String, String> hashes = new TreeMap<>(Map.of("a.py", "1", "LICENSE", "2"));
     TreeMap<String, SdistFileListing.Member> sdistMembers = new TreeMap<>();
-    hashes.forEach((path, hash) ->
-        sdistMembers.put(
-            path, new SdistFileListing.Member(hash, Optional.of(sdistFileMode), Optional.empty())));
-    TreeMap<String, Integer> modes =
-        new TreeMap<>(Map.of("a.py", moduleMode, "LICENSE", licenseMode));
+    TreeMap<String, WheelMember> wheelFiles = new TreeMap<>();
+    Map.of("a.py", moduleMode, "LICENSE", licenseMode)
+        .forEach((path, mode) -> {
+          Digest digest = Digest.ofUtf8(path);
+          sdistMembers.put(
+              path,
+              new SdistFileListing.Member(
+                  digest.hash(), Optional.of(sdistFileMode), Optional.empty()));
+          ZipMember entry = new ZipMember(path, false, 3, mode, 0, 0, 0, 0, 0, 0, false, 0, 0, 0);
+          wheelFiles.put(path, new WheelMember(entry, digest, false));
+        });
     return new PublisherUmaskGuesser(
-        new WheelArchiveProperties(
-            Optional.empty(), Optional.empty(), new TreeSet<>(), modes, 3, hashes, Set.of()),
+        new WheelArchiveProperties(Optional.empty(), Optional.empty(), wheelFiles),
         new SdistFileListing(sdistMembers, Set.of()));
   }
 }

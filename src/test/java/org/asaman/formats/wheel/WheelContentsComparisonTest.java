@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.formats.requirements.ProjectName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class WheelSummaryComparisonTest {
+final class WheelContentsComparisonTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -29,8 +30,8 @@ final class WheelSummaryComparisonTest {
           six; python_version < '3'     | ``                                    | ``
           """)
   void findsRequirementsThatOnlyThePublishedWheelHas(String published, String built, String lost) {
-    WheelSummaryComparison comparison =
-        new WheelSummaryComparison(summary(built, ""), summary(published, ""));
+    WheelContentsComparison comparison =
+        new WheelContentsComparison(summary(built, ""), summary(published, ""));
 
     assertThat(
             String.join(
@@ -52,15 +53,43 @@ final class WheelSummaryComparisonTest {
           """)
   void findsEntryPointsThatOnlyThePublishedWheelHas(String published, String built, int lostCount) {
     assertThat(
-            new WheelSummaryComparison(summary("", built), summary("", published))
+            new WheelContentsComparison(summary("", built), summary("", published))
                 .lostEntryPoints())
         .hasSize(lostCount);
   }
 
-  private static WheelSummary summary(String requirement, String entryPoint) {
-    return new WheelSummary(
+  @Test
+  void ignoresMissingGzFileIfWheelHasUncompressedVersion() {
+    assertThat(missingFiles(List.of("demo/a.json"), List.of("demo/a.json.gz", "demo/b.json.gz")))
+        .containsExactly("demo/b.json.gz");
+  }
+
+  @Test
+  void recognizesAbi3ModuleWithPlatformSuffix() {
+    assertThat(missingFiles(List.of("stable.abi3-x86_64-linux-gnu.so"), List.of("stable.abi3.so")))
+        .isEmpty();
+    assertThat(MachineCode.needsPython315("stable.abi3-x86_64-linux-gnu.so")).isTrue();
+    assertThat(MachineCode.needsPython315("stable.abi3.so")).isFalse();
+  }
+
+  @Test
+  void wheelComparisonIgnoresInitPyInHeaderFolders() {
+    assertThat(
+            missingFiles(
+                List.of(), List.of("lxml/includes/libxml/__init__.py", "lxml/html/__init__.py")))
+        .containsExactly("lxml/html/__init__.py");
+  }
+
+  private static List<String> missingFiles(List<String> built, List<String> published) {
+    return new WheelContentsComparison(
+            WheelContents.ofPaths(built), WheelContents.ofPaths(published))
+        .missingFiles();
+  }
+
+  private static WheelContents summary(String requirement, String entryPoint) {
+    return new WheelContents(
         1,
         new TreeMap<>(),
-        Optional.of(new WheelSummary.Metadata(List.of(requirement), List.of(entryPoint))));
+        Optional.of(new WheelContents.Metadata(List.of(requirement), List.of(entryPoint))));
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.formats.wheel;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,12 +11,11 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 
 /// Compares the contents of a built wheel with those of the published wheel of the same release.
-public record WheelSummaryComparison(WheelSummary built, WheelSummary published) {
+public final class WheelContentsComparison {
   private static final Pattern EXTRA_PATTERN =
       Pattern.compile("extra *== *['\"]([\\w.-]{1,100})['\"]");
 
@@ -30,13 +30,60 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
 
   private static final int MAX_STUB_BYTES = 200;
 
+  private final WheelContents built;
+  private final WheelContents published;
+  private final Map<String, String> builtPaths;
+  private final Map<String, String> publishedPaths;
+  private final SortedMap<String, Optional<String>> changedFiles = new TreeMap<>();
+
+  public WheelContentsComparison(WheelContents built, WheelContents published) {
+    this.built = built;
+    this.published = published;
+    builtPaths = built.normalizedPaths();
+    publishedPaths = published.normalizedPaths();
+    builtPaths.forEach((normalizedPath, path) -> {
+      Optional<String> publishedPath = Optional.ofNullable(publishedPaths.get(normalizedPath));
+      if (!checksum(built, Optional.of(path)).equals(checksum(published, publishedPath))) {
+        changedFiles.put(path, publishedPath);
+      }
+    });
+  }
+
+  public WheelContents built() {
+    return built;
+  }
+
+  /// Returns the shared libraries that only the published wheel bundles.
+  public List<String> missingLibraries() {
+    return published.librariesNotIn(built);
+  }
+
+  /// Returns true if the built wheel has neither modules nor data.
+  public boolean isBuiltWheelEmpty() {
+    return builtPaths.isEmpty();
+  }
+
+  /// Returns the published modules and data that the built wheel lacks, extension modules first.
+  ///
+  /// Some publishers gzip data files after the build, so a built `a.json` matches a published
+  /// `a.json.gz`.
+  public List<String> missingFiles() {
+    return publishedPaths.entrySet().stream()
+        .filter(file ->
+            !builtPaths.containsKey(file.getKey())
+                && !builtPaths.containsKey(file.getKey().replaceFirst("\\.gz$", "")))
+        .map(Map.Entry::getValue)
+        .sorted(Comparator.comparing(path -> !MachineCode.isExtensionModule(path)))
+        .toList();
+  }
+
   /// Returns the published entry points that the built wheel lacks, or maps to another object.
   public List<String> lostEntryPoints() {
     Set<String> builtEntryPoints =
-        values(built, WheelSummary.Metadata::entryPoints)
-            .map(WheelSummaryComparison::normalizeEntryPoint)
+        values(built, WheelContents.Metadata::entryPoints)
+            .map(WheelContentsComparison::normalizeEntryPoint)
             .collect(Collectors.toSet());
-    return values(published, WheelSummary.Metadata::entryPoints)
+    return values(published, WheelContents.Metadata::entryPoints)
         .filter(line -> !builtEntryPoints.contains(normalizeEntryPoint(line)))
         .distinct()
         .toList();
@@ -56,7 +103,7 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
     List<Requirement> builtRequirements = requirements(built);
     List<Requirement> publishedRequirements = requirements(published);
     Stream<Optional<String>> extras =
-        values(published, WheelSummary.Metadata::requirements)
+        values(published, WheelContents.Metadata::requirements)
             .flatMap(text -> EXTRA_PATTERN.matcher(text).results())
             .map(match -> ProjectName.normalize(match.group(1)))
             .filter(DEVELOPMENT_EXTRA_PATTERN.asMatchPredicate().negate())
@@ -86,9 +133,7 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
       List<Requirement> requirements, Map<String, String> markers, Optional<String> extra) {
     Set<String> extras = extra.map(Set::of).orElse(Set.of());
     return requirements.stream()
-        .filter(requirement ->
-            ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras))
-                .orElse(false))
+        .filter(requirement -> requirement.isKnownToApply(markers, extras))
         .flatMap(requirement ->
             Stream.concat(
                 Stream.of(requirement.name().value()),
@@ -98,40 +143,29 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
         .collect(Collectors.toSet());
   }
 
-  private static List<Requirement> requirements(WheelSummary wheel) {
-    return values(wheel, WheelSummary.Metadata::requirements)
-        .flatMap(text -> ExceptionTranslator.tryParse(() -> Requirement.parse(text)).stream())
+  private static List<Requirement> requirements(WheelContents wheel) {
+    return values(wheel, WheelContents.Metadata::requirements)
+        .flatMap(text -> Requirement.tryParse(text).stream())
         .toList();
   }
 
   private static Stream<String> values(
-      WheelSummary wheel, Function<WheelSummary.Metadata, List<String>> field) {
+      WheelContents wheel, Function<WheelContents.Metadata, List<String>> field) {
     return wheel.metadata().map(field).stream().flatMap(List::stream);
   }
 
-  /// Finds the built wheel's modules and data that the published wheel lacks, or has with other
+  /// Returns the built wheel's modules and data that the published wheel lacks, or has with other
   /// content. An added file does not count if it is empty.
   ///
   /// @return the path in the published wheel, if any, by the path in the built wheel
   public SortedMap<String, Optional<String>> changedFiles() {
-    Map<String, String> publishedPaths =
-        NormalizedWheelFileList.of(published.paths().paths()).files();
-    SortedMap<String, Optional<String>> changedFiles = new TreeMap<>();
-    NormalizedWheelFileList.of(built.paths().paths())
-        .files()
-        .forEach((normalizedPath, path) -> {
-          Optional<String> publishedPath = Optional.ofNullable(publishedPaths.get(normalizedPath));
-          if (!checksum(built, Optional.of(path)).equals(checksum(published, publishedPath))) {
-            changedFiles.put(path, publishedPath);
-          }
-        });
     return changedFiles;
   }
 
   /// Returns the files that have lost their content. They are empty, or as small as a Git LFS
   /// pointer in place of a much larger file.
   public List<String> emptiedFiles() {
-    return changedFiles().entrySet().stream()
+    return changedFiles.entrySet().stream()
         .filter(file -> {
           long size = checksum(built, Optional.of(file.getKey())).size();
           long publishedSize = checksum(published, file.getValue()).size();
@@ -144,7 +178,7 @@ public record WheelSummaryComparison(WheelSummary built, WheelSummary published)
   }
 
   /// An absent file has the checksum of an empty one.
-  private static WheelSummary.Checksum checksum(WheelSummary wheel, Optional<String> path) {
-    return path.map(name -> wheel.files().get(name)).orElse(new WheelSummary.Checksum(0, 0));
+  private static WheelContents.Checksum checksum(WheelContents wheel, Optional<String> path) {
+    return path.map(name -> wheel.files().get(name)).orElse(WheelContents.Checksum.EMPTY);
   }
 }

@@ -1,0 +1,72 @@
+package org.asaman.formats.wheel;
+
+import static org.asaman.formats.wheel.WheelPath.DATA_DIRECTORY_REGEX;
+
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What a file in a wheel is, judged by its path. A file has the first kind that matches.
+public enum FileKind {
+  /// A file that Python runs whenever it starts, such as `hook.pth` or `sitecustomize.py`.
+  STARTUP(
+      "(?s)("
+          + DATA_DIRECTORY_REGEX
+          + "(purelib|platlib|data(/.*-packages)?)/)?"
+          + FileKind.STARTUP_FILE_REGEX),
+  MODULE("(?is).*\\.pyw?"),
+  BYTECODE("(?is).*\\.py[co]"),
+  /// [MachineCode] has the narrower definitions, and those that read the file.
+  MACHINE_CODE("(?is).*\\.(pyd|so(\\.[0-9.]+)?|dll|dylib|exe|wasm)"),
+  /// Anything else that can run code, such as a script, an importable archive or a pickle.
+  OTHER_CODE(
+      "(?is).*\\.(pyz|pth|start|sh|bat|ps1|[cm]?js|jar|egg|whl|zip|pkl|pickle)|"
+          + DATA_DIRECTORY_REGEX
+          + "(scripts|data/bin)/.*|.*-info/entry_points\\.txt"),
+  METADATA(WheelPath.DIST_INFO_REGEX),
+  DATA("(?s).*");
+
+  private static final String STARTUP_FILE_REGEX =
+      "([^/]*\\.(pth|start)|(__pycache__/)?(site|user)customize[./].*)";
+
+  private final Pattern pattern;
+
+  FileKind(String regex) {
+    pattern = Pattern.compile(regex);
+  }
+
+  public static FileKind of(String path) {
+    return Stream.of(values()).filter(kind -> kind.matches(path)).findFirst().orElseThrow();
+  }
+
+  private boolean matches(String path) {
+    return pattern.matcher(path).matches();
+  }
+
+  public static boolean runsAtPythonStartup(String path) {
+    return STARTUP.matches(path);
+  }
+
+  /// Like [#runsAtPythonStartup], but for a file such as `src/hook.pth` whose destination is
+  /// unknown. Any of its parent directories could end up as `site-packages`.
+  public static boolean mayRunAtPythonStartup(String path) {
+    return path.matches("(?s)(.*/)?" + STARTUP_FILE_REGEX);
+  }
+
+  /// Returns true for a module that the `.pth` file of virtualenv, uv or setuptools imports. Python
+  /// runs it at startup too, but [#STARTUP] does not include it.
+  public static boolean isImportedAtPythonStartup(String moduleName) {
+    return moduleName.matches("_virtualenv|_distutils_hack|__editable__.*");
+  }
+
+  /// Returns true for `.pth` and `.start` files, which Python reads from `site-packages` line by
+  /// line at startup.
+  public static boolean isPthOrStartFile(String path) {
+    return path.endsWith(".pth") || path.endsWith(".start");
+  }
+
+  /// Returns true for the bytecode that build backends leave out of a wheel. Unlike [#BYTECODE],
+  /// that includes all of `__pycache__`, but no `.pyo` file outside it.
+  public static boolean isPycOrInPycache(String path) {
+    return path.endsWith(".pyc") || ("/" + path).contains("/__pycache__/");
+  }
+}

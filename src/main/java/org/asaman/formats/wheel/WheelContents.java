@@ -1,0 +1,198 @@
+package org.asaman.formats.wheel;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+
+/// The list of a wheel's files, and what two of its metadata files declare. The ZIP directory and
+/// these files are usually at the end of the archive, so a remote wheel needs no full download.
+///
+/// Do not rename these fields: they are the JSON keys in the cache.
+///
+/// @param size the size of the wheel in bytes
+/// @param files the checksum of each file, by its path
+/// @param metadata empty if the metadata files could not be read
+public record WheelContents(
+    long size, SortedMap<String, Checksum> files, Optional<Metadata> metadata) {
+  public static final WheelContents UNKNOWN =
+      new WheelContents(0, new TreeMap<>(), Optional.empty());
+
+  /// Only the first MiB of a metadata file is read. The rest is the package's description.
+  private static final int MAX_METADATA_BYTES = 1 << 20;
+
+  private static final int MAX_ENTRY_POINT_LENGTH = 500;
+  private static final int MAX_ENTRY_POINT_LINES = 10_000;
+
+  /// Matches files to ignore when comparing two wheels: metadata, bundled libraries, and build
+  /// leftovers such as `.o` files.
+  private static final Pattern IGNORED_PATTERN =
+      Pattern.compile(
+          "[^/]*\\.(dist-info|libs)/.*|(.*/)?(\\.[^/]*|[^/]*\\.egg-info)(/.*)?|.*(\\.(pyc|c|cc|cpp|o)|-nspkg\\.pth|__mypyc\\.[^/]*)|(?!(.*/)?(include|headers)/).*\\.(h|hpp)|(.*/)?includes/.+/__init__\\.py|(.*/)?py\\.typed|(LICEN[CS]E|README|CHANGE|NOTICE|AUTHORS)[^/]*");
+
+  private static final Pattern DATA_PREFIX_PATTERN =
+      Pattern.compile("^" + WheelPath.DATA_DIRECTORY_REGEX + "((purelib|platlib)/)?");
+
+  /// The size and CRC-32 of a file. They show an accidental difference, but anyone can forge them.
+  public record Checksum(long size, long crc) {
+    static final Checksum EMPTY = new Checksum(0, 0);
+  }
+
+  /// What installing the wheel does, apart from writing its files.
+  ///
+  /// @param requirements the values of `Requires-Dist`
+  /// @param entryPoints each entry point as `[group] name = target`
+  public record Metadata(List<String> requirements, List<String> entryPoints) {}
+
+  /// Reads a wheel, of which only the end may be there. Returns empty if it has no ZIP directory.
+  public static Optional<WheelContents> read(Path wheel) {
+    try (ZipFile zip = new ZipFile(wheel.toFile())) {
+      SortedMap<String, Checksum> files = new TreeMap<>();
+      zip.stream()
+          .filter(entry -> !entry.isDirectory())
+          .forEach(
+              entry -> files.put(entry.getName(), new Checksum(entry.getSize(), entry.getCrc())));
+      return Optional.of(
+          new WheelContents(wheel.toFile().length(), files, readMetadata(zip, files.keySet())));
+    } catch (IOException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Lists files of which only the paths are known.
+  public static WheelContents ofPaths(Collection<String> paths) {
+    SortedMap<String, Checksum> files = new TreeMap<>();
+    paths.forEach(path -> files.put(path, Checksum.EMPTY));
+    return new WheelContents(0, files, Optional.empty());
+  }
+
+  private static Optional<Metadata> readMetadata(ZipFile zip, Set<String> paths) {
+    try {
+      return Optional.of(
+          new Metadata(
+              PackageMetadataHeaders.parse(readDistInfoFile(zip, paths, "METADATA"))
+                  .values("Requires-Dist"),
+              parseEntryPoints(readDistInfoFile(zip, paths, "entry_points.txt"))));
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Each result repeats its group's name, so a short file could otherwise fill the memory.
+  private static List<String> parseEntryPoints(byte[] content) {
+    String text =
+        new String(content, UTF_8)
+            .lines()
+            .filter(line -> line.length() <= MAX_ENTRY_POINT_LENGTH)
+            .limit(MAX_ENTRY_POINT_LINES)
+            .collect(Collectors.joining("\n"));
+    return EntryPoints.parseLeniently(text).toList();
+  }
+
+  /// Returns no bytes if the wheel has no such file.
+  private static byte[] readDistInfoFile(ZipFile zip, Set<String> paths, String fileName)
+      throws IOException {
+    Optional<ZipEntry> entry =
+        paths.stream()
+            .filter(path -> WheelPath.isDistInfoFile(path, fileName))
+            .findFirst()
+            .map(zip::getEntry);
+    if (entry.isEmpty()) {
+      return new byte[0];
+    }
+    try (InputStream in = zip.getInputStream(entry.get())) {
+      return in.readNBytes(MAX_METADATA_BYTES);
+    }
+  }
+
+  /// Returns the path of each module and data file, by a normalized path that is the same in all
+  /// builds of a release.
+  SortedMap<String, String> normalizedPaths() {
+    SortedMap<String, String> paths = new TreeMap<>();
+    for (String path : files.keySet()) {
+      if (path.length() <= 1024 && !IGNORED_PATTERN.matcher(path).matches()) {
+        String relativePath = DATA_PREFIX_PATTERN.matcher(path).replaceFirst("");
+        paths.put(
+            MachineCode.EXTENSION_SUFFIX_PATTERN.matcher(relativePath).replaceFirst(".so"), path);
+      }
+    }
+    return paths;
+  }
+
+  /// Judges by the names alone, and so misses programs, `.dll` and `.dylib` files.
+  public boolean hasMachineCode() {
+    return files.keySet().stream()
+        .anyMatch(path -> MachineCode.isExtensionModule(path) || path.contains(".so."));
+  }
+
+  public boolean hasModule(String name) {
+    return Stream.of(".so", ".py", "/__init__.py")
+        .map(name.replace('.', '/')::concat)
+        .anyMatch(normalizedPaths()::containsKey);
+  }
+
+  /// Like [#hasModule], but any file in a directory of that name counts, as part of a namespace
+  /// package. A `.pyd` file does not count.
+  public boolean hasModuleOrNamespace(String name) {
+    Pattern pattern =
+        Pattern.compile(Pattern.quote(name.replace('.', '/')) + "(/.+|\\.py|(\\.[^/.]+)?\\.so)");
+    return files.keySet().stream()
+        .flatMap(path -> WheelPath.of(path).inSitePackages().stream())
+        .anyMatch(pattern.asMatchPredicate());
+  }
+
+  public boolean hasLibrary(String file) {
+    return libraryStems(files.keySet())
+        .anyMatch(stem -> isSameLibrary(stem, BundledLibrary.stemOf(file)));
+  }
+
+  /// Returns the paths of the shared libraries that auditwheel has added.
+  public List<String> bundledLibraryPaths() {
+    return files.keySet().stream()
+        .filter(path -> path.contains(".libs/") && path.contains(".so"))
+        .toList();
+  }
+
+  /// Returns the shared libraries that this wheel bundles and `other` lacks.
+  List<String> librariesNotIn(WheelContents other) {
+    List<String> otherStems = libraryStems(other.files.keySet()).toList();
+    return libraryStems(bundledLibraryPaths())
+        .filter(stem -> !RuntimeLibraries.contains(stem))
+        // conda-forge's libsz contains libaec, while other builds link to it.
+        .filter(stem -> !(stem.equals("libaec") && otherStems.contains("libsz")))
+        .filter(stem -> otherStems.stream().noneMatch(otherStem -> isSameLibrary(stem, otherStem)))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static Stream<String> libraryStems(Collection<String> paths) {
+    return paths.stream()
+        .filter(path -> path.length() <= 1024 && path.contains(".so"))
+        .map(BundledLibrary::stemOf)
+        .filter(stem -> stem.startsWith("lib"));
+  }
+
+  /// Compares library names loosely, because they vary between builds: `libpng16` matches `libpng`,
+  /// and `libscipy_openblas64_` matches `libopenblasp`.
+  private static boolean isSameLibrary(String firstStem, String secondStem) {
+    return Stream.of(firstStem, secondStem)
+            .map(stem -> stem.replaceAll("scipy_|(?<=openblas)(64_)?p|_x86_64$|_r$|[0-9_]+$", ""))
+            .distinct()
+            .count()
+        == 1;
+  }
+}

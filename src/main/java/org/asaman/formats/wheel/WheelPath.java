@@ -1,0 +1,132 @@
+package org.asaman.formats.wheel;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.asaman.formats.archive.ArchiveMemberPaths;
+
+/// A path inside a wheel, and where an installer puts the file. For example,
+/// `demo-1.0.data/scripts/tool` is installed as `tool` in the directory for scripts.
+///
+/// Like pip, this class accepts a `.data` directory of any name. [InstalledLayout] follows uv,
+/// which accepts only the wheel's own.
+///
+/// @param path the name of the ZIP entry
+/// @param installedPath the path relative to the directory of `scheme`
+public record WheelPath(String path, Scheme scheme, String installedPath) {
+  /// The directory into which an installer puts a file.
+  public enum Scheme {
+    /// `site-packages`, for a file that is in no subdirectory of `.data`.
+    ROOT,
+    PURELIB,
+    PLATLIB,
+    SCRIPTS,
+    HEADERS,
+    /// The root of the environment.
+    DATA,
+    /// A subdirectory of `.data` that installers do not know.
+    UNKNOWN
+  }
+
+  static final String DATA_DIRECTORY_REGEX = "[^/]+\\.data/";
+  static final String DIST_INFO_REGEX = "[^/]+\\.dist-info/.*";
+
+  private static final Pattern SCHEME_PATTERN = Pattern.compile(DATA_DIRECTORY_REGEX + "([^/]+)/");
+  private static final Pattern DIST_INFO_PATTERN = Pattern.compile(DIST_INFO_REGEX);
+  private static final Pattern PACKAGE_DIRECTORY_PATTERN = Pattern.compile("\\w+/");
+  private static final Pattern INTERPRETER_FILE_PATTERN =
+      Pattern.compile(
+          "(?i)[^/]*\\.data/(.*/)?((scripts|bin)/+(python|pypy)[\\d.t]*(\\.exe)?|pyvenv\\.cfg)");
+
+  public static WheelPath of(String path) {
+    Matcher matcher = SCHEME_PATTERN.matcher(path);
+    if (!matcher.lookingAt()) {
+      return new WheelPath(path, Scheme.ROOT, path);
+    }
+    Scheme scheme =
+        switch (matcher.group(1)) {
+          case "purelib" -> Scheme.PURELIB;
+          case "platlib" -> Scheme.PLATLIB;
+          case "scripts" -> Scheme.SCRIPTS;
+          case "headers" -> Scheme.HEADERS;
+          case "data" -> Scheme.DATA;
+          default -> Scheme.UNKNOWN;
+        };
+    return new WheelPath(path, scheme, path.substring(matcher.end()));
+  }
+
+  public boolean isInPurelibOrPlatlib() {
+    return scheme == Scheme.PURELIB || scheme == Scheme.PLATLIB;
+  }
+
+  /// Returns the path relative to `site-packages`. Returns empty for the scheme `data`, even if the
+  /// rest of the path leads there.
+  public Optional<String> inSitePackages() {
+    return Optional.of(installedPath).filter(_ -> scheme == Scheme.ROOT || isInPurelibOrPlatlib());
+  }
+
+  /// Returns the wheel's directory for the top-level package that contains this file, such as
+  /// `demo/` or `demo-1.0.data/purelib/demo/`.
+  public Optional<String> packageDirectory() {
+    return inSitePackages()
+        .map(ArchiveMemberPaths::topLevelDirectory)
+        .filter(PACKAGE_DIRECTORY_PATTERN.asMatchPredicate())
+        .map(directory -> path.substring(0, path.length() - installedPath.length()) + directory);
+  }
+
+  /// Like [#inSitePackages], but for any directory that Python may import from: also that of the
+  /// scripts, and one such as `dist-packages` in the scheme `data`.
+  public Optional<String> onImportPath() {
+    return switch (scheme) {
+      case ROOT, PURELIB, PLATLIB, SCRIPTS -> Optional.of(installedPath);
+      case DATA ->
+          Optional.of(installedPath.replaceFirst("^(bin|.*?(site|dist)-packages)/", ""))
+              .filter(relativePath -> !relativePath.equals(installedPath));
+      case HEADERS, UNKNOWN -> Optional.empty();
+    };
+  }
+
+  /// Returns a key that is equal for files that may be installed to the same location, such as
+  /// `x.data/data/bin/tool` and `x.data/scripts/tool`. Unlike [#of], it also accepts a directory
+  /// that is named just `.data`.
+  public static String installLocationKey(String path) {
+    String topLevelDirectory = ArchiveMemberPaths.topLevelDirectory(path);
+    if (!topLevelDirectory.endsWith(".data/")) {
+      return "purelib/" + path;
+    }
+    // Treat `lib64` as `lib`, because virtual environments link the two.
+    return path.substring(topLevelDirectory.length())
+        .replaceFirst("^data/lib64/", "data/lib/")
+        .replaceFirst("^(platlib|data/lib/(([^/]+/)?(site|dist)-packages|python))/", "purelib/")
+        .replaceFirst("^data/(bin|scripts)/", "scripts/")
+        .replaceFirst("^data/include/(site/)?(python|pypy)[^/]*/[^/]+/", "headers/");
+  }
+
+  /// Returns true if the file could overwrite an environment's Python or its `pyvenv.cfg`. Unlike
+  /// [#of], it ignores case and accepts any scheme.
+  public static boolean mayReplaceInterpreter(String path) {
+    return INTERPRETER_FILE_PATTERN.matcher(path).matches();
+  }
+
+  /// Like the scheme [Scheme#SCRIPTS], but the `.data` directory may be at any depth.
+  public static boolean mayBeScript(String path) {
+    return path.contains(".data/scripts/");
+  }
+
+  /// Returns true if a directory at any depth ends in `.data`, although installers look only at the
+  /// top level.
+  public static boolean mayBeInDataDirectory(String path) {
+    return path.contains(".data/");
+  }
+
+  /// Returns true for a path in a top-level `.dist-info` directory, of whichever release.
+  public static boolean isInDistInfo(String path) {
+    return DIST_INFO_PATTERN.matcher(path).matches();
+  }
+
+  /// Returns true for the file `fileName`, such as `METADATA`, in such a directory.
+  public static boolean isDistInfoFile(String path, String fileName) {
+    String suffix = ".dist-info/" + fileName;
+    return path.endsWith(suffix) && path.matches("[^/]+" + Pattern.quote(suffix));
+  }
+}
