@@ -1,7 +1,6 @@
 package org.asaman.sync.build;
 
 import org.asaman.engine.platform.LinuxTargetPlatform;
-import org.asaman.formats.wheel.WheelTag;
 import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.sync.plan.PlannedWheel;
 
@@ -17,7 +16,7 @@ public final class OnlyBinaryWheels {
     boolean canRebuild =
         planned.target().lock().hermeticToolchain().isEmpty()
             || planned.target().key().platform() == LinuxTargetPlatform.BUILD_HOST
-            || planned.chosenWheel().name().tags().stream().anyMatch(WheelTag::isAnyPlatform);
+            || planned.chosenWheel().name().hasAnyPlatformTag();
     return planned.toVerify(isNamedInSettings, canRebuild);
   }
 }

@@ -11,7 +11,7 @@ import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.wheel.NormalizedWheelFileList;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.sync.build.BuildResults;
 import org.asaman.sync.build.PlannedWheelChecker;
 import org.asaman.sync.plan.PlannedWheel;
@@ -72,7 +72,7 @@ final class SharedWheelCheck implements WheelCheck<PlannedWheel> {
       return Optional.empty();
     }
     return ZipArchive.listFileNames(wheel.file()).orElse(List.of()).stream()
-        .filter(NormalizedWheelFileList::needsPython315)
+        .filter(MachineCode::needsPython315)
         .findFirst()
         .map(path ->
             new Problem.BadFile(

@@ -18,8 +18,8 @@ import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.wheel.NormalizedWheelFileList;
-import org.asaman.formats.wheel.PublishedWheelFileList;
+import org.asaman.formats.wheel.MachineCode;
+import org.asaman.formats.wheel.WheelContents;
 
 /// Explains why a built wheel lacks files or libraries that the published wheel has.
 record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, BuildLogReporter logs) {
@@ -30,16 +30,15 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
   /// available to the build, the advice is to use the published wheel.
   Message diagnoseMissingLibrary(
       BuiltWheel wheel,
-      List<String> paths,
-      Supplier<PublishedWheelFileList> pinnedLibraries,
+      WheelContents contents,
+      Supplier<WheelContents> pinnedLibraries,
       String library) {
     if (!system.bundlesLibraries()) {
       return Message.of(
           "the build either does not use them, or links to those of your system",
           publishedWheelHint(wheel));
     }
-    if (library.startsWith("libbrotli")
-        && new PublishedWheelFileList(paths).hasLibrary("libfreetype.so")) {
+    if (library.startsWith("libbrotli") && contents.hasLibrary("libfreetype.so")) {
       return Message.of(
           "conda-forge's FreeType is built without them, so WOFF2 fonts do not work",
           publishedWheelHint(wheel));
@@ -138,7 +137,7 @@ record MissingWheelFilesAdvisor(DiskCacheStore store, TargetSystem system, Build
 
   Message diagnoseMissingFiles(BuiltWheel wheel, List<String> missingFiles) {
     SourcePackage source = wheel.source();
-    if (missingFiles.stream().anyMatch(NormalizedWheelFileList::isExtensionModule)) {
+    if (missingFiles.stream().anyMatch(MachineCode::isExtensionModule)) {
       return diagnoseMissingProgram(wheel, missingFiles, List.of())
           .orElseGet(() ->
               Message.of(

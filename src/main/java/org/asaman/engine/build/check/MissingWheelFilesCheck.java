@@ -8,16 +8,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.wheel.NormalizedWheelFileList;
-import org.asaman.formats.wheel.PublishedWheelFileList;
+import org.asaman.formats.wheel.WheelContents;
+import org.asaman.formats.wheel.WheelContentsComparison;
 
 /// Detects files that are missing from a built wheel, by comparing its file list with that of the
 /// wheel on the package index. Many builds silently omit modules that they cannot compile.
@@ -28,14 +26,12 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
   private final List<WheelOmission> libraryOmissions = new CopyOnWriteArrayList<>();
 
   private final List<Message> programWarnings = new CopyOnWriteArrayList<>();
-  private final DiskCacheStore store;
   private final TargetSystem system;
   private final MissingWheelFilesAdvisor advisor;
 
   public MissingWheelFilesCheck(NewWheelChecker.Context context) {
-    this.store = context.store();
     this.system = context.system();
-    this.advisor = new MissingWheelFilesAdvisor(store, system, context.logs());
+    this.advisor = new MissingWheelFilesAdvisor(context.store(), system, context.logs());
   }
 
   /// Rejects an empty wheel if the published wheel has files. Collects other missing files and
@@ -43,19 +39,16 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
   @Override
   public Optional<Problem> check(NewWheel newWheel) {
     BuiltWheel wheel = newWheel.built();
-    PublishedWheelFileList publishedPaths = newWheel.published().paths();
-    if (publishedPaths.paths().isEmpty()) {
+    if (newWheel.published().files().isEmpty()) {
       advisor.warnOfSkippedProgram(wheel).ifPresent(programWarnings::add);
       return Optional.empty();
     }
-    List<String> paths = ZipArchive.listFileNames(store.verifiedPath(wheel.digest())).orElseThrow();
-    NormalizedWheelFileList builtContents = NormalizedWheelFileList.of(paths);
-    List<String> missingFiles =
-        builtContents.findMissingPaths(NormalizedWheelFileList.of(publishedPaths.paths()));
+    WheelContentsComparison comparison = newWheel.comparison().orElseThrow();
+    List<String> missingFiles = comparison.missingFiles();
     if (!missingFiles.isEmpty()) {
       String names = ProblemFormatter.abbreviateList(missingFiles, MAX_LISTED_FILES);
       Message diagnosis = advisor.diagnoseMissingFiles(wheel, missingFiles);
-      if (builtContents.files().isEmpty()) {
+      if (comparison.isBuiltWheelEmpty()) {
         return Optional.of(
             new Problem.BuildFailed(
                 wheel.source().subject(),
@@ -78,20 +71,16 @@ public final class MissingWheelFilesCheck implements WheelCheck<NewWheel> {
                 .get(PackageSettings.SYSTEM_LIBRARIES)
                 .orElse(List.of())
                 .isEmpty();
-    List<String> missingLibraries =
-        usesSystemLibraries ? List.of() : publishedPaths.librariesNotIn(paths);
-    Supplier<PublishedWheelFileList> pinnedLibraries =
+    List<String> missingLibraries = usesSystemLibraries ? List.of() : comparison.missingLibraries();
+    Supplier<WheelContents> pinnedLibraries =
         new Lazy<>(() ->
-            new PublishedWheelFileList(
-                List.copyOf(
-                    system
-                        .libraryInspector(wheel.source().pins())
-                        .readCondaLibraryOwners()
-                        .keySet())));
+            WheelContents.ofPaths(
+                system.libraryInspector(wheel.source().pins()).readCondaLibraryOwners().keySet()));
     missingLibraries.stream()
         .collect(
-            Collectors.groupingBy(
-                library -> advisor.diagnoseMissingLibrary(wheel, paths, pinnedLibraries, library)))
+            Collectors.groupingBy(library ->
+                advisor.diagnoseMissingLibrary(
+                    wheel, comparison.built(), pinnedLibraries, library)))
         .forEach((diagnosis, names) ->
             libraryOmissions.add(
                 new WheelOmission(

@@ -9,14 +9,14 @@ import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.GeneratedFileFinder;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.formats.wheel.WheelSummary;
-import org.asaman.formats.wheel.WheelSummaryComparison;
+import org.asaman.formats.wheel.WheelContents;
+import org.asaman.formats.wheel.WheelContentsComparison;
 
 /// A wheel that was just built, with the facts that several checks share.
 public final class NewWheel {
   private final BuiltWheel built;
   private final NewWheelChecker.Context context;
-  private final Supplier<Optional<WheelSummaryComparison>> comparison = new Lazy<>(this::compare);
+  private final Supplier<Optional<WheelContentsComparison>> comparison = new Lazy<>(this::compare);
   private final Supplier<List<String>> generatedModules = new Lazy<>(this::findGeneratedModules);
   private volatile WheelCheckResults results;
 
@@ -42,12 +42,12 @@ public final class NewWheel {
   }
 
   /// Lists the published wheel. The listing has no files if that wheel is missing or unreadable.
-  WheelSummary published() {
+  WheelContents published() {
     return context.publishedWheels().list(built.source());
   }
 
   /// Returns the comparison with the published wheel, or empty if either wheel cannot be read.
-  Optional<WheelSummaryComparison> comparison() {
+  Optional<WheelContentsComparison> comparison() {
     return comparison.get();
   }
 
@@ -68,10 +68,10 @@ public final class NewWheel {
         : List.of();
   }
 
-  private Optional<WheelSummaryComparison> compare() {
+  private Optional<WheelContentsComparison> compare() {
     return published().files().isEmpty()
         ? Optional.empty()
-        : WheelSummary.read(context.store().verifiedPath(built.digest()))
-            .map(summary -> new WheelSummaryComparison(summary, published()));
+        : WheelContents.read(context.store().verifiedPath(built.digest()))
+            .map(summary -> new WheelContentsComparison(summary, published()));
   }
 }

@@ -16,7 +16,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.wheel.WheelSummary;
+import org.asaman.formats.wheel.WheelContents;
 
 /// Runs the checks of the wheels that one run has built or downloaded.
 public final class NewWheelChecker {
@@ -67,7 +67,7 @@ public final class NewWheelChecker {
 
   /// Fetches the listing of the published wheel, so that no check waits for it after the build.
   public void prefetch(SourcePackage source) {
-    WheelSummary _ = context.publishedWheels().list(source);
+    WheelContents _ = context.publishedWheels().list(source);
   }
 
   /// Runs the stage [#BUILT], and throws its first problem.

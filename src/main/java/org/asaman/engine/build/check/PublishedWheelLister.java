@@ -22,7 +22,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.wheel.WheelSummary;
+import org.asaman.formats.wheel.WheelContents;
 
 /// Lists the files of the published wheel that a built wheel is compared with, usually without
 /// downloading it.
@@ -31,7 +31,7 @@ public final class PublishedWheelLister {
   private static final long MAX_DOWNLOAD_BYTES = 50_000_000;
 
   private final BestWheelSelector wheelSelector;
-  private final ComputeOnceMap<Digest, WheelSummary> listingsBySdist = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Digest, WheelContents> listingsBySdist = new ComputeOnceMap<>();
 
   /// True once a request to the package index has failed. Later packages then skip the request
   /// instead of waiting for it to fail again.
@@ -57,10 +57,10 @@ public final class PublishedWheelLister {
   }
 
   /// Returns a listing without files if there is no published wheel, or it cannot be read.
-  WheelSummary list(SourcePackage source) {
+  WheelContents list(SourcePackage source) {
     return source.kind() == SourcePackage.Kind.ARCHIVE
         ? listingsBySdist.get(source.sdist().digest(), () -> load(source))
-        : WheelSummary.UNKNOWN;
+        : WheelContents.UNKNOWN;
   }
 
   /// Downloads the whole published wheel, unless it is cached. Returns empty if it is too large or
@@ -94,9 +94,9 @@ public final class PublishedWheelLister {
 
   /// Lists the package's published wheel, and caches the listing. If the index has no wheel, that
   /// answer is cached only until the end of the day, because a wheel may be uploaded later.
-  private WheelSummary load(SourcePackage source) {
+  private WheelContents load(SourcePackage source) {
     Digest listingKey = cacheKey("published listing 2", source);
-    Optional<WheelSummary> cachedListing = JsonCache.find(store, listingKey, WheelSummary.class);
+    Optional<WheelContents> cachedListing = JsonCache.find(store, listingKey, WheelContents.class);
     if (cachedListing.isPresent()) {
       return cachedListing.get();
     }
@@ -106,14 +106,14 @@ public final class PublishedWheelLister {
             sdistIndex.describeLocations(),
             LocalDate.now(ZoneOffset.UTC).toString());
     if (indexUnreachable.get() || store.findValue(noWheelKey).isPresent()) {
-      return WheelSummary.UNKNOWN;
+      return WheelContents.UNKNOWN;
     }
     try {
       Optional<DistributionFile> wheel = findPublishedWheel(source);
-      WheelSummary listing =
+      WheelContents listing =
           wheel
               .flatMap(file -> sdistIndex.summarizeWheel(file, store))
-              .orElse(WheelSummary.UNKNOWN);
+              .orElse(WheelContents.UNKNOWN);
       if (wheel.isPresent() && listing.files().isEmpty()) {
         listener.verbose(
             Message.of("skipped checking " + source.subject() + " for missing files")
@@ -129,7 +129,7 @@ public final class PublishedWheelLister {
       listener.onEvent(new ProgressEvent.UncacheableRun());
       reportSkippedOnce(
           "a request to the index failed", Hint.of("test the wheels before you rely on them"));
-      return WheelSummary.UNKNOWN;
+      return WheelContents.UNKNOWN;
     }
   }
 

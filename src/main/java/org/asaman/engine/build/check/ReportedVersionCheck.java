@@ -2,8 +2,6 @@ package org.asaman.engine.build.check;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +19,7 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.NormalizedWheelFileList;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelName;
 
 /// Finds out whether a built wheel reports another version than the published one. A build that
@@ -93,16 +91,14 @@ record ReportedVersionCheck(Version version, Supplier<Optional<Path>> publishedW
     }
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
-        if (paths.contains(member.name())
-            && !NormalizedWheelFileList.isExtensionModule(member.name())) {
-          try (InputStream in = archive.read(member)) {
-            if (filter.test(member.name(), new String(in.readNBytes(MAX_FILE_BYTES), ISO_8859_1))) {
-              matchingPaths.add(member.name());
-            }
+        if (paths.contains(member.name()) && !MachineCode.isExtensionModule(member.name())) {
+          byte[] content = archive.readFirstBytes(member, MAX_FILE_BYTES);
+          if (filter.test(member.name(), new String(content, ISO_8859_1))) {
+            matchingPaths.add(member.name());
           }
         }
       }
-    } catch (IOException | AsamanException _) {
+    } catch (AsamanException _) {
       return List.of();
     }
     return matchingPaths;

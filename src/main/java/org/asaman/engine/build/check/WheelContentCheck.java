@@ -13,8 +13,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.wheel.WheelContentsComparison;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.formats.wheel.WheelSummaryComparison;
 
 /// Compares the contents of a built wheel with the published wheel. It warns about emptied files,
 /// lost entry points, lost requirements and another version.
@@ -42,7 +42,7 @@ public final class WheelContentCheck implements WheelCheck<NewWheel> {
     return Optional.empty();
   }
 
-  private void collectWarnings(BuiltWheel wheel, WheelSummaryComparison comparison) {
+  private void collectWarnings(BuiltWheel wheel, WheelContentsComparison comparison) {
     String undeclaredCause =
         "the build does not declare them, perhaps because "
             + (wheel.source().patchReports().isEmpty()

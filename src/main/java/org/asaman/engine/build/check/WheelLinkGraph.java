@@ -22,7 +22,7 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.wheel.ElfSignature;
+import org.asaman.formats.wheel.MachineCode;
 
 /// Which binaries of a wheel link to which of its bundled libraries.
 ///
@@ -82,7 +82,7 @@ record WheelLinkGraph(Links modules, Map<BuildRecord.Graft, Links> libraries) {
   /// Passes on each C string of an ELF file that could be a name. Other files have none.
   private static void readElfStrings(InputStream content, Consumer<String> consumer)
       throws IOException {
-    if (!ElfSignature.isElf(content)) {
+    if (!MachineCode.isElf(content)) {
       return;
     }
     StringBuilder text = new StringBuilder();

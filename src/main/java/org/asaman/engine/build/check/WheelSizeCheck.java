@@ -19,8 +19,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.BundledLibrary;
-import org.asaman.formats.wheel.PublishedWheelFileList;
-import org.asaman.formats.wheel.WheelSummary;
+import org.asaman.formats.wheel.WheelContents;
 
 /// Finds the built wheels that are much larger than the published ones, and what makes them so.
 public final class WheelSizeCheck implements WheelCheck<NewWheel> {
@@ -51,7 +50,7 @@ public final class WheelSizeCheck implements WheelCheck<NewWheel> {
     return Optional.empty();
   }
 
-  private void collect(BuiltWheel wheel, WheelSummary published) {
+  private void collect(BuiltWheel wheel, WheelContents published) {
     try (ZipArchive archive =
         ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
       Map<String, Long> sizesByPath = new TreeMap<>();
@@ -62,7 +61,7 @@ public final class WheelSizeCheck implements WheelCheck<NewWheel> {
     }
   }
 
-  static boolean isMuchLarger(long size, WheelSummary published) {
+  static boolean isMuchLarger(long size, WheelContents published) {
     return !published.files().isEmpty()
         && size >= Math.max(MIN_RATIO * published.size(), published.size() + MIN_EXTRA_BYTES);
   }
@@ -71,13 +70,11 @@ public final class WheelSizeCheck implements WheelCheck<NewWheel> {
   ///
   /// @param sizesByPath the compressed size of each file in the built wheel
   static Finding explain(
-      String subject, long size, Map<String, Long> sizesByPath, WheelSummary published) {
-    PublishedWheelFileList publishedPaths = published.paths();
-    List<String> libraries =
-        new PublishedWheelFileList(List.copyOf(sizesByPath.keySet())).bundledLibraryPaths();
+      String subject, long size, Map<String, Long> sizesByPath, WheelContents published) {
+    List<String> libraries = WheelContents.ofPaths(sizesByPath.keySet()).bundledLibraryPaths();
     Map<String, Long> addedSizes = new TreeMap<>();
     sizesByPath.forEach((path, fileSize) -> {
-      if (libraries.contains(path) && !publishedPaths.hasLibrary(path)) {
+      if (libraries.contains(path) && !published.hasLibrary(path)) {
         addedSizes.merge(BundledLibrary.stemOf(path), fileSize, Long::sum);
       }
     });
@@ -94,8 +91,7 @@ public final class WheelSizeCheck implements WheelCheck<NewWheel> {
         isDueToLibraries
             ? List.of(
                 "%s, with %d libraries instead of %d"
-                    .formatted(
-                        sizes, libraries.size(), publishedPaths.bundledLibraryPaths().size()),
+                    .formatted(sizes, libraries.size(), published.bundledLibraryPaths().size()),
                 "  largest additions: " + listLargest(addedSizes, MAX_LISTED_LIBRARIES))
             : List.of(sizes, "  largest file: " + listLargest(sizesByPath, 1)));
   }

@@ -13,18 +13,16 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.regex.Pattern;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
-import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelMetadataReader;
 
 /// The wheels that the current command has built or downloaded so far. When a new wheel is
@@ -37,7 +35,7 @@ public final class DependencyWheelFinder {
       Map.of("psycopg-c", "psycopg", "psycopg-binary", "psycopg");
 
   private final Map<Release, Digest> wheels = new ConcurrentSkipListMap<>();
-  private final ComputeOnceMap<Digest, List<String>> fileNames = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Digest, WheelContents> contents = new ComputeOnceMap<>();
   private final DiskCacheStore store;
   private final Map<String, String> markers;
 
@@ -128,23 +126,17 @@ public final class DependencyWheelFinder {
   /// Returns true if a wheel has the module, or a part of that namespace package. The name of the
   /// wheel's project counts too, as `importlib.metadata` reports that as a missing module.
   private boolean provides(Release release, Digest wheel, String module) {
-    Pattern pathPattern =
-        Pattern.compile(
-            "([^/]+\\.data/(pure|plat)lib/)?"
-                + Pattern.quote(module.replace('.', '/'))
-                + "(/.+|\\.py|(\\.[^/.]+)?\\.so)");
     return ProjectName.normalize(module).equals(release.name().value())
-        || fileNames
-            .get(wheel, () -> ZipArchive.listFileNames(store.verifiedPath(wheel)).orElse(List.of()))
-            .stream()
-            .anyMatch(pathPattern.asMatchPredicate());
+        || contents
+            .get(
+                wheel,
+                () -> WheelContents.read(store.verifiedPath(wheel)).orElse(WheelContents.UNKNOWN))
+            .hasModuleOrNamespace(module);
   }
 
   private List<Requirement> readRequirements(Digest wheel, Set<String> extras) {
     return WheelMetadataReader.readRequirements(store.verifiedPath(wheel)).stream()
-        .filter(requirement ->
-            ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras))
-                .orElse(false))
+        .filter(requirement -> requirement.isKnownToApply(markers, extras))
         .toList();
   }
 }

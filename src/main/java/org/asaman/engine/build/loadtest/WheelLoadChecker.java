@@ -17,7 +17,6 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
@@ -27,7 +26,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.formats.wheel.PublishedWheelFileList;
+import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelName;
 
 /// Tests a wheel by importing its modules in a sandbox. If an import fails, decides whether the
@@ -54,12 +53,12 @@ public record WheelLoadChecker(
   ///
   /// @param generatedModules the Python files that match neither the sdist nor the published wheel
   public boolean needsTest(
-      BuiltWheel wheel, List<String> generatedModules, PublishedWheelFileList publishedPaths) {
+      BuiltWheel wheel, List<String> generatedModules, WheelContents published) {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && (!wheel.pure()
             || !generatedModules.isEmpty()
             || wheel.attempt().toolWheels().stream().anyMatch(this::isLockedInOtherVersion)
-            || publishedPaths.hasMachineCode()
+            || published.hasMachineCode()
             || wheel.source().config().get(PackageSettings.IMPORTS).isPresent());
   }
 
@@ -74,7 +73,7 @@ public record WheelLoadChecker(
   /// Tests a built wheel while other packages are still being built. Returns empty, and reports
   /// nothing, if the result may depend on them. Call [#testBuilt] after the builds in that case.
   public Optional<Verdict> testBuiltEarly(
-      BuiltWheel wheel, List<String> generatedModules, PublishedWheelFileList publishedPaths)
+      BuiltWheel wheel, List<String> generatedModules, WheelContents published)
       throws InterruptedException {
     WheelUnderTest testedWheel = WheelUnderTest.ofBuilt(wheel, generatedModules, system);
     DependencyWheelFinder.Dependencies dependencies = wheels.resolveDependencies(wheel);
@@ -85,19 +84,18 @@ public record WheelLoadChecker(
         importTest.run(
             testedWheel, dependencies, ImportTestRunner.configuredImports(wheel.source()));
     return response.missingModules().isEmpty()
-        ? Optional.of(evaluate(wheel, testedWheel, response, publishedPaths))
+        ? Optional.of(evaluate(wheel, testedWheel, response, published))
         : Optional.empty();
   }
 
   /// Tests a built wheel. Call this once `wheels` has all packages of the run.
-  public Verdict testBuilt(
-      BuiltWheel wheel, List<String> generatedModules, PublishedWheelFileList publishedPaths)
+  public Verdict testBuilt(BuiltWheel wheel, List<String> generatedModules, WheelContents published)
       throws InterruptedException {
     WheelUnderTest testedWheel = WheelUnderTest.ofBuilt(wheel, generatedModules, system);
     ImportTestResponse response =
         importTest.runWithUndeclaredImports(
             testedWheel, wheels, ImportTestRunner.configuredImports(wheel.source()));
-    return evaluate(wheel, testedWheel, response, publishedPaths);
+    return evaluate(wheel, testedWheel, response, published);
   }
 
   /// Tests a wheel of an earlier sync with the application's updated packages. Returns an error if
@@ -142,7 +140,7 @@ public record WheelLoadChecker(
       BuiltWheel wheel,
       WheelUnderTest testedWheel,
       ImportTestResponse response,
-      PublishedWheelFileList publishedPaths)
+      WheelContents published)
       throws InterruptedException {
     return new BuildToolMismatchCheck(importTest, wheels)
         .checkBuilt(wheel, testedWheel, response)
@@ -154,11 +152,10 @@ public record WheelLoadChecker(
                     response.importedModules(),
                     error.suggestedSettings()),
                 Optional.of(error)))
-        .orElseGet(() -> evaluate(wheel, response, publishedPaths));
+        .orElseGet(() -> evaluate(wheel, response, published));
   }
 
-  private Verdict evaluate(
-      BuiltWheel wheel, ImportTestResponse response, PublishedWheelFileList publishedPaths) {
+  private Verdict evaluate(BuiltWheel wheel, ImportTestResponse response, WheelContents published) {
     SourcePackage source = wheel.source();
     DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     if (response.skipReason().isPresent()) {
@@ -179,7 +176,7 @@ public record WheelLoadChecker(
         ImportTestRunner.configuredImports(source).filter(List::isEmpty).isPresent();
     Optional<WheelLoadFailure> defect =
         failures.stream()
-            .filter(failure -> isWheelDefect(failure, hasAllDependencies, source, publishedPaths))
+            .filter(failure -> isWheelDefect(failure, hasAllDependencies, source, published))
             .findFirst();
     if (defect.isPresent()) {
       Optional<BuildFailureHint> settingsHint = advisor().suggestSettings(defect.get(), source);
@@ -248,8 +245,8 @@ public record WheelLoadChecker(
         || imports
             .map(List::isEmpty)
             .orElseGet(() ->
-                !new PublishedWheelFileList(
-                        ZipArchive.listFileNames(store.verifiedPath(wheel)).orElse(List.of()))
+                !WheelContents.read(store.verifiedPath(wheel))
+                    .orElse(WheelContents.UNKNOWN)
                     .hasMachineCode())) {
       return;
     }
@@ -387,7 +384,7 @@ public record WheelLoadChecker(
       WheelLoadFailure failure,
       boolean hasAllDependencies,
       SourcePackage source,
-      PublishedWheelFileList publishedPaths) {
+      WheelContents published) {
     return switch (failure.kind()) {
       case CRASH, EMBEDS_PYTHON, SYMBOL, SYNTAX -> true;
       // A missing shared library might belong to a dependency that was not installed for this test.
@@ -396,14 +393,12 @@ public record WheelLoadChecker(
       case LIBRARY -> hasAllDependencies || system.bundlesLibraries();
       case SHARED_SYMBOL, LOADER -> hasAllDependencies;
       case OPENED_LIBRARY ->
-          publishedPaths.hasLibrary(failure.detail())
+          published.hasLibrary(failure.detail())
               || advisor().findPinnedLibrary(failure, source).isPresent();
       case DEPENDENCY ->
-          publishedPaths.hasModule(failure.detail()) || failure.detail().equals(failure.location());
+          published.hasModule(failure.detail()) || failure.detail().equals(failure.location());
       case OWN_MODULE ->
-          publishedPaths.paths().isEmpty()
-              ? hasAllDependencies
-              : publishedPaths.hasModule(failure.detail());
+          published.files().isEmpty() ? hasAllDependencies : published.hasModule(failure.detail());
       case SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT, IMPORT_ERROR, ERROR -> false;
     };
   }

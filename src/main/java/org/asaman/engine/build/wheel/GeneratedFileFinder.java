@@ -2,12 +2,6 @@ package org.asaman.engine.build.wheel;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.BufferedInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -20,8 +14,8 @@ import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
-import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.wheel.WheelMember;
+import org.asaman.formats.wheel.WheelPath;
 
 /// Finds the files of a wheel that its build has made or changed, because the sdist has no file
 /// with their content.
@@ -44,33 +38,25 @@ public final class GeneratedFileFinder {
     SourcePackage.SdistFile sdist = wheel.source().sdist();
     Supplier<Set<String>> sdistHashes =
         new Lazy<>(() -> SdistFileListing.read(sdist.fileName(), sdist.digest(), store).hashes());
-    Path file = store.verifiedPath(wheel.digest());
-    List<String> paths = new ArrayList<>();
-    try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
-      for (ZipMember member : archive.members()) {
-        if (member.isRegularFile()
-            && pathFilter.test(member.name())
-            && !member.name().matches("[^/]+\\.dist-info/.*")
-            && isGenerated(archive, member, sdistHashes)) {
-          paths.add(member.name());
-        }
-      }
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
+    try (ZipArchive archive =
+        ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
+      return archive.members().stream()
+          .filter(member ->
+              member.isRegularFile()
+                  && pathFilter.test(member.name())
+                  && !WheelPath.isInDistInfo(member.name())
+                  && isGenerated(archive, member, sdistHashes))
+          .map(ZipMember::name)
+          .toList();
     }
-    return paths;
   }
 
   private static boolean isGenerated(
-      ZipArchive archive, ZipMember member, Supplier<Set<String>> sdistHashes) throws IOException {
-    try (InputStream in = new BufferedInputStream(archive.read(member))) {
-      in.mark(MAX_HEADER_BYTES);
-      String header = new String(in.readNBytes(MAX_HEADER_BYTES), ISO_8859_1);
-      in.reset();
-      return !VERSION_FILE_HEADER_PATTERN.matcher(header).find()
-          && !sdistHashes
-              .get()
-              .contains(Digest.copyAndHash(in, OutputStream.nullOutputStream()).hash());
-    }
+      ZipArchive archive, ZipMember member, Supplier<Set<String>> sdistHashes) {
+    String header = new String(archive.readFirstBytes(member, MAX_HEADER_BYTES), ISO_8859_1);
+    return !VERSION_FILE_HEADER_PATTERN.matcher(header).find()
+        && !sdistHashes
+            .get()
+            .contains(archive.read(member, in -> WheelMember.read(member, in)).digest().hash());
   }
 }

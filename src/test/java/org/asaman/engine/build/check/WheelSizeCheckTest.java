@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.formats.wheel.WheelSummary;
+import org.asaman.formats.wheel.WheelContents;
 import org.junit.jupiter.api.Test;
 
 final class WheelSizeCheckTest {
-  private static final WheelSummary PUBLISHED =
+  private static final WheelContents PUBLISHED =
       summary(5_000_000, "a/a.so", "a.libs/libhdf5-1a2b3c4d.so.320");
 
   @Test
@@ -20,7 +20,7 @@ final class WheelSizeCheckTest {
     assertThat(WheelSizeCheck.isMuchLarger(10_000_000, PUBLISHED)).isTrue();
     assertThat(WheelSizeCheck.isMuchLarger(9_000_000, PUBLISHED)).isFalse();
     assertThat(WheelSizeCheck.isMuchLarger(900_000, summary(20_000, "a.so"))).isFalse();
-    assertThat(WheelSizeCheck.isMuchLarger(10_000_000, WheelSummary.UNKNOWN)).isFalse();
+    assertThat(WheelSizeCheck.isMuchLarger(10_000_000, WheelContents.UNKNOWN)).isFalse();
   }
 
   @Test
@@ -54,9 +54,9 @@ final class WheelSizeCheckTest {
                 List.of("a 1: 19 MB instead of 5 MB", "  largest file: a/a.so (18 MB)")));
   }
 
-  private static WheelSummary summary(long size, String... paths) {
-    SortedMap<String, WheelSummary.Checksum> files = new TreeMap<>();
-    Stream.of(paths).forEach(path -> files.put(path, new WheelSummary.Checksum(1, 1)));
-    return new WheelSummary(size, files, Optional.empty());
+  private static WheelContents summary(long size, String... paths) {
+    SortedMap<String, WheelContents.Checksum> files = new TreeMap<>();
+    Stream.of(paths).forEach(path -> files.put(path, new WheelContents.Checksum(1, 1)));
+    return new WheelContents(size, files, Optional.empty());
   }
 }
