@@ -40,7 +40,7 @@ import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelSummary;
+import org.asaman.formats.wheel.WheelContents;
 
 /// Lists and downloads wheels and sdists from package indexes and `--find-links` locations.
 ///
@@ -345,17 +345,17 @@ public final class PackageIndexClient {
 
   /// Returns the files and the metadata of a wheel, or empty if they cannot be read. The result is
   /// unverified: usually only the end of the wheel is downloaded, so its hash cannot be checked.
-  public Optional<WheelSummary> summarizeWheel(DistributionFile wheel, DiskCacheStore store) {
+  public Optional<WheelContents> summarizeWheel(DistributionFile wheel, DiskCacheStore store) {
     Optional<Digest> cachedDigest = wheel.sha256().flatMap(store::findBySha256);
     if (cachedDigest.isPresent()) {
-      return WheelSummary.read(store.verifiedPath(cachedDigest.get()));
+      return WheelContents.read(store.verifiedPath(cachedDigest.get()));
     }
     try (ScratchFolder folder = store.createScratchFolder("listing")) {
       return RemoteWheelSummarizer.fetchSummary(wheel, httpClient.get(), folder.resolve("wheel"))
           .or(() ->
               wheel.size().isPresent()
                   ? Optional.empty()
-                  : WheelSummary.read(store.verifiedPath(download(wheel, List.of(), store))));
+                  : WheelContents.read(store.verifiedPath(download(wheel, List.of(), store))));
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.apache.commons.io.IOUtils;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.formats.wheel.WheelSummary;
+import org.asaman.formats.wheel.WheelContents;
 
 /// Lists the entries of a remote wheel, and reads its metadata. If the server supports range
 /// requests, only the end of the archive is downloaded.
@@ -27,18 +27,18 @@ record RemoteWheelSummarizer(DistributionFile file, Path sparseCopy, long tailBy
 
   /// Returns the wheel's summary, or empty if the wheel is missing, corrupt or too large. It asks
   /// for longer and longer ends of the wheel, until one has the ZIP directory and the metadata.
-  static Optional<WheelSummary> fetchSummary(
+  static Optional<WheelContents> fetchSummary(
       DistributionFile file, IndexHttpClient httpClient, Path sparseCopy) {
     // The last request is worthwhile only if it gets the whole wheel.
     long maxTailBytes =
         file.size().orElse(0) <= MAX_DOWNLOAD_BYTES ? MAX_DOWNLOAD_BYTES : MAX_DOWNLOAD_BYTES / 16;
-    Optional<WheelSummary> summary = Optional.empty();
+    Optional<WheelContents> summary = Optional.empty();
     for (long tailBytes = 64 << 10; tailBytes <= maxTailBytes; tailBytes *= 16) {
       boolean isPartial =
           httpClient.get(file.url(), new RemoteWheelSummarizer(file, sparseCopy, tailBytes));
-      Optional<WheelSummary> newSummary = WheelSummary.read(sparseCopy);
+      Optional<WheelContents> newSummary = WheelContents.read(sparseCopy);
       summary = newSummary.isPresent() ? newSummary : summary;
-      if (!isPartial || summary.flatMap(WheelSummary::metadata).isPresent()) {
+      if (!isPartial || summary.flatMap(WheelContents::metadata).isPresent()) {
         break;
       }
     }

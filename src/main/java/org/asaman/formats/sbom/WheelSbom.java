@@ -1,7 +1,5 @@
 package org.asaman.formats.sbom;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,13 +42,14 @@ public record WheelSbom(
               .filter(file -> file.name().matches("[^/]+\\.dist-info/sboms/.*\\.json"))
               .limit(MAX_FILES)
               .toList()) {
-        try (InputStream in = archive.read(member)) {
-          sbom.addDocument(JsonMapper.shared().readTree(in.readNBytes(MAX_FILE_BYTES)));
+        try {
+          sbom.addDocument(
+              JsonMapper.shared().readTree(archive.readFirstBytes(member, MAX_FILE_BYTES)));
         } catch (JacksonException _) {
           // Skip the malformed SBOM, and read the others.
         }
       }
-    } catch (IOException | AsamanException _) {
+    } catch (AsamanException _) {
       // The wheel is corrupt. Leave the error report to the code that reads the rest of the wheel.
     }
     return sbom;

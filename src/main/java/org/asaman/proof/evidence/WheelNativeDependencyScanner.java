@@ -31,7 +31,7 @@ import org.asaman.formats.sbom.KnownNativeLibrary;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
-import org.asaman.formats.wheel.ElfSignature;
+import org.asaman.formats.wheel.MachineCode;
 import org.asaman.proof.compare.diff.ElfSymbolAndStringComparer;
 
 /// Finds the native libraries and Rust crates inside a wheel.
@@ -287,7 +287,7 @@ final class WheelNativeDependencyScanner {
 
   private static boolean isElf(ZipArchive archive, ZipMember member) throws IOException {
     try (InputStream in = archive.read(member)) {
-      return ElfSignature.isElf(in);
+      return MachineCode.isElf(in);
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.result.ArchiveDifference.Kind;
 
 /// A difference between a published file and its reference: the rebuilt wheel, the sdist or the
@@ -235,12 +236,7 @@ public record VerificationFinding(
   }
 
   public boolean isFileOutsideDistInfo() {
-    return !path.isEmpty() && !isDistInfoPath(path);
-  }
-
-  /// Returns true if the path is inside a wheel's `.dist-info` directory.
-  public static boolean isDistInfoPath(String path) {
-    return path.matches("[^/]+\\.dist-info/.*");
+    return !path.isEmpty() && !WheelPath.isInDistInfo(path);
   }
 
   /// Returns the changed lines of the given differences. Lines of the published file start with

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.wheel.MachineCode;
 
 /// Formats verification results and findings as one-line messages for reports, signed attestations
 /// and `asaman serve`.
@@ -17,9 +17,6 @@ public final class VerificationMessageFormatter {
   /// information.
   private static final Set<String> RUNTIME_ELF_SECTIONS =
       Set.of(".text", ".rodata", ".data", ".init", ".fini", ".init_array", ".fini_array", ".plt");
-
-  private static final Pattern NATIVE_BINARY_PATTERN =
-      Pattern.compile(".*\\.(so|pyd|dll|dylib|exe)");
 
   private VerificationMessageFormatter() {}
 
@@ -201,8 +198,7 @@ public final class VerificationMessageFormatter {
   }
 
   private static String describeAddedFile(VerificationFinding finding) {
-    return NATIVE_BINARY_PATTERN.matcher(finding.path()).matches()
-            && !finding.differences().isEmpty()
+    return MachineCode.hasLibraryOrProgramName(finding.path()) && !finding.differences().isEmpty()
         ? "is a binary that a rebuild does not produce (it may need a build option)"
         : finding
                 .messageDetail()

@@ -19,7 +19,8 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.BundledLibrary;
-import org.asaman.formats.wheel.NormalizedWheelFileList;
+import org.asaman.formats.wheel.MachineCode;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.check.venv.InstalledWheelComparer;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
@@ -200,8 +201,8 @@ record VenvToPublishedWheelsComparer(
         finding ->
             finding.type() == FindingType.INSTALLED_REMOVED
                 || (installedPaths.get().contains(finding.path())
-                    && (VerificationFinding.isDistInfoPath(finding.path())
-                        || NormalizedWheelFileList.isExtensionModule(finding.path())
+                    && (WheelPath.isInDistInfo(finding.path())
+                        || MachineCode.isExtensionModule(finding.path())
                         || BundledLibrary.fromPath(finding.path()).isPresent()));
     if (changes.stream().noneMatch(isExplainedByLocalBuild)) {
       return failIfModified(wheelResult, changes);

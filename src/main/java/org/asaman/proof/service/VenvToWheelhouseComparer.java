@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -18,7 +17,8 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.NormalizedWheelFileList;
+import org.asaman.formats.wheel.WheelContents;
+import org.asaman.formats.wheel.WheelContentsComparison;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.venv.VenvFileVerifier;
 import org.asaman.proof.input.AvailableWheelInventory;
@@ -267,14 +267,13 @@ final class VenvToWheelhouseComparer {
   /// Returns true if the release has files installed in `site-packages` that `wheel` does not
   /// contain.
   private boolean hasExtraInstalledFiles(Release release, Path wheel) {
-    NormalizedWheelFileList installedFiles =
-        NormalizedWheelFileList.of(
+    WheelContents installedFiles =
+        WheelContents.ofPaths(
             environment.listFilesIfUnmodified(release).orElse(Set.of()).stream()
                 .filter(path -> !path.startsWith("../"))
                 .toList());
-    return !NormalizedWheelFileList.of(ZipArchive.listFileNames(wheel).orElse(List.of()))
-        .findMissingPaths(installedFiles)
-        .isEmpty();
+    WheelContents wheelFiles = WheelContents.read(wheel).orElse(WheelContents.UNKNOWN);
+    return !new WheelContentsComparison(wheelFiles, installedFiles).missingFiles().isEmpty();
   }
 
   private WheelVerificationResult createMatchResult(AvailableWheelInventory.CheckedWheel wheel) {

@@ -20,7 +20,6 @@ import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
@@ -239,11 +238,8 @@ final class WithdrawnReleaseCheck {
     Stream<Requirement> requirements =
         Stream.concat(
             entry.requires().stream()
-                .flatMap(
-                    text -> ExceptionTranslator.tryParse(() -> Requirement.parse(text)).stream())
-                .filter(requirement ->
-                    ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, Set.of()))
-                        .orElse(false)),
+                .flatMap(text -> Requirement.tryParse(text).stream())
+                .filter(requirement -> requirement.isKnownToApply(markers, Set.of())),
             pin
                 .planned()
                 .target()

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadataReader;
 
@@ -36,8 +35,7 @@ public final class BuildToolDependencyGraph {
     /// Evaluates the requirement's environment marker with the given values. Returns false if the
     /// marker contains an invalid comparison.
     boolean appliesTo(Map<String, String> markers) {
-      return ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras))
-          .orElse(false);
+      return requirement.isKnownToApply(markers, extras);
     }
   }
 
@@ -55,14 +53,12 @@ public final class BuildToolDependencyGraph {
   public static List<Requirement> readDependencies(Path wheel) {
     return WheelMetadataReader.readHeaders(wheel).values("Requires-Dist").stream()
         .flatMap(text ->
-            tryParse(text)
-                .or(() -> tryParse(NAME_AND_MARKER_PATTERN.matcher(text).replaceFirst("$1$2")))
+            Requirement.tryParse(text)
+                .or(() ->
+                    Requirement.tryParse(
+                        NAME_AND_MARKER_PATTERN.matcher(text).replaceFirst("$1$2")))
                 .stream())
         .toList();
-  }
-
-  private static Optional<Requirement> tryParse(String text) {
-    return ExceptionTranslator.tryParse(() -> Requirement.parse(text));
   }
 
   /// Looks up these requirements and their transitive dependencies among the pinned build tools.

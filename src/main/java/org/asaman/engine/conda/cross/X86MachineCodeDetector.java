@@ -12,9 +12,8 @@ import java.util.Optional;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
-import org.asaman.formats.wheel.ElfSignature;
+import org.asaman.formats.wheel.MachineCode;
 
 /// Detects x86 machine code in a wheel that was cross-built for Arm.
 final class X86MachineCodeDetector {
@@ -42,16 +41,12 @@ final class X86MachineCodeDetector {
     boolean hasArm = false;
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
-        try (InputStream content = archive.read(member)) {
-          switch (readArchitecture(content)) {
-            case X86 -> x86Files.add(member.name());
-            case ARM -> hasArm = true;
-            case NONE -> {}
-          }
+        switch (archive.read(member, X86MachineCodeDetector::readArchitecture)) {
+          case X86 -> x86Files.add(member.name());
+          case ARM -> hasArm = true;
+          case NONE -> {}
         }
       }
-    } catch (IOException e) {
-      throw AsamanException.unreadable(wheel, e);
     }
     if (hasArm || forAnyPlatform) {
       x86Files.removeAll(sdistBinaries);
@@ -86,7 +81,7 @@ final class X86MachineCodeDetector {
   }
 
   private static Architecture parseElfArchitecture(String header) {
-    if (!ElfSignature.isElf(header.getBytes(ISO_8859_1)) || header.length() < ELF_PREFIX_BYTES) {
+    if (!MachineCode.isElf(header.getBytes(ISO_8859_1)) || header.length() < ELF_PREFIX_BYTES) {
       return Architecture.NONE;
     }
     // The last two bytes are e_machine: EM_386 (3), EM_X86_64 (62) or EM_AARCH64 (183).

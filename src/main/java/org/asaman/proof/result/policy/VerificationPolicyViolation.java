@@ -14,6 +14,7 @@ import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FindingFingerprint;
@@ -243,7 +244,7 @@ public record VerificationPolicyViolation(
         && finding
             .filter(fileFinding ->
                 fileFinding.executionRisk() != FileExecutionRisk.STARTUP
-                    && !FileExecutionRisk.mayRunAtPythonStartup(fileFinding.path()))
+                    && !FileKind.mayRunAtPythonStartup(fileFinding.path()))
             .filter(fileFinding ->
                 !fileFinding.path().matches("PKG-INFO|.*-info/.*")
                     && fileFinding.type() != FindingType.NOT_DECLARED_IN_COMMIT)
