@@ -62,18 +62,6 @@ public final class NetworkErrorClassifier {
         && !(error instanceof FileSystemException);
   }
 
-  private static String describe(IOException error, Duration timeout) {
-    return switch (error) {
-      case ServerBusyException e -> String.valueOf(e.getMessage());
-      case UnknownHostException _ -> "host name not found";
-      case ConnectTimeoutException _ -> "the connection timed out";
-      case ConnectException _, NoRouteToHostException _ -> "the server cannot be reached";
-      case SocketTimeoutException _ -> "timed out after " + timeout.toSeconds() + " s without data";
-      case SSLException e -> "the TLS connection failed: " + e.getMessage();
-      case IOException e -> "the connection was lost (" + e.getMessage() + ")";
-    };
-  }
-
   /// Returns the error for a request whose last attempt failed with `error`.
   public static AsamanException requestFailed(
       URI url, IOException error, int attempts, Duration timeout) {
@@ -82,34 +70,49 @@ public final class NetworkErrorClassifier {
         isCertificateError
             ? "if the server uses a private CA, set `SSL_CERT_FILE` or pip's `cert` to its certificate"
             : "check your network connection, the URL and your proxy settings";
-    CodedReason cause = classify(error, timeout);
+    Cause cause = classify(error, timeout);
     CodedReason reason =
         (isCertificateError ? ReasonCode.CERTIFICATE_ERROR : ReasonCode.NETWORK_ERROR)
-            .with(attempts > 1 ? ReasonCode.RETRIED.with(cause, attempts) : cause);
+            .with(
+                attempts > 1 ? ReasonCode.RETRIED.with(cause.reason(), attempts) : cause.reason());
     Message message =
         Message.of(
                 "the request failed" + (attempts > 1 ? " (tried " + attempts + " times)" : ""),
                 Hint.of(advice))
-            .withCause(describe(error, timeout));
+            .withCause(cause.text());
     return new AsamanException(
         new Problem.IndexFailed(Urls.redact(url), message, Optional.of(reason)), error);
   }
 
-  private static CodedReason classify(IOException error, Duration timeout) {
+  /// Why a request failed: `text` is for the user, and `reason` identifies the error in decisions.
+  private record Cause(String text, CodedReason reason) {}
+
+  private static Cause classify(IOException error, Duration timeout) {
     String text = String.valueOf(error.getMessage());
+    String connectionLost = "the connection was lost (" + text + ")";
     return switch (error) {
-      case ServerBusyException e -> e.reason;
-      case TransferException e -> ReasonCode.CONNECTION_LOST.with(e.reason);
-      case UnknownHostException _ -> ReasonCode.UNKNOWN_HOST.with();
-      case ConnectTimeoutException _ -> ReasonCode.CONNECT_TIMEOUT.with();
-      case ConnectException _, NoRouteToHostException _ -> ReasonCode.UNREACHABLE.with();
-      case SocketTimeoutException _ -> ReasonCode.READ_TIMEOUT.with(timeout.toSeconds());
-      case SSLException e
-          when e.getCause() instanceof ServerCertificateVerifier.NoCertificatesException cause ->
-          ReasonCode.NO_CERTIFICATES.with(
-              new CodedReason.Quote(text.replace(String.valueOf(cause.getMessage()), "")));
-      case SSLException _ -> ReasonCode.TLS_FAILED.with(new CodedReason.Quote(text));
-      default -> ReasonCode.CONNECTION_LOST.with(new CodedReason.Quote(text));
+      case ServerBusyException e -> new Cause(text, e.reason);
+      case TransferException e ->
+          new Cause(connectionLost, ReasonCode.CONNECTION_LOST.with(e.reason));
+      case UnknownHostException _ ->
+          new Cause("host name not found", ReasonCode.UNKNOWN_HOST.with());
+      case ConnectTimeoutException _ ->
+          new Cause("the connection timed out", ReasonCode.CONNECT_TIMEOUT.with());
+      case ConnectException _, NoRouteToHostException _ ->
+          new Cause("the server cannot be reached", ReasonCode.UNREACHABLE.with());
+      case SocketTimeoutException _ ->
+          new Cause(
+              "timed out after " + timeout.toSeconds() + " s without data",
+              ReasonCode.READ_TIMEOUT.with(timeout.toSeconds()));
+      case SSLException e ->
+          new Cause(
+              "the TLS connection failed: " + text,
+              e.getCause() instanceof ServerCertificateVerifier.NoCertificatesException cause
+                  ? ReasonCode.NO_CERTIFICATES.with(
+                      new CodedReason.Quote(text.replace(String.valueOf(cause.getMessage()), "")))
+                  : ReasonCode.TLS_FAILED.with(new CodedReason.Quote(text)));
+      default ->
+          new Cause(connectionLost, ReasonCode.CONNECTION_LOST.with(new CodedReason.Quote(text)));
     };
   }
 
