@@ -28,17 +28,17 @@ public enum ReasonCode {
   NO_PREVIOUS_WHEEL(ability("could not be compared with %s, of which the index has no wheel", "")),
   FAILED_COMPARISON(ability("could not be compared with %s: %s", "")),
 
-  // What a release declares, and its commit does not. Keep LINK first, and MISSING_ENTRY last.
-  LINK("a link to %s"),
-  OTHER_INSTALL_PATH("the source distribution installs it as %s"),
-  NOT_INSTALLED("the source distribution does not install it"),
-  OTHER_PROJECT("it is the project %s"),
-  OTHER_VERSION("it has the version %s"),
-  SAMPLE_PROJECT("%s is not the project's own folder"),
-  UNREADABLE_PROJECT("%s"),
-  AMBIGUOUS_FILE("installers may read this file differently"),
-  EXTRA_ENTRY("%s"),
-  MISSING_ENTRY("without %s"),
+  // What a release declares, and its commit does not
+  LINK("a link to %s", LegacyForm.SHORTENED),
+  OTHER_INSTALL_PATH("the source distribution installs it as %s", LegacyForm.SHORTENED),
+  NOT_INSTALLED("the source distribution does not install it", LegacyForm.SHORTENED),
+  OTHER_PROJECT("it is the project %s", LegacyForm.SHORTENED),
+  OTHER_VERSION("it has the version %s", LegacyForm.SHORTENED),
+  SAMPLE_PROJECT("%s is not the project's own folder", LegacyForm.SHORTENED),
+  UNREADABLE_PROJECT("%s", LegacyForm.SHORTENED),
+  AMBIGUOUS_FILE("installers may read this file differently", LegacyForm.SHORTENED),
+  EXTRA_ENTRY("%s", LegacyForm.SHORTENED),
+  MISSING_ENTRY("without %s", LegacyForm.SHORTENED),
 
   // Wrappers, whose first field is another reason
   MORE_ENTRIES("%s and %s more"),
@@ -110,10 +110,23 @@ public enum ReasonCode {
   BAD_MEMBER("%s: member '%s': %s"),
   OTHER_ERROR("%2$s");
 
+  /// How older versions treated a formatted sentence before they hashed it.
+  private enum LegacyForm {
+    UNCHANGED,
+    /// Stripped, truncated and escaped, as for display.
+    SHORTENED
+  }
+
   private final String legacySentence;
+  private final LegacyForm legacyForm;
 
   ReasonCode(String legacySentence) {
+    this(legacySentence, LegacyForm.UNCHANGED);
+  }
+
+  ReasonCode(String legacySentence, LegacyForm legacyForm) {
     this.legacySentence = legacySentence;
+    this.legacyForm = legacyForm;
   }
 
   private static String ability(String words, String key) {
@@ -127,7 +140,7 @@ public enum ReasonCode {
 
   String formatLegacy(Object... fields) {
     String text = legacySentence.formatted(fields);
-    return compareTo(LINK) >= 0 && compareTo(MISSING_ENTRY) <= 0
+    return legacyForm == LegacyForm.SHORTENED
         ? DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(text.strip(), 200))
         : text;
   }
