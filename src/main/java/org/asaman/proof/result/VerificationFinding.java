@@ -119,7 +119,7 @@ public record VerificationFinding(
 
   private VerificationFinding withTypeAndCategory(
       FindingType newType, FindingCategory newCategory) {
-    return with(copy -> {
+    return copyWith(copy -> {
       copy.type = newType;
       copy.category = newCategory;
     });
@@ -136,7 +136,7 @@ public record VerificationFinding(
   }
 
   public VerificationFinding withMessageDetail(Optional<VerificationFindingDetail> detail) {
-    return with(copy -> copy.messageDetail = detail);
+    return copyWith(copy -> copy.messageDetail = detail);
   }
 
   public VerificationFinding withFingerprint(FindingFingerprint newFingerprint) {
@@ -144,15 +144,15 @@ public record VerificationFinding(
   }
 
   public VerificationFinding withFingerprint(Optional<FindingFingerprint> newFingerprint) {
-    return with(copy -> copy.fingerprint = newFingerprint);
+    return copyWith(copy -> copy.fingerprint = newFingerprint);
   }
 
   public VerificationFinding withExcerpt(Optional<FileTextExcerpt> newExcerpt) {
-    return with(copy -> copy.excerpt = newExcerpt);
+    return copyWith(copy -> copy.excerpt = newExcerpt);
   }
 
   public VerificationFinding withDifferencesAndNoExcerpt(List<ArchiveDifference> newDifferences) {
-    return with(copy -> {
+    return copyWith(copy -> {
       copy.differences = newDifferences;
       copy.excerpt = Optional.empty();
     });
@@ -165,7 +165,7 @@ public record VerificationFinding(
     List<ArchiveDifference> allDifferences =
         Stream.concat(disassemblyDiffs.stream(), differences.stream()).toList();
 
-    return with(copy -> {
+    return copyWith(copy -> {
       copy.differences = allDifferences;
       copy.machineCodeReport = Optional.of(report);
     });
@@ -267,8 +267,8 @@ public record VerificationFinding(
             .filter(line -> line.length() > 1);
   }
 
-  private VerificationFinding with(Consumer<Copy> change) {
-    Copy copy = new Copy();
+  private VerificationFinding copyWith(Consumer<MutableCopy> change) {
+    MutableCopy copy = new MutableCopy();
     change.accept(copy);
     return new VerificationFinding(
         copy.type,
@@ -284,7 +284,7 @@ public record VerificationFinding(
   }
 
   /// The components that a `with` method may replace, initialized from this record.
-  private final class Copy {
+  private final class MutableCopy {
     FindingType type = type();
     FindingCategory category = category();
     Optional<VerificationFindingDetail> messageDetail = messageDetail();

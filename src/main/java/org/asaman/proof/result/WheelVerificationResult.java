@@ -193,36 +193,36 @@ public record WheelVerificationResult(
   }
 
   public WheelVerificationResult withWheelComparison(WheelToSdistComparisonResult newComparison) {
-    return with(copy -> copy.wheelComparison = newComparison);
+    return copyWith(copy -> copy.wheelComparison = newComparison);
   }
 
   public WheelVerificationResult withLocalRebuild(LocalRebuildSummary newRebuild) {
-    return with(copy -> copy.localRebuild = newRebuild);
+    return copyWith(copy -> copy.localRebuild = newRebuild);
   }
 
   public WheelVerificationResult withPublication(WheelPublicationInfo newPublication) {
-    return with(copy -> copy.publication = newPublication);
+    return copyWith(copy -> copy.publication = newPublication);
   }
 
   public WheelVerificationResult withBuilderResults(TrustedBuilderResults newBuilderResults) {
-    return with(copy -> copy.builderResults = Optional.of(newBuilderResults));
+    return copyWith(copy -> copy.builderResults = Optional.of(newBuilderResults));
   }
 
   public WheelVerificationResult withCommitComparison(SdistToCommitComparisonResult newComparison) {
-    return with(copy -> copy.commitComparison = newComparison);
+    return copyWith(copy -> copy.commitComparison = newComparison);
   }
 
   public WheelVerificationResult withQuickCheck(Optional<QuickVerificationResult> newQuickCheck) {
-    return with(copy -> copy.quickCheck = newQuickCheck);
+    return copyWith(copy -> copy.quickCheck = newQuickCheck);
   }
 
   public WheelVerificationResult withRequirementLocation(Optional<LineLocation> location) {
-    return with(copy -> copy.requirementLocation = location);
+    return copyWith(copy -> copy.requirementLocation = location);
   }
 
   /// Returns a copy with the result that `updates` has for this wheel's release, if any.
   public WheelVerificationResult withUpdateFrom(Map<Release, UpdateCheckResult> updates) {
-    return with(copy ->
+    return copyWith(copy ->
         copy.update =
             artifact.release().map(Release::withoutLocal).map(updates::get).or(() -> update));
   }
@@ -254,8 +254,8 @@ public record WheelVerificationResult(
         VerificationResultCause.NOT_IN_PLAN);
   }
 
-  private WheelVerificationResult with(Consumer<Copy> change) {
-    Copy copy = new Copy();
+  private WheelVerificationResult copyWith(Consumer<MutableCopy> change) {
+    MutableCopy copy = new MutableCopy();
     change.accept(copy);
     return new WheelVerificationResult(
         artifact,
@@ -270,7 +270,7 @@ public record WheelVerificationResult(
   }
 
   /// The components that a `with` method may replace, initialized from this record.
-  private final class Copy {
+  private final class MutableCopy {
     WheelToSdistComparisonResult wheelComparison = wheelComparison();
     SdistToCommitComparisonResult commitComparison = commitComparison();
     Optional<QuickVerificationResult> quickCheck = quickCheck();
