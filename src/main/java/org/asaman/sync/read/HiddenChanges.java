@@ -28,10 +28,17 @@ import org.asaman.formats.requirements.RequirementsFile;
 ///
 /// pre-commit stashes all unstaged changes, and `--autostash` makes git do the same. A rebase
 /// starts by checking out a commit that lacks the user's own commits.
-public record HiddenChanges(ProjectLayout layout, Map<String, String> environment) {
+public record HiddenChanges(
+    ProjectLayout layout, Map<String, String> environment, GitRunner git, Path gitDirectory) {
   /// Matches `diff --git a/uv.lock b/uv.lock`. In `diff --git "a/\303\274" "b/\303\274"`, the first
   /// group is the opening quote, and the second ends with the closing one.
   private static final Pattern DIFF_HEADER = Pattern.compile("diff --git (\"?)a/(.+) \\1b/\\2");
+
+  public static HiddenChanges of(ProjectLayout layout, Map<String, String> environment) {
+    GitRunner git = new ProjectGit(layout.root(), environment).git();
+    return new HiddenChanges(
+        layout, environment, git, Path.of(git.run("rev-parse", "--absolute-git-dir")));
+  }
 
   /// Whether a rebase has commits left to apply. The hook runs again after the last one.
   public boolean hasCommitsToRebase() {
@@ -64,8 +71,8 @@ public record HiddenChanges(ProjectLayout layout, Map<String, String> environmen
 
   /// Returns the file's path in the repository. git quotes an unusual one, as it does in a diff.
   private Optional<String> findGitName(Path file) {
-    return git()
-        .runOptional("ls-files", "--full-name", "--", ":(literal)" + PathCanonicalizer.of(file));
+    return git.runOptional(
+        "ls-files", "--full-name", "--", ":(literal)" + PathCanonicalizer.of(file));
   }
 
   /// pre-commit tells a hook nothing about its stash, which is a file `patchTIME-PID` in its cache.
@@ -113,15 +120,14 @@ public record HiddenChanges(ProjectLayout layout, Map<String, String> environmen
 
   private Stream<String> listStashedByGit() {
     return Stream.of(
-            git().runOptional("rev-parse", "--quiet", "--verify", "MERGE_AUTOSTASH"),
+            git.runOptional("rev-parse", "--quiet", "--verify", "MERGE_AUTOSTASH"),
             readGitFile("rebase-merge/autostash"),
             readGitFile("rebase-apply/autostash"))
         .flatMap(Optional::stream)
         .map(String::strip)
         .filter(commit -> commit.matches("[0-9a-f]{40,64}"))
         .flatMap(commit ->
-            git()
-                .run(
+            git.run(
                     "log",
                     "-1",
                     "-m",
@@ -135,12 +141,7 @@ public record HiddenChanges(ProjectLayout layout, Map<String, String> environmen
   }
 
   private Optional<String> readGitFile(String name) {
-    Path gitDirectory = Path.of(git().run("rev-parse", "--absolute-git-dir"));
     return ExceptionTranslator.tryRead(
         () -> new String(Files.readAllBytes(gitDirectory.resolve(name)), UTF_8));
-  }
-
-  private GitRunner git() {
-    return new ProjectGit(layout.root(), environment).git();
   }
 }

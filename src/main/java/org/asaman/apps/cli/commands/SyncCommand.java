@@ -191,7 +191,7 @@ public final class SyncCommand extends AbstractCliCommand {
   /// Returns true, and says so, if a git hook sees an older lock file than the user will get back.
   private boolean reportHiddenChanges() {
     HiddenChanges changes =
-        new HiddenChanges(projectLayout.get(), Map.copyOf(console.environment()));
+        HiddenChanges.of(projectLayout.get(), Map.copyOf(console.environment()));
     if (changes.hasCommitsToRebase()) {
       console.note(Message.of("skipped the sync until the rebase has finished"));
       return true;

@@ -59,13 +59,14 @@ public record DistributionFetcher(DiskCacheStore store, PackageIndexClient index
   /// Downloads a URL, unless this URL has already served a file with one of the hashes.
   Digest download(URI url, List<Hash> hashes) {
     Digest key = Digest.ofLines("file at URL 1", url.toString());
-    Digest digest =
-        store
-            .findDigest(key)
-            .filter(cached -> hashes.contains(Hash.sha256(cached.hash())) && store.has(cached))
-            .orElseGet(() -> index.download(DistributionFile.of(url), hashes, store));
-    store.putValue(key, digest);
-    return digest;
+    return store
+        .findDigest(key)
+        .filter(cached -> hashes.contains(Hash.sha256(cached.hash())) && store.has(cached))
+        .orElseGet(() -> {
+          Digest digest = index.download(DistributionFile.of(url), hashes, store);
+          store.putValue(key, digest);
+          return digest;
+        });
   }
 
   /// Takes any file with the right hash from the cache, or downloads it.

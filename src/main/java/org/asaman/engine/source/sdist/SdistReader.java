@@ -57,7 +57,9 @@ public final class SdistReader implements ArchiveMemberSink {
   /// @param displayName the archive's name in error messages
   public static SourceTree read(
       String fileName, String displayName, Digest content, DiskCacheStore store) {
-    return read(fileName, displayName, content, store, (_, _, file) -> store.put(file)).tree();
+    SdistReader reader = new SdistReader((_, _, file) -> store.put(file), displayName);
+    visitMembers(reader, fileName, displayName, content, store);
+    return reader.buildTree();
   }
 
   public static Contents readWithTimes(String fileName, Digest content, DiskCacheStore store) {
