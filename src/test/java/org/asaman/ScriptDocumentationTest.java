@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import org.asaman.formats.project.DirectoryLister;
 import org.junit.jupiter.api.Test;
 
 /// Checks that a `package-info.java` names each script in `src/main/resources`. The resource
@@ -41,10 +41,8 @@ final class ScriptDocumentationTest {
   }
 
   private static List<Path> findFiles(String directory, String fileNameRegex) throws IOException {
-    try (Stream<Path> files = Files.walk(Path.of(directory))) {
-      return files
-          .filter(file -> String.valueOf(file.getFileName()).matches(fileNameRegex))
-          .toList();
-    }
+    return DirectoryLister.walk(Path.of(directory)).stream()
+        .filter(file -> String.valueOf(file.getFileName()).matches(fileNameRegex))
+        .toList();
   }
 }

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.Version;
 
 /// Filters the files on an index page by the version in each file name. This speeds up parsing,
@@ -58,7 +59,7 @@ record IndexPageVersionFilter(Set<String> releaseNumbers) {
   /// Returns the last path segment of a URL, or an empty string if the URL has a query.
   static String filenameFromUrl(String url) {
     String path = url.split("#", 2)[0];
-    return path.contains("?") ? "" : path.substring(path.lastIndexOf('/') + 1);
+    return path.contains("?") ? "" : ArchiveMemberPaths.fileName(path);
   }
 
   private static Optional<String> parseReleaseNumber(String filename) {

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
@@ -238,7 +239,7 @@ final class TomlLockEntryParser {
 
   private static String fileName(String location) {
     String path = location.replaceFirst("[?#].*", "");
-    return UrlOrPathRequirement.percentDecode(path.substring(path.lastIndexOf('/') + 1));
+    return UrlOrPathRequirement.percentDecode(ArchiveMemberPaths.fileName(path));
   }
 
   static RequirementLine create(

@@ -29,7 +29,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -186,10 +185,8 @@ public final class CommonCommandOptions {
     OperatingSystem system = OperatingSystem.current();
 
     if (rootfs.isPresent() && system != OperatingSystem.LINUX) {
-      throw new AsamanException(
-              new Problem.Usage(
-                  "`--root` is only supported on Linux, not on " + system,
-                  Hint.of("remove `--root`")))
+      throw AsamanException.usage(
+              "`--root` is only supported on Linux, not on " + system, Hint.of("remove `--root`"))
           .asIncompatibleMachine();
     }
     throwUsageIf(jobs < 1, "`--jobs` must be at least 1, but is " + jobs);

@@ -17,7 +17,6 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Problem;
 import picocli.CommandLine.Option;
 
 /// The `--repair`, `--plat` and `--strip` options, which post-process Linux wheels as auditwheel
@@ -104,10 +103,9 @@ final class WheelRepairOptions {
         Hint.of("pass a manylinux or musllinux tag, such as manylinux_2_28"));
     String option = repair ? "`--repair`" : strip ? "`--strip`" : "`--plat`";
     if (!isDisabled && system != OperatingSystem.LINUX) {
-      throw new AsamanException(
-              new Problem.Usage(
-                  option + " is only supported on Linux",
-                  Hint.of("run this command on Linux, or remove the option")))
+      throw AsamanException.usage(
+              option + " is only supported on Linux",
+              Hint.of("run this command on Linux, or remove the option"))
           .asIncompatibleMachine();
     }
     throwUsageIf(

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.PortablePath;
 
 /// Parses, compares and formats the URLs of package indexes. Parsing is lenient, and error messages
@@ -214,7 +215,7 @@ public final class Urls {
   /// Returns the last path segment, percent-decoded.
   public static String fileName(URI url) {
     String path = url.getRawPath() == null ? "" : url.getRawPath();
-    return decode(path.substring(path.lastIndexOf('/') + 1));
+    return decode(ArchiveMemberPaths.fileName(path));
   }
 
   /// Decodes `%XX` escapes. Unlike form decoding, leaves `+` unchanged.

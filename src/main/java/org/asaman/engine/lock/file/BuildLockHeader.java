@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.conda.ToolchainSpec;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.GitMergeConflictParser;
@@ -63,9 +63,7 @@ public record BuildLockHeader(
       List<TomlTableReader> targets = root.has("targets") ? root.tables("targets") : List.of(root);
       String rulesRevision = Long.toString(root.optionalNumber("build-rules").orElse(1));
       HermeticBuildRules rules =
-          Stream.of(HermeticBuildRules.values())
-              .filter(candidate -> candidate.toString().equals(rulesRevision))
-              .findFirst()
+          ExceptionTranslator.tryParse(() -> HermeticBuildRules.parse(rulesRevision))
               .orElse(HermeticBuildRules.FIRST);
       List<ToolchainSpec> hermeticSpecs =
           targets.stream()

@@ -29,7 +29,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 
 /// Unpacks downloaded sdists into the cache. Adds any extra files that the user configured, and
@@ -229,11 +228,9 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
 
   private static AsamanException cannotApply(
       String settingsFile, String description, SdistFile sdist, Message cause) {
-    return new AsamanException(
-        new Problem.BadFile(
-            settingsFile,
-            Message.of("failed to apply " + description + " to " + sdist.fileName())
-                .withCause(cause)));
+    return AsamanException.badFile(
+        settingsFile,
+        Message.of("failed to apply " + description + " to " + sdist.fileName()).withCause(cause));
   }
 
   private SourceTree readTree(String fileName, Digest content) {

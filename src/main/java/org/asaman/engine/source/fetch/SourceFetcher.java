@@ -24,6 +24,7 @@ import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.SourceFileTimes;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
@@ -151,7 +152,7 @@ public record SourceFetcher(
   /// traversal. The extension is preserved because it identifies the archive format.
   public static String safeFileName(URI url) {
     String path = String.valueOf(url.getPath());
-    return path.substring(path.lastIndexOf('/') + 1).replaceAll("[^A-Za-z0-9._+!-]", "_");
+    return ArchiveMemberPaths.fileName(path).replaceAll("[^A-Za-z0-9._+!-]", "_");
   }
 
   /// Writes a source tree to the cache, and returns the digest of its root directory.
