@@ -3,13 +3,10 @@ package org.asaman.engine.conda;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +33,7 @@ import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -519,19 +517,17 @@ public final class CondaToolchainProvider {
                         Collectors.groupingBy(
                             pair -> pair[0],
                             Collectors.mapping(pair -> pair[1], Collectors.toList()))));
-    Set<String> reachableNames = new HashSet<>();
-    Deque<String> queue = new ArrayDeque<>(sharedRequirements);
-    requirements.stream()
-        .flatMap(requirement -> requirement.forPlatform(platform, toolchain.spec().buildStrategy()))
-        .flatMap(CondaRequirement::namesWithHeaders)
-        .forEach(queue::add);
-    while (!queue.isEmpty()) {
-      String name = PackageBuildConfig.libraryName(queue.remove());
-      if (reachableNames.add(name)) {
-        queue.addAll(dependencies.getOrDefault(name, List.of()));
-      }
-    }
-    return reachableNames;
+    Stream<String> ownRequirements =
+        requirements.stream()
+            .flatMap(
+                requirement -> requirement.forPlatform(platform, toolchain.spec().buildStrategy()))
+            .flatMap(CondaRequirement::namesWithHeaders);
+    return Graphs.findReachable(
+        Stream.concat(sharedRequirements.stream(), ownRequirements)
+            .map(PackageBuildConfig::libraryName),
+        name ->
+            dependencies.getOrDefault(name, List.of()).stream()
+                .map(PackageBuildConfig::libraryName));
   }
 
   private static String today() {

@@ -1,13 +1,11 @@
 package org.asaman.formats.applock;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -41,21 +39,15 @@ record PoetryV1PackageSelector(
   /// Returns the packages that the selected extras require, transitively. Like Poetry, this ignores
   /// versions and markers.
   Set<ProjectName> packagesOfSelectedExtras(TomlTableReader extrasTable) {
-    Deque<ProjectName> queue = new ArrayDeque<>();
-    selection
-        .filterExtras(extrasTable.keys())
-        .forEach(extra -> queue.addAll(packagesOfExtra(extrasTable, extra)));
-    Set<ProjectName> names = new HashSet<>();
-    while (!queue.isEmpty()) {
-      ProjectName name = queue.remove();
-      if (names.add(name)) {
-        TomlLockEntryParser.collectNames(
-                packages.getOrDefault(name, List.of()),
-                entry -> entry.tableOrEmpty("dependencies").keys())
-            .forEach(key -> ProjectName.tryParse(key).ifPresent(queue::add));
-      }
-    }
-    return names;
+    return Graphs.findReachable(
+        selection.filterExtras(extrasTable.keys()).stream()
+            .flatMap(extra -> packagesOfExtra(extrasTable, extra).stream()),
+        name ->
+            TomlLockEntryParser.collectNames(
+                    packages.getOrDefault(name, List.of()),
+                    entry -> entry.tableOrEmpty("dependencies").keys())
+                .stream()
+                .flatMap(key -> ProjectName.tryParse(key).stream()));
   }
 
   private static List<DependencyEdge> dependenciesOf(TomlTableReader entry, String extra) {

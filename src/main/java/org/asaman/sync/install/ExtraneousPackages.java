@@ -2,9 +2,7 @@ package org.asaman.sync.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +18,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -204,22 +203,17 @@ final class ExtraneousPackages {
       VirtualEnvironment environment, Predicate<Release> isKept, List<RequirementLine> requested) {
     Map<ProjectName, List<Release>> installed =
         environment.releases().stream().collect(Collectors.groupingBy(Release::name));
-    Deque<Dependency> queue = new ArrayDeque<>();
-    environment.releases().stream()
-        .filter(isKept)
-        .forEach(release ->
-            queue.add(new Dependency(release.name(), extras(release.name(), requested))));
-    Set<Dependency> seen = new HashSet<>();
-    while (!queue.isEmpty()) {
-      Dependency next = queue.remove();
-      if (seen.add(next)) {
-        installed.getOrDefault(next.name(), List.of()).stream()
-            .flatMap(release -> requirements(environment, release, next.extras()).stream())
-            .forEach(
-                requirement -> queue.add(new Dependency(requirement.name(), requirement.extras())));
-      }
-    }
-    return seen.stream().map(Dependency::name).collect(Collectors.toSet());
+    Set<Dependency> needed =
+        Graphs.findReachable(
+            environment.releases().stream()
+                .filter(isKept)
+                .map(release -> new Dependency(release.name(), extras(release.name(), requested))),
+            dependency ->
+                installed.getOrDefault(dependency.name(), List.of()).stream()
+                    .flatMap(
+                        release -> requirements(environment, release, dependency.extras()).stream())
+                    .map(requirement -> new Dependency(requirement.name(), requirement.extras())));
+    return needed.stream().map(Dependency::name).collect(Collectors.toSet());
   }
 
   /// Returns the extras that the user requested, which installed metadata does not record.

@@ -12,8 +12,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.requirements.Release;
 
 /// Records which build tools each package in a build lock needs, so that the tools can be built
@@ -116,15 +119,10 @@ public final class BuildDependencyGraph {
   }
 
   private Set<Release> collectDependencies(Release start) {
-    Set<Release> visited = new LinkedHashSet<>();
-    Deque<Release> stack = new ArrayDeque<>(List.of(start));
-    while (!stack.isEmpty()) {
-      for (Release dependency : dependencies(stack.pop())) {
-        if (!lock.requirement(dependency).isBinaryAllowed() && visited.add(dependency)) {
-          stack.push(dependency);
-        }
-      }
-    }
-    return visited;
+    Function<Release, Stream<Release>> toolsToBuild =
+        release ->
+            dependencies(release).stream()
+                .filter(tool -> !lock.requirement(tool).isBinaryAllowed());
+    return Graphs.findReachable(toolsToBuild.apply(start), toolsToBuild);
   }
 }

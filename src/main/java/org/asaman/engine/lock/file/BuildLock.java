@@ -1,10 +1,8 @@
 package org.asaman.engine.lock.file;
 
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,6 +25,7 @@ import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.engine.python.LinuxPlatformTag;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.config.BuiltInPackageSettings;
+import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SyncedProjectHints;
@@ -411,13 +410,12 @@ public record BuildLock(
   /// Returns the given release, plus all its direct and transitive build tools that must be built
   /// from source.
   public SortedSet<Release> sourceBuildClosure(Release release) {
-    SortedSet<Release> closure = new TreeSet<>(Set.of(release));
-    for (Deque<Release> queue = new ArrayDeque<>(closure); !queue.isEmpty(); ) {
-      Stream.ofNullable(packages.get(queue.remove()))
-          .flatMap(entry -> entry.buildRequirements().stream())
-          .filter(tool -> (fromSource || requirement(tool).isSourceOnly()) && closure.add(tool))
-          .forEach(queue::add);
-    }
-    return closure;
+    return new TreeSet<>(
+        Graphs.findReachable(
+            Stream.of(release),
+            dependent ->
+                Stream.ofNullable(packages.get(dependent))
+                    .flatMap(entry -> entry.buildRequirements().stream())
+                    .filter(tool -> fromSource || requirement(tool).isSourceOnly())));
   }
 }

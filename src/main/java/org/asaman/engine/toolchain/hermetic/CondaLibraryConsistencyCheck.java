@@ -1,9 +1,8 @@
 package org.asaman.engine.toolchain.hermetic;
 
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.conda.CondaPackage;
 import org.asaman.engine.conda.CondaPackageContents;
 import org.asaman.engine.conda.CondaRequirement;
+import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.requirements.Version;
 
 /// Checks the conda packages of one build for conflicting shared libraries and missing pkg-config
@@ -31,21 +31,16 @@ record CondaLibraryConsistencyCheck(SequencedMap<CondaPackage, CondaPackageConte
   SortedSet<String> findRequiredModules(Collection<CondaRequirement> libraries) {
     Set<String> baseNames = baseNames(libraries);
     Map<String, List<String>> moduleDependencies = new HashMap<>();
-    Deque<String> queue = new ArrayDeque<>();
+    List<String> roots = new ArrayList<>();
     packages.forEach((pkg, contents) -> {
       moduleDependencies.putAll(contents.pkgConfig());
       if (baseNames.contains(baseName(pkg.name()))) {
-        contents.pkgConfig().values().forEach(queue::addAll);
+        contents.pkgConfig().values().forEach(roots::addAll);
       }
     });
-    SortedSet<String> modules = new TreeSet<>();
-    while (!queue.isEmpty()) {
-      String name = queue.remove();
-      if (modules.add(name)) {
-        queue.addAll(moduleDependencies.getOrDefault(name, List.of()));
-      }
-    }
-    return modules;
+    return new TreeSet<>(
+        Graphs.findReachable(
+            roots.stream(), name -> moduleDependencies.getOrDefault(name, List.of()).stream()));
   }
 
   /// Returns the pkg-config modules (`.pc` files) that the given libraries need, but that are

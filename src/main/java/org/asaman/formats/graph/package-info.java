@@ -1,0 +1,4 @@
+/// Walks dependency graphs.
+///
+/// Start at [Graphs].
+package org.asaman.formats.graph;
