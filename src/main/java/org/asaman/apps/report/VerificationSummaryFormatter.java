@@ -23,6 +23,7 @@ import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.proof.result.DistributionFileId;
@@ -617,12 +618,10 @@ record VerificationSummaryFormatter(
           "new in "
               + releaseWheels.getFirst().displayName()
               + " (worth a review, but not necessarily harmful):");
-      headlines.stream()
-          .limit(MAX_LISTED_CAPABILITIES)
+      ProblemFormatter.abbreviateLines(List.copyOf(headlines), MAX_LISTED_CAPABILITIES)
           .forEach(line -> outputLines.add("  " + line));
     }
     if (headlines.size() > MAX_LISTED_CAPABILITIES) {
-      outputLines.add("  and " + (headlines.size() - MAX_LISTED_CAPABILITIES) + " more");
       outputHints.add(Hint.of("to list everything that is new, pass `--json` with a file name"));
     }
   }

@@ -127,17 +127,17 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
             files,
             file ->
                 readMode == LockFileReadMode.INSTALL || sdist.contains(file)
-                    ? requireStrongHashes(file, name)
+                    ? requireStrongHashes(file, "a file of " + name)
                     : readStrongHashes(file),
             marker,
             readMode));
   }
 
-  private static List<Hash> requireStrongHashes(TomlTableReader file, ProjectName name) {
+  private static List<Hash> requireStrongHashes(TomlTableReader file, String description) {
     List<Hash> hashes = readStrongHashes(file);
     if (hashes.isEmpty()) {
       throw file.error(
-          "hashes", "a file of " + name + " has no sha256, sha384 or sha512 hash", RELOCK_HINT);
+          "hashes", description + " has no sha256, sha384 or sha512 hash", RELOCK_HINT);
     }
     return hashes;
   }
@@ -154,13 +154,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
   private RequirementLine toArchiveRequirement(
       TomlTableReader entry, ProjectName name, Optional<Marker> marker) {
     TomlTableReader archive = entry.table("archive");
-    List<Hash> hashes = readStrongHashes(archive);
-    if (hashes.isEmpty()) {
-      throw archive.error(
-          "hashes",
-          "the archive of " + name + " has no sha256, sha384 or sha512 hash",
-          RELOCK_HINT);
-    }
+    List<Hash> hashes = requireStrongHashes(archive, "the archive of " + name);
     Optional<Version> version = TomlLockEntryParser.versionIfValid(entry);
     String subdirectory =
         ProjectSubdirectory.parse("", archive.optionalString("subdirectory"))

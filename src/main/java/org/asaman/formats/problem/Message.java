@@ -71,10 +71,7 @@ public record Message(
 
   /// Like [#withDetails], but replaces the end of a long list with "and N more".
   public Message withAbbreviatedDetails(List<String> items) {
-    return items.size() <= MAX_LISTED_ITEMS
-        ? withDetails(items)
-        : withDetails(items.subList(0, MAX_LISTED_ITEMS))
-            .withDetail("and " + (items.size() - MAX_LISTED_ITEMS) + " more");
+    return withDetails(ProblemFormatter.abbreviateLines(items, MAX_LISTED_ITEMS));
   }
 
   public Message withHints(Hint... moreHints) {

@@ -301,4 +301,14 @@ public final class ProblemFormatter {
             + " more"
         : String.join(", ", items);
   }
+
+  /// Returns up to `maxLines` lines, and then a line such as `and 3 more` for the rest.
+  public static List<String> abbreviateLines(List<String> lines, int maxLines) {
+    return lines.size() <= maxLines
+        ? lines
+        : Stream.concat(
+                lines.stream().limit(maxLines),
+                Stream.of("and " + (lines.size() - maxLines) + " more"))
+            .toList();
+  }
 }

@@ -150,7 +150,12 @@ record LocallyBuiltWheelVerifier(
                     expectedInputs.findOverriddenSettings(inputs).stream())
                 .toList())
         .map(problem -> {
-          Message message = problem.message().withDetails(abbreviate(problem.differences()));
+          Message message =
+              problem
+                  .message()
+                  .withDetails(
+                      ProblemFormatter.abbreviateLines(
+                          problem.differences(), MAX_DIFFERENCES_SHOWN));
           if (!isPinned && wheel.explicitlyNamed()) {
             throw AsamanException.badFile(wheel.wheel(), message);
           }
@@ -172,16 +177,6 @@ record LocallyBuiltWheelVerifier(
                         WheelMatchLevel.UNKNOWN,
                         describe(problem),
                         VerificationResultCause.OTHER_INPUTS)));
-  }
-
-  private static List<String> abbreviate(List<String> differences) {
-    int omittedCount = differences.size() - MAX_DIFFERENCES_SHOWN;
-    return omittedCount <= 0
-        ? differences
-        : Stream.concat(
-                differences.stream().limit(MAX_DIFFERENCES_SHOWN),
-                Stream.of("and " + omittedCount + " more"))
-            .toList();
   }
 
   /// Returns true if the wheel belongs to a project that uses `asaman sync`.

@@ -111,14 +111,10 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   }
 
   private AsamanException outdated(List<String> differences) {
-    List<String> details = new ArrayList<>(differences.stream().limit(MAX_DIFFERENCES).toList());
-    if (differences.size() > MAX_DIFFERENCES) {
-      details.add("and " + (differences.size() - MAX_DIFFERENCES) + " more");
-    }
     return AsamanException.outdated(
         file,
         "the file is not up to date",
-        details,
+        ProblemFormatter.abbreviateLines(differences, MAX_DIFFERENCES),
         Hint.of("see what changed, then run `" + command + "`"));
   }
 
