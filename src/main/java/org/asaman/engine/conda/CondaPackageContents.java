@@ -25,28 +25,23 @@ public record CondaPackageContents(
       Digest tree, DiskCacheStore store, CondaFileLocator fileLocator) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     CondaPackageContents contents = new CondaPackageContents(new TreeMap<>(), new TreeMap<>());
-    if (treeStore.readEntries(tree).get("lib") instanceof Node.Folder(Digest lib)) {
-      treeStore
-          .readEntries(lib)
-          .forEach((name, node) -> {
-            if (name.matches("lib.*\\.so(\\.[0-9.]+)?")) {
-              contents.libraries.put(
-                  name, node instanceof Node.File file ? file.content().hash() : node.toString());
-            }
-          });
-    }
+    treeStore
+        .readEntries(tree, "lib")
+        .forEach((name, node) -> {
+          if (name.matches("lib.*\\.so(\\.[0-9.]+)?")) {
+            contents.libraries.put(
+                name, node instanceof Node.File file ? file.content().hash() : node.toString());
+          }
+        });
     for (String parent : List.of("lib", "share")) {
-      if (treeStore.findNode(tree, parent + "/pkgconfig").orElse(null)
-          instanceof Node.Folder(Digest folder)) {
-        treeStore
-            .readEntries(folder)
-            .forEach((name, node) ->
-                contents.pkgConfig.put(
-                    name.replaceFirst("\\.pc$", ""),
-                    node instanceof Node.File file && file.content().size() < 1 << 20
-                        ? parseRequires(fileLocator.readText(file.content()))
-                        : List.of()));
-      }
+      treeStore
+          .readEntries(tree, parent + "/pkgconfig")
+          .forEach((name, node) ->
+              contents.pkgConfig.put(
+                  name.replaceFirst("\\.pc$", ""),
+                  node instanceof Node.File file && file.content().size() < 1 << 20
+                      ? parseRequires(fileLocator.readText(file.content()))
+                      : List.of()));
     }
     return contents;
   }

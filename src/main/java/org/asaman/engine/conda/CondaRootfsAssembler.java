@@ -87,12 +87,10 @@ record CondaRootfsAssembler(DiskCacheStore store, CondaFileLocator fileLocator) 
     });
     Digest usr = spec.buildStrategy().buildUsrTree(treeStore, packages, spec.python());
     MerkleTreeBuilder toolAliases = new MerkleTreeBuilder();
-    if (treeStore.readEntries(usr).get("bin") instanceof Node.Folder(Digest bin)) {
-      treeStore.readEntries(bin).keySet().stream()
-          .filter(name -> name.matches(triple + "-\\w.*"))
-          .forEach(
-              name -> toolAliases.addSymlink("bin/" + name.substring(triple.length() + 1), name));
-    }
+    treeStore.readEntries(usr, "bin").keySet().stream()
+        .filter(name -> name.matches(triple + "-\\w.*"))
+        .forEach(
+            name -> toolAliases.addSymlink("bin/" + name.substring(triple.length() + 1), name));
     MerkleTreeBuilder rootfs = new MerkleTreeBuilder();
     rootfs.addDirectory("usr", treeStore.merge(toolAliases.store(store), usr));
     if (spec.rules().configuresCompilers()) {

@@ -2,7 +2,6 @@ package org.asaman.engine.conda;
 
 import java.util.List;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.platform.LinuxTargetPlatform;
@@ -28,16 +27,14 @@ record ToolchainFolderAssembler(DiskCacheStore store) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     Digest mergedTree = packageTrees.stream().reduce(treeStore::merge).orElseThrow();
     MerkleTreeBuilder overlay = new MerkleTreeBuilder();
-    if (treeStore.readEntries(mergedTree).get("bin") instanceof Node.Folder(Digest bin)) {
-      for (String name : treeStore.readEntries(bin).keySet()) {
-        if (RUST_PROGRAMS.contains(name)) {
-          overlay.addSymlink(PROGRAMS_FOLDER + "/" + name, "../bin/" + name);
-        } else if (name.matches(TARGET_TRIPLE + "-\\w.*")) {
-          PROGRAM_PREFIXES.forEach(prefix ->
-              overlay.addSymlink(
-                  PROGRAMS_FOLDER + "/" + prefix + name.substring(TARGET_TRIPLE.length() + 1),
-                  "../bin/" + name));
-        }
+    for (String name : treeStore.readEntries(mergedTree, "bin").keySet()) {
+      if (RUST_PROGRAMS.contains(name)) {
+        overlay.addSymlink(PROGRAMS_FOLDER + "/" + name, "../bin/" + name);
+      } else if (name.matches(TARGET_TRIPLE + "-\\w.*")) {
+        PROGRAM_PREFIXES.forEach(prefix ->
+            overlay.addSymlink(
+                PROGRAMS_FOLDER + "/" + prefix + name.substring(TARGET_TRIPLE.length() + 1),
+                "../bin/" + name));
       }
     }
     Digest compilerWrapper =

@@ -167,4 +167,11 @@ public record MerkleTreeStore(DiskCacheStore store) {
       throw new IllegalStateException("no folder: " + folder, e);
     }
   }
+
+  /// Returns the entries of the subdirectory at `path`, or none if it is not a directory.
+  public SortedMap<String, Node> readEntries(Digest folder, String path) {
+    return findNode(folder, path).orElse(null) instanceof Node.Folder(Digest subdirectory)
+        ? readEntries(subdirectory)
+        : new TreeMap<>();
+  }
 }
