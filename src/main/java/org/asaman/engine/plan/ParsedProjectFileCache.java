@@ -348,19 +348,18 @@ public final class ParsedProjectFileCache {
           && !earlierLine.index().equals(line.index())
           && !earlierLine.hashes().equals(line.hashes())) {
         problems.add(
-            new Problem.InvalidInput(
-                line.origin().file(),
-                line.origin().line(),
-                0,
-                Message.of(
-                        "cannot build " + line.target() + " from two indexes",
-                        Hint.of(
-                            "use one index for it, or select only one of the extras or groups that need it"))
-                    .withCause(
-                        "the indexes have different files, but both wheels would get the same name")
-                    .withDetail(
-                        "also required by %s:%s"
-                            .formatted(earlierLine.origin().file(), earlierLine.origin().line()))));
+            line.origin()
+                .problem(
+                    Message.of(
+                            "cannot build " + line.target() + " from two indexes",
+                            Hint.of(
+                                "use one index for it, or select only one of the extras or groups that need it"))
+                        .withCause(
+                            "the indexes have different files, but both wheels would get the same name")
+                        .withDetail(
+                            "also required by %s:%s"
+                                .formatted(
+                                    earlierLine.origin().file(), earlierLine.origin().line()))));
       }
     }
     return problems;
@@ -383,16 +382,14 @@ public final class ParsedProjectFileCache {
                 .filter(pin -> !earlierRequirement.specifier().contains(pin))
                 .isPresent()) {
           problems.add(
-              new Problem.InvalidInput(
-                  line.origin().file(),
-                  line.origin().line(),
-                  0,
-                  requirement
-                      + " conflicts with "
-                      + earlierRequirement
-                      + " on line "
-                      + earlierLine.origin().line(),
-                  Hint.of("remove one of the two requirements")));
+              line.origin()
+                  .problem(
+                      requirement
+                          + " conflicts with "
+                          + earlierRequirement
+                          + " on line "
+                          + earlierLine.origin().line(),
+                      Hint.of("remove one of the two requirements")));
         }
       }
     }

@@ -156,11 +156,7 @@ public record RequirementsReader(
         } catch (IllegalArgumentException e) {
           Message message = redactMessage(String.valueOf(e.getMessage()), line);
           String reason = message.summary();
-          recordInvalidLine(
-              line,
-              origin,
-              new Problem.InvalidInput(origin.file(), origin.line(), 0, message),
-              isConstraint);
+          recordInvalidLine(line, origin, origin.problem(message), isConstraint);
           if (!PINNED_NAME_PATTERN.matcher(line.expandedText()).lookingAt()
               && !line.expandedText().startsWith("--")) {
             unrecognizedLines.add(

@@ -63,11 +63,7 @@ public final class SettingsWriter {
   }
 
   public static SyncChange save(Path file, List<TomlEdit> edits) {
-    byte[] text = SettingsUpdate.edited(file, edits).getBytes(UTF_8);
-    ExceptionTranslator.write(
-        file,
-        Hint.of("check the permissions of its directory"),
-        () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(text)));
+    AtomicFile.writeFollowingSymlink(file, SettingsUpdate.edited(file, edits));
     return new SyncChange.Chosen(file, edits);
   }
 }

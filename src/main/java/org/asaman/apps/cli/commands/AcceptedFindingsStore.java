@@ -1,7 +1,5 @@
 package org.asaman.apps.cli.commands;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,8 +10,6 @@ import java.util.Set;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.proof.input.VerifyTargets;
@@ -111,13 +107,7 @@ public final class AcceptedFindingsStore {
     }
     // The write follows symbolic links. If a link points to an unrelated file, parsing fails here,
     // before that file is overwritten.
-    byte[] content =
-        AcceptedFindingsFile.read(file)
-            .renderWithChanges(addedFindings, droppedFindings)
-            .getBytes(UTF_8);
-    ExceptionTranslator.write(
-        file,
-        Hint.of("check the permissions of its directory"),
-        () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(content)));
+    AtomicFile.writeFollowingSymlink(
+        file, AcceptedFindingsFile.read(file).renderWithChanges(addedFindings, droppedFindings));
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.engine.host.files;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 
 /// Writes files atomically, by writing a temporary file and renaming it to the target. An existing
 /// file or symlink at the target is never opened.
@@ -62,12 +64,18 @@ public final class AtomicFile {
   /// Writes a file that the user maintains, such as a configuration file, and preserves its
   /// permissions. If `target` is a symlink, the file that it points to is replaced and the symlink
   /// stays.
-  public static void writeFollowingSymlink(Path target, ContentWriter writer) throws IOException {
-    if (Files.exists(target)) {
-      replace(target.toRealPath(), writer);
-    } else {
-      write(target, writer);
-    }
+  public static void writeFollowingSymlink(Path target, String text) {
+    ContentWriter writer = out -> out.write(text.getBytes(UTF_8));
+    ExceptionTranslator.write(
+        target,
+        Hint.of("check the permissions of its directory"),
+        () -> {
+          if (Files.exists(target)) {
+            replace(target.toRealPath(), writer);
+          } else {
+            write(target, writer);
+          }
+        });
   }
 
   /// Replaces the content of an existing file, preserving its permissions and, if possible, its
