@@ -40,14 +40,7 @@ public record VerificationReport(
     List<ObsoleteAllowlistEntry> obsoleteAllowEntries,
     VerifyCommandLine command) {
   public static VerificationReport of(VerificationRunResult run) {
-    return of(run, List.of(), PackageSettingsFile.DEFAULT);
-  }
-
-  public static VerificationReport of(
-      VerificationRunResult run,
-      List<ObsoleteAllowlistEntry> obsoleteAllowEntries,
-      PackageSettingsFile settingsFile) {
-    return of(run, obsoleteAllowEntries, settingsFile, VerifyCommandLine.PLAIN);
+    return of(run, List.of(), PackageSettingsFile.DEFAULT, VerifyCommandLine.PLAIN);
   }
 
   public static VerificationReport of(

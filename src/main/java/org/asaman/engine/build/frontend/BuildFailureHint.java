@@ -1,6 +1,5 @@
 package org.asaman.engine.build.frontend;
 
-import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -31,10 +30,6 @@ public record BuildFailureHint(
   static BuildFailureHint alreadyApplied(String cause, Hint... hints) {
     return new BuildFailureHint(
         Optional.of(Message.of(cause, hints)), Optional.empty(), /* isAlreadyApplied= */ true);
-  }
-
-  public List<Hint> hints() {
-    return diagnosis.map(Message::hints).orElse(List.of());
   }
 
   /// Returns `failure` with the diagnosis as its cause.
