@@ -2,6 +2,7 @@ package org.asaman.apps.cli.terminal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.Message;
 
 /// Lets a command clean up after Ctrl-C or SIGTERM. Interrupts the command's thread, and delays the
@@ -10,13 +11,13 @@ public final class InterruptSignalHandler implements AutoCloseable {
   private static final long CLEANUP_TIMEOUT_SECONDS = 20;
 
   private final CompletableFuture<Boolean> cleanupFinished = new CompletableFuture<>();
-  private final Thread shutdownHook;
+  private final ShutdownHook shutdownHook;
 
   /// Installs a handler that interrupts the calling thread.
   public InterruptSignalHandler(Console console) {
     Thread ownerThread = Thread.currentThread();
     shutdownHook =
-        new Thread(() -> {
+        new ShutdownHook(() -> {
           console.note(Message.of("interrupted, but finished work is kept for next time"));
           ownerThread.interrupt();
           boolean _ =
@@ -24,16 +25,11 @@ public final class InterruptSignalHandler implements AutoCloseable {
                   .completeOnTimeout(false, CLEANUP_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                   .join();
         });
-    Runtime.getRuntime().addShutdownHook(shutdownHook);
   }
 
   @Override
   public void close() {
     boolean _ = cleanupFinished.complete(true);
-    try {
-      boolean _ = Runtime.getRuntime().removeShutdownHook(shutdownHook);
-    } catch (IllegalStateException _) {
-      // The JVM is already shutting down, so the hook cannot be removed.
-    }
+    shutdownHook.close();
   }
 }

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.io.function.IOConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the files in a running sandbox, by sending requests to `file_server.py`. A build can
@@ -48,12 +49,8 @@ final class SandboxFileClient {
     return new SandboxFile(null, ".".getBytes(US_ASCII), BuildFile.Kind.DIRECTORY, 0);
   }
 
-  private interface ChunkConsumer {
-    void accept(byte[] chunk) throws IOException;
-  }
-
   /// Sends a request, and passes on the answer. Returns false if the file is unreadable.
-  private boolean request(String operation, String hexPath, long limit, ChunkConsumer consumer)
+  private boolean request(String operation, String hexPath, long limit, IOConsumer<byte[]> consumer)
       throws IOException {
     requests.write((operation + " " + hexPath + " " + limit + "\n").getBytes(US_ASCII));
     requests.flush();
@@ -119,7 +116,7 @@ final class SandboxFileClient {
     @Override
     public Optional<List<BuildFile>> list(int maxEntries) throws IOException {
       List<BuildFile> entries = new ArrayList<>();
-      ChunkConsumer collector =
+      IOConsumer<byte[]> collector =
           chunk -> {
             requireValid(entries.size() < maxEntries);
             entries.add(parseEntry(chunk));
