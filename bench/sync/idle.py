@@ -7,33 +7,23 @@ Pass an installed asaman with --asaman. A checkout also looks for changes in its
 """
 
 import argparse
+import importlib
 import os
 import subprocess
-import zipfile
-from base64 import urlsafe_b64encode
+import sys
 from functools import partial
-from hashlib import sha256
 from pathlib import Path
 
 from bench.measure import in_turn, spread
 from bench.sync.sync import measure_command_duration
 
 CHECKOUT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(CHECKOUT / "src/e2e"))
+make_wheel = importlib.import_module("harness.packages").make_wheel
+
 PACKAGE_COUNTS = (30, 500)
 MODULES_PER_PACKAGE = 30
 RUNS_PER_COMMAND = 21
-
-
-def write_wheel(folder: Path, name: str) -> None:
-    info = f"{name}-1.dist-info"
-    files = {f"{name}/part{number}.py": f"NUMBER = {number}\n" for number in range(MODULES_PER_PACKAGE)}
-    files[f"{info}/METADATA"] = f"Metadata-Version: 2.2\nName: {name}\nVersion: 1\n"
-    files[f"{info}/WHEEL"] = "Wheel-Version: 1.0\nGenerator: bench\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
-    hashes = {path: urlsafe_b64encode(sha256(text.encode()).digest()).decode().rstrip("=") for path, text in files.items()}
-    files[f"{info}/RECORD"] = "".join(f"{path},sha256={hashes[path]},{len(text)}\n" for path, text in files.items()) + f"{info}/RECORD,,\n"
-    with zipfile.ZipFile(folder / f"{name}-1-py3-none-any.whl", "w") as wheel:
-        for path, text in files.items():
-            wheel.writestr(path, text)
 
 
 def create_project(project: Path, package_count: int, asaman: Path, uv: Path) -> Path:
@@ -42,7 +32,9 @@ def create_project(project: Path, package_count: int, asaman: Path, uv: Path) ->
         names = [f"made_up_{number}" for number in range(package_count)]
         (project / "published").mkdir(parents=True)
         for name in names:
-            write_wheel(project / "published", name)
+            modules = {f"{name}/part{number}.py": f"NUMBER = {number}\n" for number in range(MODULES_PER_PACKAGE)}
+            ((file_name, content),) = make_wheel(name, "1", modules).items()
+            (project / "published" / file_name).write_bytes(content)
         (project / "pyproject.toml").write_text(
             f'[project]\nname = "app"\nversion = "1"\nrequires-python = ">=3.10"\ndependencies = {names}\n'
             '[tool.uv]\nno-index = true\nfind-links = ["published"]\n'
