@@ -22,7 +22,6 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
-import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SavedOptions;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -96,8 +95,7 @@ public record ProjectBundle(WheelBuildService engine, ProgressListener progress)
             .filter(planned -> planned.entry().isPresent())
             .map(PlannedWheel::lockedRelease)
             .toList();
-    BuildRequest request =
-        new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python()));
+    BuildRequest request = BuildStep.buildRequest(planner, plan, target);
     return engine.fetchInputs(
         BuildStep.planBuilds(planner, request, target, wheels, /* strict= */ false),
         target.lock().restrictTo(builtReleases),

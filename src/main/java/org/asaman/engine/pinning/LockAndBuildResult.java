@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.formats.problem.AsamanException;
 
 /// The result of pinning build tools and building wheels for one Python version on one platform.
 ///
@@ -14,10 +13,7 @@ import org.asaman.formats.problem.AsamanException;
 public record LockAndBuildResult(Optional<BuildLock> lock, List<PackageBuildOutcome> outcomes) {
   /// Returns the new build lock. If any package failed, throws with all of the failures.
   public BuildLock lockOrThrow() {
-    AsamanException.throwIfAny(
-        PackageBuildOutcome.failures(outcomes).stream()
-            .map(PackageBuildOutcome.Failed::problem)
-            .toList());
+    PackageBuildOutcome.throwIfAnyFailed(outcomes);
     return lock.orElseThrow();
   }
 }

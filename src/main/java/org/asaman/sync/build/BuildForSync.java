@@ -1,6 +1,5 @@
 package org.asaman.sync.build;
 
-import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
@@ -13,7 +12,6 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
@@ -43,7 +41,7 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
 
   @Override
   public BuildRequest request(SyncPlan plan, SyncTarget target) {
-    return new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python()));
+    return BuildStep.buildRequest(planner, plan, target);
   }
 
   @Override

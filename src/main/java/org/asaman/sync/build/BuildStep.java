@@ -17,6 +17,7 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 
@@ -70,6 +71,22 @@ public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPur
                 wheels, Optional.empty(), purpose.destination(plan, target, wheels.python())),
             planner);
     return results.with(target.key(), result.outcomes(), engine.store());
+  }
+
+  /// Returns the engine's plan that builds one wheel, even if the project already has it.
+  static BuildPlan planSingleBuild(BuildPlanner planner, SyncPlan plan, PlannedWheel planned) {
+    SyncTarget target = planned.target();
+    return planner.planSync(
+        buildRequest(planner, plan, target),
+        target.input(),
+        target.lock(),
+        List.of(planned.toBuild(/* strict= */ false)),
+        List.of());
+  }
+
+  /// Returns the options of a sync's builds for one target.
+  public static BuildRequest buildRequest(BuildPlanner planner, SyncPlan plan, SyncTarget target) {
+    return new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python()));
   }
 
   /// Returns the engine's plan for the missing wheels of one target.

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.source.crates.CrateUpdate;
 import org.asaman.engine.source.crates.LockedCrates;
@@ -25,9 +24,7 @@ import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SyncRequest;
-import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
 /// Carries out `--upgrade NAME` for Rust crates.
@@ -95,18 +92,7 @@ public record CrateUpgradeStep(WheelBuildService engine, ProgressListener listen
 
   /// Returns the plan that builds only this package, as its Rust must be the one of that build.
   private static BuildPlan buildPlan(SyncPlan plan, PlannedWheel planned, BuildPlanner planner) {
-    SyncTarget target = planned.target();
-    BuildRequest request =
-        new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python()));
-    return planner
-        .splitByPython(
-            planner.planSync(
-                request,
-                target.input(),
-                target.lock(),
-                List.of(planned.toBuild(/* strict= */ false)),
-                List.of()))
-        .stream()
+    return planner.splitByPython(BuildStep.planSingleBuild(planner, plan, planned)).stream()
         .filter(part -> !part.packages().isEmpty())
         .findFirst()
         .orElseThrow();

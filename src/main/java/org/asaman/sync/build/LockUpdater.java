@@ -20,7 +20,6 @@ import org.asaman.engine.plan.LockfileUpdatePlan;
 import org.asaman.engine.request.LockUpdateOptions;
 import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
@@ -40,8 +39,7 @@ public record LockUpdater(WheelBuildService engine, BuildPlanner planner) {
   /// Returns the plan with the updated lock, for `--dry-run`. It builds no wheel of the project.
   public SyncPlan preview(SyncPlan plan) throws InterruptedException {
     BuildResults results = run(BuildResults.start(plan), _ -> {}, false);
-    AsamanException.throwIfAny(
-        results.failures().stream().map(PackageBuildOutcome.Failed::problem).toList());
+    PackageBuildOutcome.throwIfAnyFailed(results.outcomes());
     return results.plan();
   }
 

@@ -1,6 +1,5 @@
 package org.asaman.sync.build;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,8 +21,6 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.PythonFinder;
-import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
 /// Finds what a planned wheel lacks of its patches, in the cheapest way that gives an answer: from
@@ -102,26 +99,15 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
               "that takes a build, which cannot run here",
               Hint.of("run the command where you build your wheels")));
     }
-    SyncTarget target = planned.target();
-    BuildPlan build =
-        planner.planSync(
-            new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python())),
-            target.input(),
-            target.lock(),
-            List.of(planned.toBuild(/* strict= */ false)),
-            List.of());
+    BuildPlan build = BuildStep.planSingleBuild(planner, plan, planned);
     Map<Digest, PatchCheckResult> results = new ConcurrentHashMap<>();
     SingleTargetBuildPlan.Destination destination =
         new SingleTargetBuildPlan.ToPatchCheck(
             (wheel, result) -> results.put(wheel.digest(), result));
-    List<PackageBuildOutcome> outcomes =
+    PackageBuildOutcome.throwIfAnyFailed(
         engine
             .build(new SingleTargetBuildPlan(build, Optional.empty(), destination), planner)
-            .outcomes();
-    AsamanException.throwIfAny(
-        PackageBuildOutcome.failures(outcomes).stream()
-            .map(PackageBuildOutcome.Failed::problem)
-            .toList());
+            .outcomes());
     return Optional.ofNullable(results.get(planned.chosenWheel().digest()))
         .orElseThrow(() ->
             AsamanException.usage(

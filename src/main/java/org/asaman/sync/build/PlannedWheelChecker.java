@@ -1,23 +1,20 @@
 package org.asaman.sync.build;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.asaman.engine.build.check.WheelCheck;
 import org.asaman.engine.build.check.WheelCheckStage;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.Problem;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.PythonFinder;
 import org.asaman.sync.read.SyncTarget;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the checks of one stage for every wheel of a sync, whether it is new, kept or shared. Each
 /// check gets this object, and sees all wheels before the next check starts.
@@ -40,9 +37,10 @@ public final class PlannedWheelChecker {
 
   private final WheelBuildService engine;
   private final BuildPlanner planner;
-  private final Map<PythonBuildTarget, WheelBuildService.ImportSession> sessions =
-      new LinkedHashMap<>();
   private BuildResults results;
+
+  /// The import test of the target that is being checked, if a check has asked for it.
+  private WheelBuildService.@Nullable ImportSession session;
 
   PlannedWheelChecker(WheelBuildService engine, BuildPlanner planner, BuildResults results) {
     this.engine = engine;
@@ -57,17 +55,24 @@ public final class PlannedWheelChecker {
     for (Function<PlannedWheelChecker, WheelCheck<PlannedWheel>> constructor :
         stage.select(engine.wheelChecks())) {
       WheelCheck<PlannedWheel> check = constructor.apply(this);
-      try {
-        for (PlannedWheel planned : plan().wheels()) {
-          if (!planned.isMissing()) {
-            check.check(planned).map(problem -> reject(planned, problem)).ifPresent(failures::add);
+      for (SyncTarget target : plan().project().targets()) {
+        try {
+          for (PlannedWheel planned : plan().wheels(target)) {
+            if (!planned.isMissing()) {
+              check
+                  .check(planned)
+                  .map(problem -> reject(planned, problem))
+                  .ifPresent(failures::add);
+            }
+          }
+        } finally {
+          if (session != null) {
+            session.close();
+            session = null;
           }
         }
-        check.finish(planner.listener());
-      } finally {
-        sessions.values().forEach(WheelBuildService.ImportSession::close);
-        sessions.clear();
       }
+      check.finish(planner.listener());
     }
     return failures;
   }
@@ -96,18 +101,15 @@ public final class PlannedWheelChecker {
     return results;
   }
 
-  /// Returns the import test with a target's Python and wheels. The first call for a target may
-  /// download that Python.
+  /// Returns the import test with the Python and the wheels of the target that is being checked.
+  /// The first call for a target may download that Python.
   public WheelLoadChecker loadChecker(SyncTarget target) throws InterruptedException {
-    WheelBuildService.ImportSession session = sessions.get(target.key());
     if (session == null) {
-      BuildRequest request =
-          new PythonFinder(plan().request(), planner).buildRequest(List.of(target.python()));
+      BuildRequest request = BuildStep.buildRequest(planner, plan(), target);
       session =
           engine.openImportSession(
-              planner.planSync(request, target.input(), target.lock(), List.of(), List.of()),
+              BuildStep.planBuilds(planner, request, target, List.of(), /* strict= */ false),
               planner);
-      sessions.put(target.key(), session);
       session.loadChecker().wheels().addAll(plan().finished(target));
     }
     return session.loadChecker();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.loadtest.WheelLoadResult;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -104,6 +105,11 @@ public sealed interface PackageBuildOutcome {
       }
     }
     return failures;
+  }
+
+  /// Throws one error with the problems of all failed outcomes, if there are any.
+  static void throwIfAnyFailed(List<PackageBuildOutcome> outcomes) {
+    AsamanException.throwIfAny(failures(outcomes).stream().map(Failed::problem).toList());
   }
 
   static List<Wheel> builtWheels(List<PackageBuildOutcome> outcomes) {
