@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.Adler32;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// A 512-byte tar header in the ustar (POSIX.1-1988), GNU or older v7 format.
 ///
@@ -153,12 +153,8 @@ record TarHeader(
     if (text.indexOf('\ufffd') < 0) {
       return Optional.of(text);
     }
-    try {
-      return Optional.of(
-          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
-    } catch (CharacterCodingException _) {
-      return Optional.empty();
-    }
+    return ExceptionTranslator.tryRead(
+        () -> StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
   }
 
   private static long parseNumber(

@@ -10,7 +10,7 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 /// Works out which file the `---` and `+++` lines of a diff mean, and whether it is new or deleted.
 ///
 /// Like GNU patch, it looks at the source where the lines alone do not say.
-final class FileHeaderReader {
+record FileHeaderReader(SourceTree source) {
   /// A terminal or a browser may have turned the tab before the date into spaces.
   private static final Pattern DATE_SEPARATOR_PATTERN =
       Pattern.compile("\t| (?=\\d{4}-\\d\\d-\\d\\d \\d\\d:|\\w{3} \\w{3} [ \\d]\\d \\d\\d:)");
@@ -25,12 +25,6 @@ final class FileHeaderReader {
   private static final Pattern COPY_SUFFIX_PATTERN =
       Pattern.compile(
           "(?i)([._-](orig(inal)?|org|old|bak|backup|new|fixed|patched)|~)(?=(\\.\\w+)?$)");
-
-  private final SourceTree source;
-
-  FileHeaderReader(SourceTree source) {
-    this.source = source;
-  }
 
   /// The paths in the source. One is empty if the file is missing on that side.
   record Paths(Optional<String> oldPath, Optional<String> newPath) {}
@@ -67,7 +61,9 @@ final class FileHeaderReader {
     Header newHeader = Header.parse(text.line(index + 1));
     String oldName = oldHeader.isNull() ? newHeader.name() : oldHeader.name();
     String newName = newHeader.isNull() ? oldHeader.name() : newHeader.name();
-    boolean sharesTop = topDirectory(oldName).equals(topDirectory(newName));
+    boolean sharesTop =
+        ArchiveMemberPaths.topLevelDirectory(oldName)
+            .equals(ArchiveMemberPaths.topLevelDirectory(newName));
     String oldPath = sharesTop ? toPath(oldName) : withoutTopDirectory(oldName);
     String newPath = sharesTop ? toPath(newName) : withoutTopDirectory(newName);
     if (!isGit && !oldPath.equals(newPath)) {
@@ -99,14 +95,14 @@ final class FileHeaderReader {
   /// after `git diff --no-prefix`.
   String toPath(String name) {
     String path = withoutTopDirectory(name);
-    String top = topDirectory(name);
+    String top = ArchiveMemberPaths.topLevelDirectory(name);
     boolean isWhole =
         !top.matches("[ab]?/?")
             && (isFile(name)
                 || isFile(withoutCopySuffix(name))
                 || (hasDirectory(top)
                     && !isFile(withoutCopySuffix(path))
-                    && !hasDirectory(topDirectory(path))));
+                    && !hasDirectory(ArchiveMemberPaths.topLevelDirectory(path))));
     return isWhole ? name : path;
   }
 
@@ -130,7 +126,9 @@ final class FileHeaderReader {
     return Stream.of(toPath(newName), newPath, commonEnd)
         .filter(this::isFile)
         .findFirst()
-        .or(() -> Optional.of(commonEnd).filter(path -> hasDirectory(topDirectory(path))));
+        .or(() ->
+            Optional.of(commonEnd)
+                .filter(path -> hasDirectory(ArchiveMemberPaths.topLevelDirectory(path))));
   }
 
   private boolean isCopyOf(String copy, String path) {
@@ -157,10 +155,6 @@ final class FileHeaderReader {
   private boolean hasDirectory(String directory) {
     return !directory.isEmpty()
         && !source.entries().subMap(directory, directory + Character.MAX_VALUE).isEmpty();
-  }
-
-  private static String topDirectory(String name) {
-    return name.substring(0, name.indexOf('/') + 1);
   }
 
   private static String withoutTopDirectory(String name) {

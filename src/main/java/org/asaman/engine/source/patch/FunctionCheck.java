@@ -1,8 +1,5 @@
 package org.asaman.engine.source.patch;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -36,11 +33,7 @@ final class FunctionCheck {
   /// @param actual the one that holds the place
   record Contradicted(String expected, String actual) implements Verdict {
     static Contradicted of(Definition expected, Definition actual) {
-      return new Contradicted(display(expected), display(actual));
-    }
-
-    private static String display(Definition definition) {
-      return new String(definition.name().getBytes(ISO_8859_1), UTF_8);
+      return new Contradicted(Hunk.decodeUtf8(expected.name()), Hunk.decodeUtf8(actual.name()));
     }
   }
 

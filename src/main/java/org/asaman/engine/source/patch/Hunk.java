@@ -1,6 +1,7 @@
 package org.asaman.engine.source.patch;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -170,6 +171,11 @@ record Hunk(
       length++;
     }
     return length;
+  }
+
+  /// Decodes text that holds one character for each byte.
+  static String decodeUtf8(String bytes) {
+    return new String(bytes.getBytes(ISO_8859_1), UTF_8);
   }
 
   /// Splits text into lines, and keeps their line ends.

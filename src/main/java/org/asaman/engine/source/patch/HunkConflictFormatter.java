@@ -1,8 +1,5 @@
 package org.asaman.engine.source.patch;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.github.difflib.DiffUtils;
 import com.github.difflib.patch.AbstractDelta;
 import java.util.ArrayList;
@@ -90,8 +87,7 @@ final class HunkConflictFormatter {
 
   private static String display(String line) {
     return DisplayTextSanitizer.truncate(
-        new String(line.getBytes(ISO_8859_1), UTF_8).stripTrailing().replace("\t", "    "),
-        MAX_LINE_CHARS);
+        Hunk.decodeUtf8(line).stripTrailing().replace("\t", "    "), MAX_LINE_CHARS);
   }
 
   private static List<String> first(List<String> lines, int count) {

@@ -6,13 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 
 /// Undoes what editors, browsers and Windows shells do to a patch when they save it. Each line
@@ -118,7 +118,7 @@ final class PatchDecoder {
 
   /// Whether a line is UTF-8 that a program has read in a code page.
   private static boolean isGarbled(String line) {
-    String text = new String(line.getBytes(ISO_8859_1), UTF_8);
+    String text = Hunk.decodeUtf8(line);
     return text.chars().anyMatch(character -> character > 0x7f)
         && CODE_PAGES.stream()
             .filter(codePage -> codePage.newEncoder().canEncode(text))
@@ -134,10 +134,7 @@ final class PatchDecoder {
   }
 
   private static Optional<String> tryDecode(byte[] bytes, Charset charset) {
-    try {
-      return Optional.of(charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
-    } catch (CharacterCodingException _) {
-      return Optional.empty();
-    }
+    return ExceptionTranslator.tryRead(
+        () -> charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
   }
 }

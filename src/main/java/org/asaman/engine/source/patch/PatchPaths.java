@@ -1,8 +1,5 @@
 package org.asaman.engine.source.patch;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,7 +66,7 @@ final class PatchPaths {
                           ? escape.group(1)
                           : Character.toString(Integer.parseInt(escape.group(1), 8))));
     }
-    return new String(bytes.getBytes(ISO_8859_1), UTF_8);
+    return Hunk.decodeUtf8(bytes);
   }
 
   static String requireInsideSource(String path, String name) {

@@ -13,20 +13,12 @@ import org.asaman.formats.config.PackageBuildConfig;
 /// [PatchDecoder] restores the text, [CommitDiffFinder] leaves out the commit messages,
 /// [PatchParser] reads the diffs, and [UnreadLineCheck] makes sure that no change is left. A
 /// [Strictness#LENIENT] reading has only the parser.
-final class PatchReader {
+record PatchReader(SourceTree source, DiskCacheStore store) {
   private static final int MAX_DOUBTS = 20;
-
-  private final SourceTree source;
-  private final DiskCacheStore store;
 
   /// @param changes in the order of the patch. Several may be for the same file
   /// @param doubts why the changes may not be what the patch's author meant
   record Contents(List<FileChange> changes, List<String> doubts) {}
-
-  PatchReader(SourceTree source, DiskCacheStore store) {
-    this.source = source;
-    this.store = store;
-  }
 
   /// @throws PatchException with the line number, if the patch is malformed
   Contents read(byte[] patch, Strictness strictness) {

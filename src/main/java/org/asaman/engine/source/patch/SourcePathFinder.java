@@ -70,7 +70,7 @@ final class SourcePathFinder {
   private void search(String path) {
     // If the file's top directory is in its place, a similar file below it is another one, such as
     // a vendored copy.
-    String topDirectory = path.substring(0, path.indexOf('/') + 1);
+    String topDirectory = ArchiveMemberPaths.topLevelDirectory(path);
     if (!topDirectory.isEmpty() && entries.contains(topDirectory + "__init__.py")) {
       return;
     }

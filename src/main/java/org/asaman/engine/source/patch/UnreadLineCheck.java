@@ -1,8 +1,5 @@
 package org.asaman.engine.source.patch;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -184,7 +181,7 @@ final class UnreadLineCheck {
           .filter(Matcher::matches)
           .findFirst()
           .map(line -> (line.group(1) + "/" + line.group(2)).replaceAll("[/\\\\]+", "/"))
-          .map(name -> new String(name.getBytes(ISO_8859_1), UTF_8).replaceFirst("^[^/]*/", ""))
+          .map(name -> Hunk.decodeUtf8(name).replaceFirst("^[^/]*/", ""))
           .filter(path -> !PatchPaths.isByProduct(path))
           .ifPresent(path -> paths.add(requireAuxiliary(path, index)));
     }
