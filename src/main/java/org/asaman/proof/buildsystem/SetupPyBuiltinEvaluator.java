@@ -280,8 +280,7 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
       String name,
       List<SetupPyExpressionValue> arguments,
       DictValue keywordArguments) {
-    SetupPyExpressionValue firstArgument =
-        arguments.isEmpty() ? SetupPyConstantValues.ABSENT : arguments.getFirst();
+    SetupPyExpressionValue firstArgument = argumentAt(arguments, 0);
     return receiver.mapAlternatives(alternative -> {
       Optional<SetupPyExpressionValue> result =
           switch (alternative) {
@@ -322,8 +321,7 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
       String name,
       List<SetupPyExpressionValue> arguments,
       DictValue keywordArguments) {
-    SetupPyExpressionValue key =
-        arguments.isEmpty() ? SetupPyConstantValues.ABSENT : arguments.getFirst();
+    SetupPyExpressionValue key = argumentAt(arguments, 0);
     SetupPyExpressionValue fallback =
         arguments.size() > 1 ? arguments.get(1) : SetupPyConstantValues.NONE;
     switch (name) {
@@ -459,10 +457,8 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
 
   SetupPyExpressionValue callFunction(
       String name, List<SetupPyExpressionValue> arguments, DictValue keywordArguments) {
-    SetupPyExpressionValue firstArgument =
-        arguments.isEmpty() ? SetupPyConstantValues.ABSENT : arguments.getFirst();
-    SetupPyExpressionValue secondArgument =
-        arguments.size() < 2 ? SetupPyConstantValues.ABSENT : arguments.get(1);
+    SetupPyExpressionValue firstArgument = argumentAt(arguments, 0);
+    SetupPyExpressionValue secondArgument = argumentAt(arguments, 1);
     String simpleName =
         PACKAGE_FINDER_ALIASES.getOrDefault(
             name.replaceFirst("^setuptools\\.(discovery\\.)?", ""),
@@ -501,10 +497,7 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
                   simpleName.contains("namespace"),
                   resolveArgument(keywordArguments, "where", firstArgument),
                   resolveArgument(keywordArguments, "exclude", secondArgument),
-                  resolveArgument(
-                      keywordArguments,
-                      "include",
-                      arguments.size() > 2 ? arguments.get(2) : SetupPyConstantValues.ABSENT));
+                  resolveArgument(keywordArguments, "include", argumentAt(arguments, 2)));
           case "cythonize", "mypycify" ->
               Optional.of(
                   new SetupPyExpressionValue.NativeExtension(
@@ -533,6 +526,11 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
         };
     return result.orElseGet(
         () -> evaluateUnknownCall(new Symbol(name), arguments, keywordArguments));
+  }
+
+  private static SetupPyExpressionValue argumentAt(
+      List<SetupPyExpressionValue> arguments, int index) {
+    return index < arguments.size() ? arguments.get(index) : SetupPyConstantValues.ABSENT;
   }
 
   private static SetupPyExpressionValue resolveArgument(

@@ -36,35 +36,21 @@ import org.asaman.proof.result.VerificationScope;
 ///
 /// No single best wheel is chosen, because installers differ in how they rank wheels and treat
 /// yanked files and `requires-python`.
+///
+/// @param includesAllPlatforms true to also find wheels for other platforms and Python versions
 public record InstallableWheelFinder(
     DiskCacheStore store,
     PackageIndexClient indexClient,
     InstallableWheelNameMatcher nameMatcher,
     PublishedDistributionFetcher.WheelFilter wheelFilter,
     boolean includesAllPlatforms) {
+  /// Creates a finder for the wheels that `python` can install.
   public InstallableWheelFinder(
       DiskCacheStore store,
       PackageIndexClient indexClient,
       PythonInterpreter python,
       PublishedDistributionFetcher.WheelFilter wheelFilter) {
-    this(store, indexClient, python, wheelFilter, false);
-  }
-
-  /// Creates a finder for the wheels that `python` can install.
-  ///
-  /// @param includesAllPlatforms true to also find wheels for other platforms and Python versions
-  public InstallableWheelFinder(
-      DiskCacheStore store,
-      PackageIndexClient indexClient,
-      PythonInterpreter python,
-      PublishedDistributionFetcher.WheelFilter wheelFilter,
-      boolean includesAllPlatforms) {
-    this(
-        store,
-        indexClient,
-        new InstallableWheelNameMatcher(python),
-        wheelFilter,
-        includesAllPlatforms);
+    this(store, indexClient, new InstallableWheelNameMatcher(python), wheelFilter, false);
   }
 
   /// The wheels to verify for one dependency. If `wheels` and `missing` are both empty, an
@@ -173,7 +159,7 @@ public record InstallableWheelFinder(
 
   private WheelToVerify.Published toPublishedWheel(
       DistributionFile wheel, List<DistributionFile> files, DependencyToVerify dependency) {
-    Release release = parseWheelName(wheel).release();
+    Release release = WheelName.parse(wheel.filename()).release();
     Optional<String> sdistSha256 =
         findSdist(release, files, dependency).flatMap(DistributionFile::sha256);
     Optional<Version> lastVersionWithSdist =
@@ -197,8 +183,8 @@ public record InstallableWheelFinder(
     // is compatible.
     Set<DistributionFile> comparedSdists =
         wheels.stream()
-            .flatMap(
-                wheel -> findSdist(parseWheelName(wheel).release(), files, dependency).stream())
+            .flatMap(wheel ->
+                findSdist(WheelName.parse(wheel.filename()).release(), files, dependency).stream())
             .collect(Collectors.toSet());
     return files.stream()
         .filter(
@@ -332,10 +318,6 @@ public record InstallableWheelFinder(
                     (SdistCandidate sdist) -> !sdist.version().equals(release.version()))
                 .thenComparingInt(SdistCandidate::formatRank))
         .map(SdistCandidate::file);
-  }
-
-  private static WheelName parseWheelName(DistributionFile wheel) {
-    return WheelName.parse(wheel.filename());
   }
 
   private String resolveSha256(DistributionFile file) {

@@ -26,7 +26,7 @@ public final class InstallableWheelNameMatcher {
 
   private final Map<String, List<WheelTag>> supportedTagsByPlatform;
 
-  InstallableWheelNameMatcher(PythonInterpreter python) {
+  public InstallableWheelNameMatcher(PythonInterpreter python) {
     Set<WheelTag> tags = new HashSet<>(python.tags());
     tags.add(new WheelTag("cp3", "none", "any")); // pip before version 20 accepts this tag.
     supportedTagsByPlatform = tags.stream().collect(Collectors.groupingBy(WheelTag::platform));

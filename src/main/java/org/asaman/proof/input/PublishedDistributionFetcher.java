@@ -306,7 +306,10 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     List<DistributionFile> wheels =
         fetchProjectPage(release.name()).files().stream()
             .filter(file ->
-                parseWheelName(file).map(WheelName::release).filter(release::equals).isPresent())
+                WheelName.tryParse(file.filename())
+                    .map(WheelName::release)
+                    .filter(release::equals)
+                    .isPresent())
             .toList();
     Map<String, DistributionFile> wheelsByName = new HashMap<>();
     for (DistributionFile wheel : wheels) {
@@ -327,12 +330,8 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     return wheels;
   }
 
-  private static Optional<WheelName> parseWheelName(DistributionFile file) {
-    return WheelName.tryParse(file.filename());
-  }
-
   static boolean isPure(DistributionFile file) {
-    return parseWheelName(file).stream()
+    return WheelName.tryParse(file.filename()).stream()
         .flatMap(name -> name.tags().stream())
         .allMatch(tag -> tag.isAnyPlatform() && tag.abi().equals("none"));
   }

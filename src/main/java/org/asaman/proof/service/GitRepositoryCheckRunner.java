@@ -17,6 +17,7 @@ import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.git.GitRetryPolicy;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
@@ -80,7 +81,8 @@ final class GitRepositoryCheckRunner {
             session.index(),
             options.policy().config().repository(),
             buildService.environment(),
-            listener);
+            listener,
+            GitRetryPolicy.PERSISTENT);
     config = session.config();
     rebuilders = options.mayBuild() ? session.rebuilders() : List.of();
   }
@@ -204,6 +206,7 @@ final class GitRepositoryCheckRunner {
               release,
               file,
               fetcher.store().verifiedPath(archiveDigest),
+              Optional.empty(),
               (_, files, commit, projectDirectory) -> {
                 ReleaseToCommitComparer.ComparisonResult fileComparison =
                     ReleaseToCommitComparer.compare(

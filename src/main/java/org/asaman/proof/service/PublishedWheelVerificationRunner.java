@@ -28,6 +28,7 @@ import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.InstallableWheelNameMatcher;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SkippedRequirementCollector;
 import org.asaman.proof.input.VerifyTargets;
@@ -74,7 +75,7 @@ final class PublishedWheelVerificationRunner {
         new InstallableWheelFinder(
             fetcher.store(),
             fetcher.index(),
-            python,
+            new InstallableWheelNameMatcher(python),
             options.wheelKind(),
             options.checksAllPlatforms());
     this.wheelListCache =

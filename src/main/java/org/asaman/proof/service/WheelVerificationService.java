@@ -40,6 +40,7 @@ import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.proof.input.InstallableWheelFinder;
+import org.asaman.proof.input.InstallableWheelNameMatcher;
 import org.asaman.proof.input.LockFileChangeDetector;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SyncOutputValidationResult;
@@ -289,9 +290,9 @@ public record WheelVerificationService(
         new InstallableWheelFinder(
             buildService.store(),
             session.index(),
-            session.python(),
+            new InstallableWheelNameMatcher(session.python()),
             PublishedDistributionFetcher.WheelFilter.BEST,
-            true);
+            /* includesAllPlatforms= */ true);
     return ParallelTasks.mapIo(
         wheels.publishedWheels(),
         wheel ->

@@ -47,7 +47,7 @@ public final class DiffCommand extends AbstractCliCommand {
   public Integer call() {
     reportWriter.prepare(console);
     ArchiveComparisonResult comparison =
-        ArchiveComparer.withFunctionComparison().compare(leftArchive, rightArchive);
+        new ArchiveComparer(/* comparesFunctions= */ true).compare(leftArchive, rightArchive);
     List<BuildInputDifference> inputDifferences = compareBuildInputs();
     printComparison(comparison, inputDifferences);
     reportWriter.writeReports(

@@ -24,13 +24,13 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 /// Checks that an untrusted file of rebuild settings (`.recipe.json`) does not smuggle extra
 /// dependencies or options into a build.
 record RebuildSettingsFileValidator(
-    SourcePackage source, SdistFileListing sdistListing, PublishedWheelFile wheel) {
-  void validate(WheelToVerify.ByRecipe request, PublishedWheelRebuilder rebuilder)
-      throws InterruptedException {
+    SourcePackage source,
+    SdistFileListing sdistListing,
+    PublishedWheelFile wheel,
+    WheelToVerify.ByRecipe request) {
+  void validate(PublishedWheelRebuilder rebuilder) throws InterruptedException {
     // The file may list only the build dependencies and options that asaman could choose by itself.
     RebuildRecipe recipe = request.recipe();
-    PinnedBuildInputsFile recipeFile =
-        new PinnedBuildInputsFile(request.file(), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
     NativeDependencyScanner sourceScanner = new NativeDependencyScanner(source, rebuilder.store());
     Optional<HermeticRebuildSettings> lockedSettings =
         sourceScanner
@@ -50,7 +50,6 @@ record RebuildSettingsFileValidator(
             .map(HermeticRebuildSettings::switches)
             .equals(recipe.hermetic().map(HermeticRebuildSettings::switches))) {
       throw mismatchError(
-          recipeFile,
           "the file's compilers or build options differ from those locked in the sdist");
     }
     if (lockedSettings.isPresent()) {
@@ -67,27 +66,23 @@ record RebuildSettingsFileValidator(
     PublisherBuildSettings publisherSettings = recipe.imitation();
     for (String flag : publisherSettings.switches()) {
       if (!sourceScanner.findExtensionFlags().contains(flag)) {
-        throw mismatchError(
-            recipeFile, "the file sets " + flag + ", which is not a build option of the sdist");
+        throw mismatchError("the file sets " + flag + ", which is not a build option of the sdist");
       }
     }
     if (publisherSettings.frontEnd() == PublisherBuildSettings.FrontEnd.BDIST_WHEEL
         && !source.buildSystem().backend().startsWith("setuptools")) {
       throw mismatchError(
-          recipeFile,
           "the file builds with setup.py, but the sdist's build backend is "
               + source.buildSystem().backend());
     }
     if (!publisherSettings.mypyc().isEmpty() && !wheel.properties().hasMachineCode()) {
-      throw mismatchError(
-          recipeFile, "the file builds with mypyc, but the wheel has no machine code");
+      throw mismatchError("the file builds with mypyc, but the wheel has no machine code");
     }
     for (PinnedToolchain toolchain : recipe.toolchain().stream().toList()) {
       List<CondaPackage> unneededPackages =
           rebuilder.toolchainProvider().findUnneeded(toolchain, List.of(), CachePolicy.USE);
       if (!unneededPackages.isEmpty()) {
         throw mismatchError(
-            recipeFile,
             "the file lists a conda-forge package that its compilers do not need: "
                 + unneededPackages.getFirst().displayName());
       }
@@ -99,10 +94,10 @@ record RebuildSettingsFileValidator(
         recipe.pinBuildDependenciesByHash(request.file()));
   }
 
-  private AsamanException mismatchError(PinnedBuildInputsFile recipeFile, String summary) {
+  private AsamanException mismatchError(String summary) {
     return new AsamanException(
         new Problem.InvalidPin(
-            recipeFile,
+            new PinnedBuildInputsFile(request.file(), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
             Message.of(summary)
                 .withDetail("this file describes how to rebuild " + wheel.name().fileName())
                 .withDetail(

@@ -216,16 +216,13 @@ record WheelBuildSettingsGuesser(
   /// Returns the build requirements that were inferred from the published wheel, such as
   /// `hatchling==1.25.0`, but are missing from `guess`.
   List<String> findOmittedRequirements(BuildSettingsGuess guess) {
-    Set<ProjectName> pinnedProjects = parseProjectNames(guess.buildDependencies().pins());
+    Set<ProjectName> pinnedProjects =
+        guess.buildDependencies().pins().stream()
+            .map(text -> Requirement.parse(text).name())
+            .collect(Collectors.toSet());
     return createInitialGuess().buildDependencies().pins().stream()
         .filter(requirement -> !pinnedProjects.contains(Requirement.parse(requirement).name()))
         .toList();
-  }
-
-  private static Set<ProjectName> parseProjectNames(List<String> requirements) {
-    return requirements.stream()
-        .map(text -> Requirement.parse(text).name())
-        .collect(Collectors.toSet());
   }
 
   private Stream<BuildSettingsGuess> withOtherPythonVersions(BuildSettingsGuess guess) {

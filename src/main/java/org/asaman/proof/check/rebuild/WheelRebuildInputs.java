@@ -36,8 +36,8 @@ record WheelRebuildInputs(
   PublishedWheelRebuilder.RebuiltWheel build(
       PublishedWheelRebuilder rebuilder, WheelToVerify.ByRecipe request)
       throws InterruptedException {
-    new RebuildSettingsFileValidator(source, sdistListing, comparer.publishedWheel())
-        .validate(request, rebuilder);
+    new RebuildSettingsFileValidator(source, sdistListing, comparer.publishedWheel(), request)
+        .validate(rebuilder);
     return request
         .recipe()
         .build(

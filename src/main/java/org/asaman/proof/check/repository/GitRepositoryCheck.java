@@ -86,18 +86,8 @@ public final class GitRepositoryCheck {
 
   /// Prepares to compare releases with their Git repositories, which are cloned into `cache`.
   ///
-  /// @throws MachineSetupException if git is not installed
-  public GitRepositoryCheck(
-      DiskCacheStore cache,
-      PackageIndexClient index,
-      GitRepositoryConfig config,
-      Map<String, String> environment,
-      ProgressListener listener) {
-    this(cache, index, config, environment, listener, GitRetryPolicy.PERSISTENT);
-  }
-
-  /// Prepares a check that waits for code hosts only as long as `retryPolicy` allows. Use one
-  /// instance for a whole run, because it records which hosts are down.
+  /// The check waits for code hosts only as long as `retryPolicy` allows. Use one instance for a
+  /// whole run, because it records which hosts are down.
   ///
   /// @throws MachineSetupException if git is not installed
   public GitRepositoryCheck(
@@ -126,15 +116,8 @@ public final class GitRepositoryCheck {
   ///
   /// @param file the index entry of the release's sdist, or of a wheel if there is no sdist
   /// @param archive the downloaded copy of `file`
-  public GitRepositoryCheckResult check(
-      Release release, DistributionFile file, Path archive, FileComparison comparison)
-      throws InterruptedException {
-    return check(release, file, archive, Optional.empty(), comparison);
-  }
-
-  /// Also checks that the release names the same repository as the one that it replaces.
-  ///
-  /// @param replacedFile an sdist or wheel of that release
+  /// @param replacedFile an sdist or wheel of the release that this one replaces, if both must name
+  ///   the same repository
   public GitRepositoryCheckResult check(
       Release release,
       DistributionFile file,

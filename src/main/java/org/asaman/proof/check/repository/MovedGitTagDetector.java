@@ -1,7 +1,5 @@
 package org.asaman.proof.check.repository;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.Optional;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitRefs;
@@ -22,15 +20,13 @@ record MovedGitTagDetector(DiskCacheStore cache, GitRemote remote, Release relea
   Optional<RepositoryProblem> check(
       GitRefs refs, Optional<ReleaseCommitFinder.CandidateCommit> taggedCommit) {
     Digest cacheKey = Digest.ofUtf8("tag of a release 1 " + remote.canonicalUrl() + " " + release);
-    Optional<byte[]> cachedValue = cache.findValue(cacheKey);
+    Optional<String> cachedValue = cache.findText(cacheKey);
     if (cachedValue.isEmpty()) {
       taggedCommit.ifPresent(candidate ->
-          cache.putValue(
-              cacheKey,
-              (candidate.tag().orElseThrow() + " " + candidate.commit().id()).getBytes(UTF_8)));
+          cache.putValue(cacheKey, candidate.tag().orElseThrow() + " " + candidate.commit().id()));
       return Optional.empty();
     }
-    String[] originalTagAndCommit = new String(cachedValue.get(), UTF_8).split(" ", 2);
+    String[] originalTagAndCommit = cachedValue.get().split(" ", 2);
     Optional<String> currentCommit =
         refs.tags().stream()
             .filter(tag -> tag.name().equals(originalTagAndCommit[0]))

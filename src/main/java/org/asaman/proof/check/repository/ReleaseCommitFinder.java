@@ -273,12 +273,8 @@ record ReleaseCommitFinder(
         .flatMap(tag -> gitClone.findCommit(tag.commit()))
         .filter(commit -> gitClone.mayBeAncestor(candidate.commit().id(), commit.id()))
         .map(commit ->
-            new CandidateCommit(
-                commit,
-                Optional.empty(),
-                findBranchContaining(commit),
-                candidate.releaseRoot(),
-                scorer.score(commit, candidate.releaseRoot())))
+            createCandidate(commit, Optional.empty(), candidate.releaseRoot())
+                .withBranch(findBranchContaining(commit)))
         .filter(replacement -> replacement.branch().isPresent())
         .orElse(candidate);
   }

@@ -118,6 +118,7 @@ record CommitComparison(
                 release,
                 file,
                 archive,
+                Optional.empty(),
                 (_, files, commit, directory) -> {
                   List<String> key = List.of(commit.commit(), directory);
                   if (value.get() == null && commitKey().equals(Optional.of(key))) {

@@ -26,11 +26,6 @@ public record ArchiveComparer(boolean comparesFunctions) {
     this(false);
   }
 
-  /// Returns a comparer that also compares ELF files function by function.
-  public static ArchiveComparer withFunctionComparison() {
-    return new ArchiveComparer(true);
-  }
-
   /// Returns the similarity level of two archives and the list of their differences.
   public ArchiveComparisonResult compare(Path left, Path right) {
     boolean areWheels = areBothWheels(left, right);

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -251,28 +252,25 @@ public final class ElfSymbolAndStringComparer {
   /// Returns the well-known libraries that are statically linked into an ELF file, with the version
   /// if detectable, such as `zlib 1.3.1`.
   public static Set<String> findStaticLibraries(byte[] file) {
-    try {
-      return new ElfSymbolAndStringComparer(file).detectStaticLibraries();
-    } catch (IOException | RuntimeException _) {
-      return Set.of();
-    }
+    return readOrEmpty(file, ElfSymbolAndStringComparer::detectStaticLibraries);
   }
 
   /// Like [#findStaticLibraries], but lists each version if the file has several copies of a
   /// library.
   public static Set<String> findAllStaticLibraries(byte[] file) {
-    try {
-      return new ElfSymbolAndStringComparer(file).detectStaticLibraries(MAX_TEXTS_PER_LIBRARY);
-    } catch (IOException | RuntimeException _) {
-      return Set.of();
-    }
+    return readOrEmpty(file, elf -> elf.detectStaticLibraries(MAX_TEXTS_PER_LIBRARY));
   }
 
   /// Returns the shared libraries that an ELF file needs beyond the C and C++ runtime, such as
   /// `libz.so.1`. The result also includes any custom RPATH, such as `path /opt/lib`.
   public static Set<String> findNeededLibraries(byte[] file) {
+    return readOrEmpty(file, ElfSymbolAndStringComparer::readNeededLibraries);
+  }
+
+  private static Set<String> readOrEmpty(
+      byte[] file, Function<ElfSymbolAndStringComparer, Set<String>> reader) {
     try {
-      return new ElfSymbolAndStringComparer(file).readNeededLibraries();
+      return reader.apply(new ElfSymbolAndStringComparer(file));
     } catch (IOException | RuntimeException _) {
       return Set.of();
     }

@@ -1,6 +1,7 @@
 package org.asaman.proof.compare.diff;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +36,8 @@ final class WheelRecordFileComparer {
     }
     List<String> leftOrder = leftRows.keySet().stream().filter(rightRows::containsKey).toList();
     List<String> rightOrder = rightRows.keySet().stream().filter(leftRows::containsKey).toList();
-    if (!leftOrder.equals(rightOrder)) {
-      int mismatchIndex = 0;
-      while (leftOrder.get(mismatchIndex).equals(rightOrder.get(mismatchIndex))) {
-        mismatchIndex++;
-      }
+    int mismatchIndex = Arrays.mismatch(leftOrder.toArray(), rightOrder.toArray());
+    if (mismatchIndex >= 0) {
       differences.add("row order", leftOrder.get(mismatchIndex), rightOrder.get(mismatchIndex));
     }
     if (differences.isEmpty() && paths.isEmpty()) {

@@ -22,7 +22,8 @@ import org.asaman.proof.compare.machinecode.ElfUnwindTableReader.UnwindEntry;
 
 /// Compares the dynamic sections, dynamic symbols and unwind tables of the published and the
 /// rebuilt ELF file.
-final class ElfDynamicLinkingComparer {
+record ElfDynamicLinkingComparer(
+    PublishedToRebuiltAddressMap addressMap, AuditwheelBundledLibraries bundledLibraries) {
   /// The file names of the shared libraries that make up glibc.
   private static final Set<String> GLIBC_LIBRARIES =
       Set.of(
@@ -37,13 +38,10 @@ final class ElfDynamicLinkingComparer {
   private static final long DF_BIND_NOW = 8;
   private static final int MAX_STALE_STRING_BYTES = 4096;
 
-  private ElfDynamicLinkingComparer() {}
-
-  static void checkDynamicSections(
-      PublishedToRebuiltAddressMap addressMap, AuditwheelBundledLibraries bundledLibraries) {
+  void checkDynamicSections() {
     ElfDynamicSection publishedSection = addressMap.publishedLibrary.dynamicSection();
     ElfDynamicSection rebuiltSection = addressMap.rebuiltLibrary.dynamicSection();
-    checkNeededLibraries(publishedSection, rebuiltSection, bundledLibraries);
+    checkNeededLibraries(publishedSection, rebuiltSection);
     for (var tag :
         List.of(
             ElfDynamicSection.Tag.INIT,
@@ -82,7 +80,7 @@ final class ElfDynamicLinkingComparer {
                 .equals(publishedSection.readString(ElfDynamicSection.Tag.SONAME)),
         LINKING,
         "DT_SONAME");
-    checkSearchPaths(publishedSection, rebuiltSection, bundledLibraries);
+    checkSearchPaths(publishedSection, rebuiltSection);
     // When auditwheel bundles libraries, patchelf leaves stale data behind: the old address of the
     // dynamic section, the old library names and the old search path.
     ElfMemoryImage image = addressMap.publishedLibrary.image();
@@ -100,10 +98,8 @@ final class ElfDynamicLinkingComparer {
         bundledLibraries.isEmpty() ? 0 : MAX_STALE_STRING_BYTES);
   }
 
-  private static void checkNeededLibraries(
-      ElfDynamicSection publishedSection,
-      ElfDynamicSection rebuiltSection,
-      AuditwheelBundledLibraries bundledLibraries) {
+  private void checkNeededLibraries(
+      ElfDynamicSection publishedSection, ElfDynamicSection rebuiltSection) {
     // Linkers differ in which glibc libraries they list in DT_NEEDED, so the two files need not
     // list the same ones. The version of each imported symbol must still match.
     List<String> rebuiltLibraries = listNonGlibcLibraries(rebuiltSection);
@@ -149,10 +145,8 @@ final class ElfDynamicLinkingComparer {
         .collect(Collectors.toMap(i -> i, precedingLibraries::get));
   }
 
-  private static void checkSearchPaths(
-      ElfDynamicSection publishedSection,
-      ElfDynamicSection rebuiltSection,
-      AuditwheelBundledLibraries bundledLibraries) {
+  private void checkSearchPaths(
+      ElfDynamicSection publishedSection, ElfDynamicSection rebuiltSection) {
     List<ElfDynamicSection.Tag> tags =
         List.of(ElfDynamicSection.Tag.RPATH, ElfDynamicSection.Tag.RUNPATH);
     if (!bundledLibraries.isEmpty()) {
@@ -208,7 +202,7 @@ final class ElfDynamicLinkingComparer {
         .toList();
   }
 
-  static void checkSymbols(PublishedToRebuiltAddressMap addressMap) {
+  void checkSymbols() {
     NavigableMap<String, DynamicSymbol> unmatchedSymbols = new TreeMap<>();
     addressMap
         .rebuiltLibrary
@@ -231,7 +225,7 @@ final class ElfDynamicLinkingComparer {
               && rebuiltSymbol.attributes() == publishedSymbol.attributes()
               && rebuiltSymbol.isDefined() == publishedSymbol.isDefined()
               && rebuiltSymbol.isFoundByDlsym() == publishedSymbol.isFoundByDlsym()
-              && computeExpectedPublishedSize(addressMap, rebuiltSymbol) == publishedSymbol.size()
+              && computeExpectedPublishedSize(rebuiltSymbol) == publishedSymbol.size()
               && ((rebuiltSymbol.isDefined() && !rebuiltSymbol.isThreadLocal())
                   ? addressMap.addressesCorrespond(
                       0, rebuiltSymbol.value(), publishedSymbol.value())
@@ -244,8 +238,7 @@ final class ElfDynamicLinkingComparer {
     }
   }
 
-  private static long computeExpectedPublishedSize(
-      PublishedToRebuiltAddressMap addressMap, DynamicSymbol rebuiltSymbol) {
+  private long computeExpectedPublishedSize(DynamicSymbol rebuiltSymbol) {
     Block function =
         rebuiltSymbol.isDefined() && !rebuiltSymbol.isThreadLocal()
             ? addressMap.rebuiltBlocks.functions.get(rebuiltSymbol.value())
@@ -255,7 +248,7 @@ final class ElfDynamicLinkingComparer {
         : rebuiltSymbol.size();
   }
 
-  static void checkUnwindTables(PublishedToRebuiltAddressMap addressMap) {
+  void checkUnwindTables() {
     var publishedEntries =
         addressMap.publishedLibrary.unwindEntries().stream()
             .filter(unwindEntry -> !addressMap.publishedLibrary.plt().isPltUnwindEntry(unwindEntry))
@@ -264,8 +257,7 @@ final class ElfDynamicLinkingComparer {
       if (!addressMap.rebuiltBlocks.isInPlt(rebuiltEntry.start())) {
         Block block = addressMap.rebuiltBlocks.blockAt(rebuiltEntry.start());
         require(
-            publishedEntries.hasNext()
-                && unwindEntriesMatch(addressMap, rebuiltEntry, publishedEntries.next()),
+            publishedEntries.hasNext() && unwindEntriesMatch(rebuiltEntry, publishedEntries.next()),
             UNWIND_TABLES,
             block == null ? ".eh_frame" : block.name());
       }
@@ -273,10 +265,7 @@ final class ElfDynamicLinkingComparer {
     require(!publishedEntries.hasNext(), UNWIND_TABLES, ".eh_frame");
   }
 
-  private static boolean unwindEntriesMatch(
-      PublishedToRebuiltAddressMap addressMap,
-      UnwindEntry rebuiltEntry,
-      UnwindEntry publishedEntry) {
+  private boolean unwindEntriesMatch(UnwindEntry rebuiltEntry, UnwindEntry publishedEntry) {
     long lastByteOffset = Math.max(0, rebuiltEntry.size() - 1);
     Block function = addressMap.rebuiltBlocks.functions.get(rebuiltEntry.start());
     // For a function with changed instructions, the equivalence proof has already compared the
@@ -296,17 +285,13 @@ final class ElfDynamicLinkingComparer {
     return coversSameCode
         && rebuiltEntry.commonInfo().rules().equals(publishedEntry.commonInfo().rules())
         && optionalAddressesMatch(
-            addressMap,
-            rebuiltEntry.exceptionTableAddress(),
-            publishedEntry.exceptionTableAddress())
+            rebuiltEntry.exceptionTableAddress(), publishedEntry.exceptionTableAddress())
         && optionalAddressesMatch(
-            addressMap,
             rebuiltEntry.commonInfo().personalityAddress(),
             publishedEntry.commonInfo().personalityAddress());
   }
 
-  private static boolean optionalAddressesMatch(
-      PublishedToRebuiltAddressMap addressMap, long rebuiltAddress, long publishedAddress) {
+  private boolean optionalAddressesMatch(long rebuiltAddress, long publishedAddress) {
     return rebuiltAddress == 0
         ? publishedAddress == 0
         : addressMap.addressesCorrespond(0, rebuiltAddress, publishedAddress);

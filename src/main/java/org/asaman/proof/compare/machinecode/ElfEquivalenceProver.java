@@ -101,10 +101,11 @@ public final class ElfEquivalenceProver {
       });
     }
     functions.forEach(function -> runCheck(() -> checkFunction(function, locator)));
-    runCheck(() -> ElfFunctionLayoutComparer.check(addressMap));
-    runCheck(() -> ElfDynamicLinkingComparer.checkDynamicSections(addressMap, bundledLibraries));
-    runCheck(() -> ElfDynamicLinkingComparer.checkSymbols(addressMap));
-    runCheck(() -> ElfDynamicLinkingComparer.checkUnwindTables(addressMap));
+    runCheck(new ElfFunctionLayoutComparer(addressMap)::check);
+    var linkingComparer = new ElfDynamicLinkingComparer(addressMap, bundledLibraries);
+    runCheck(linkingComparer::checkDynamicSections);
+    runCheck(linkingComparer::checkSymbols);
+    runCheck(linkingComparer::checkUnwindTables);
     runCheck(() -> ElfProgramHeaderComparer.checkSegments(addressMap));
     runCheck(() -> addressMap.publishedLibrary.relocations().requireAllChecked());
     runCheck(

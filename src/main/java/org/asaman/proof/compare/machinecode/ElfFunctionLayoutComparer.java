@@ -9,12 +9,10 @@ import org.asaman.proof.compare.machinecode.RebuiltX86FunctionLayout.Reference;
 
 /// Checks that functions have the same order, alignment and spacing in the published and the
 /// rebuilt ELF file.
-final class ElfFunctionLayoutComparer {
+record ElfFunctionLayoutComparer(PublishedToRebuiltAddressMap addressMap) {
   private static final int WIDE_ALIGNMENT_BYTES = 32;
 
-  private ElfFunctionLayoutComparer() {}
-
-  static void check(PublishedToRebuiltAddressMap addressMap) {
+  void check() {
     ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
     boolean hasWideAlignment =
         addressMap.rebuiltBlocks.sections.headers().stream()
@@ -53,7 +51,7 @@ final class ElfFunctionLayoutComparer {
           LINKING,
           location);
       if (!addressMap.rewrittenFunctionSizes.containsKey(block)) {
-        checkNeighbours(addressMap, function, shift, location);
+        checkNeighbours(function, shift, location);
       }
       wasPreviousResized = addressMap.publishedSize(block) != block.size();
       previousEnd = block.end();
@@ -61,11 +59,7 @@ final class ElfFunctionLayoutComparer {
     }
   }
 
-  private static void checkNeighbours(
-      PublishedToRebuiltAddressMap addressMap,
-      RebuiltX86FunctionLayout function,
-      long shift,
-      String location) {
+  private void checkNeighbours(RebuiltX86FunctionLayout function, long shift, String location) {
     for (Reference reference : function.references()) {
       // A reference to a function in the same source file has no relocation, because the assembler
       // resolves it. Its offset may still change if a function was resized.
@@ -82,7 +76,7 @@ final class ElfFunctionLayoutComparer {
     }
     require(
         function.finalControlFlow() == RebuiltX86FunctionLayout.ControlFlow.STOPS
-            || fallsThroughToSameCode(addressMap, function, shift),
+            || fallsThroughToSameCode(function, shift),
         LINKING,
         "end of " + function.block().name());
   }
@@ -96,8 +90,7 @@ final class ElfFunctionLayoutComparer {
   /// published and the rebuilt file.
   ///
   /// @param shift the function's published address minus its rebuilt address
-  private static boolean fallsThroughToSameCode(
-      PublishedToRebuiltAddressMap addressMap, RebuiltX86FunctionLayout function, long shift) {
+  private boolean fallsThroughToSameCode(RebuiltX86FunctionLayout function, long shift) {
     ElfMemoryImage rebuiltImage = addressMap.rebuiltLibrary.image();
     ElfMemoryImage publishedImage = addressMap.publishedLibrary.image();
     long rebuiltNextAddress = ElfPaddingValidator.skipNops(rebuiltImage, function.block().end());

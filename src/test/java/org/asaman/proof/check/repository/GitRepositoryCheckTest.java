@@ -130,6 +130,7 @@ class GitRepositoryCheckTest {
             release,
             file,
             tempDir.resolve(file.filename()),
+            Optional.empty(),
             ReleaseToCommitComparerFixture::compare);
     repositoryCheck.warnOfIgnoredAttestations();
     return result;

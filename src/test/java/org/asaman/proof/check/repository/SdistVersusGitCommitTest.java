@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.ZipFile;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -21,6 +22,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.source.git.GitRetryPolicy;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.config.GitRepositoryConfig;
@@ -520,11 +522,13 @@ class SdistVersusGitCommitTest {
                   gitConfig.toString(),
                   "GIT_ALLOW_PROTOCOL",
                   "file"),
-              _ -> {})
+              _ -> {},
+              GitRetryPolicy.PERSISTENT)
           .check(
               release,
               project.files().getFirst(),
               archive,
+              Optional.empty(),
               ReleaseToCommitComparerFixture::compare);
     }
   }
