@@ -41,7 +41,6 @@ import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuildToolWheelBuilder;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
-import org.asaman.engine.build.wheel.GitDependencyArchiver;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.build.wheel.SourceCodePreparer;
 import org.asaman.engine.build.wheel.SourceVersionFinder;
@@ -143,7 +142,6 @@ final class BuildComponentFactory {
     system = plan.system();
     settings = plan.request().settings();
     PythonInterpreter python = system.toolPython();
-    Optional<String> offlineSource = plan.request().offlineSource();
 
     sourceFetcher =
         new SourceFetcher(
@@ -238,13 +236,11 @@ final class BuildComponentFactory {
             toolAgeCheck);
     SourceVersionFinder versionFinder =
         new SourceVersionFinder(sourceFetcher, system, toolSelector, frontend);
-    GitDependencyArchiver gitArchiver =
-        new GitDependencyArchiver(
-            store, sourceFetcher, resources.environment(), offlineSource, versionFinder);
     sourcePreparer =
         new SourceCodePreparer(
             sourceFetcher,
-            gitArchiver,
+            resources.environment(),
+            plan.request().offlineSource(),
             versionFinder,
             system,
             sdistVerifier,
@@ -266,12 +262,7 @@ final class BuildComponentFactory {
             logs,
             new CachingWheelCanonicalizer(store, settings.epoch()),
             repairer,
-            new BuildRecordFactory(
-                resources,
-                system,
-                settings,
-                actionFactory.variables(),
-                actionRunner::systemToolchain),
+            new BuildRecordFactory(resources, system, settings, actionFactory.variables()),
             system,
             settings.raw(),
             listener);
@@ -402,23 +393,17 @@ final class BuildComponentFactory {
       }
       case SingleTargetBuildPlan.ToCache cache -> {
         wheelWriter =
-            new ValidatingWheelWriter(
-                wheelBuilder,
-                wheelDownloader,
-                newWheelChecker(checks, /* hasBuildLock= */ true),
-                new OutputFolder(store.createTempFolder("wheels"), settings.layout(), store),
+            newWheelWriter(
+                checks,
+                store.createTempFolder("wheels"),
                 new CrossPythonWheelCache(),
-                /* isAllOrNothing= */ true,
-                listener);
+                /* isAllOrNothing= */ true);
         wheelWriter.checker().dependencies().addAll(cache.existingWheels());
       }
     }
-    for (PackageBuildOutcome.Wheel wheel : earlierWheels) {
-      wheelWriter
-          .checker()
-          .dependencies()
-          .add(WheelName.of(wheel.file()).release(), wheel.digest());
-    }
+    DependencyWheelFinder dependencies = wheelWriter.checker().dependencies();
+    earlierWheels.forEach(
+        wheel -> dependencies.add(WheelName.of(wheel.file()).release(), wheel.digest()));
     return target.lock().isPresent()
         ? lockAndBuild(
             target.lock().get(),
@@ -432,20 +417,16 @@ final class BuildComponentFactory {
 
   ValidatingWheelWriter newWheelWriter(
       List<WheelCheckStage.Entry<?, ?>> checks, CrossPythonWheelCache reusableWheels) {
-    return new ValidatingWheelWriter(
-        wheelBuilder,
-        wheelDownloader,
-        newWheelChecker(checks, plan.isLocked()),
-        new OutputFolder(settings.output(), settings.layout(), store),
-        reusableWheels,
-        /* isAllOrNothing= */ false,
-        listener);
+    return newWheelWriter(checks, settings.output(), reusableWheels, /* isAllOrNothing= */ false);
   }
 
-  private NewWheelChecker newWheelChecker(
-      List<WheelCheckStage.Entry<?, ?>> checks, boolean hasBuildLock) {
-    return new NewWheelChecker(
-        checks,
+  /// @param isAllOrNothing true for `asaman sync` and `asaman lock`, which always have a build lock
+  private ValidatingWheelWriter newWheelWriter(
+      List<WheelCheckStage.Entry<?, ?>> checks,
+      Path folder,
+      CrossPythonWheelCache reusableWheels,
+      boolean isAllOrNothing) {
+    NewWheelChecker.Context context =
         new NewWheelChecker.Context(
             store,
             system,
@@ -453,8 +434,16 @@ final class BuildComponentFactory {
             new PublishedWheelLister(store, indexes.sdistIndex(), system, listener),
             newLoadChecker(),
             logs,
-            hasBuildLock,
-            listener));
+            isAllOrNothing || plan.isLocked(),
+            listener);
+    return new ValidatingWheelWriter(
+        wheelBuilder,
+        wheelDownloader,
+        new NewWheelChecker(checks, context),
+        new OutputFolder(folder, settings.layout(), store),
+        reusableWheels,
+        isAllOrNothing,
+        listener);
   }
 
   WheelLoadChecker newLoadChecker() {
@@ -495,14 +484,12 @@ final class BuildComponentFactory {
   PublishedWheelRebuilder newPublishedWheelRebuilder(TargetSystemFactory systemFactory) {
     return new PublishedWheelRebuilder(
         plan,
-        resources,
         indexes.uv(),
         sourceFetcher,
         toolSelector,
         frontend,
         wheelBuilder,
         sdistBuilder,
-        actionRunner::systemToolchain,
         systemFactory,
         otherPlan ->
             new BuildComponentFactory(resources, otherPlan, remoteClient, listener)

@@ -287,6 +287,11 @@ public sealed interface Problem {
       this(subject, message, logExcerpt, logPath, suggestedSettings, /* sourceIncomplete= */ false);
     }
 
+    /// Creates a failure that has no log and no suggested settings.
+    public BuildFailed(String subject, Message message) {
+      this(subject, message, List.of(), "", Optional.empty());
+    }
+
     public BuildFailed(
         String subject, String summary, List<String> logExcerpt, String logPath, Hint... hints) {
       this(subject, Message.of(summary, hints), logExcerpt, logPath, Optional.empty());

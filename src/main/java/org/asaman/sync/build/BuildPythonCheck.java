@@ -1,7 +1,6 @@
 package org.asaman.sync.build;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.build.check.WheelCheck;
@@ -30,8 +29,6 @@ public final class BuildPythonCheck implements WheelCheck<PlannedWheel> {
         .map(reason ->
             PureWheelCheck.buildPythonError(
                 release.name(), planned.target().input().config().settingsFile(), reason))
-        .map(message ->
-            new Problem.BuildFailed(
-                release.displayName(), message, List.of(), "", Optional.empty()));
+        .map(message -> new Problem.BuildFailed(release.displayName(), message));
   }
 }

@@ -5,9 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.function.Supplier;
 import org.asaman.engine.build.frontend.ExpectedBuildTime;
 import org.asaman.engine.conda.CondaToolchainProvider;
@@ -48,11 +50,16 @@ final class Prefetch implements AutoCloseable {
   /// One thread gets Python, and the other works through `toolchains`.
   private final ExecutorService fromChannel = Executors.newFixedThreadPool(2);
 
-  private final LongestFirstQueue toolchains = new LongestFirstQueue();
+  /// The downloads of the builds' tools. That of the longest build is taken first.
+  private final BlockingQueue<ToolDownload> toolchains =
+      new PriorityBlockingQueue<>(1, Comparator.comparing(ToolDownload::buildTime).reversed());
+
   private final Optional<Downloads> downloads;
 
   /// Nothing new starts once Python is there, or after a failure.
   private volatile boolean stopped;
+
+  private record ToolDownload(Duration buildTime, Runnable download) {}
 
   /// Begins to resolve the shared packages of the first target that has a wheel to build.
   Prefetch(SyncPlan plan, BuildPlanner planner) {
@@ -179,9 +186,9 @@ final class Prefetch implements AutoCloseable {
 
     private void queueLockedTools(PlannedWheel wheel) {
       PackagePins pins = wheel.entry().orElseThrow().pins();
-      toolchains.add(
-          findKnownTime(wheel).orElseGet(() -> buildTimes.of(sources.fetch(wheel).with(pins))),
-          () -> layOutRoot(pins));
+      Duration buildTime =
+          findKnownTime(wheel).orElseGet(() -> buildTimes.of(sources.fetch(wheel).with(pins)));
+      toolchains.add(new ToolDownload(buildTime, () -> layOutRoot(pins)));
     }
 
     /// Gets the tools of one build at a time, so that the longest has the network to itself. The
@@ -191,7 +198,7 @@ final class Prefetch implements AutoCloseable {
       try {
         estimates.await();
         while (!stopped) {
-          runUnlessStopped(toolchains.take());
+          runUnlessStopped(toolchains.take().download());
         }
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
@@ -220,7 +227,7 @@ final class Prefetch implements AutoCloseable {
         return;
       }
       SourcePackage source = sources.fetch(wheel);
-      toolchains.add(buildTimes.of(source), () -> layOutRoot(choosePins(source)));
+      toolchains.add(new ToolDownload(buildTimes.of(source), () -> layOutRoot(choosePins(source))));
       source.buildRequirements().stream()
           .map(Requirement::parse)
           .filter(tool ->

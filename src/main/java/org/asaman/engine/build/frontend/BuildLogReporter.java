@@ -176,8 +176,7 @@ public record BuildLogReporter(
   }
 
   public static AsamanException errorWithoutLog(SourcePackage source, Message message) {
-    return new AsamanException(
-        new Problem.BuildFailed(source.subject(), message, List.of(), "", Optional.empty()));
+    return new AsamanException(new Problem.BuildFailed(source.subject(), message));
   }
 
   /// Saves a build's full log in the cache's `logs` folder and returns its path. The file name

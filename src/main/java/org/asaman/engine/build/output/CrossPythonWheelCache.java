@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.PackageBuildConfig;
@@ -28,10 +28,7 @@ public final class CrossPythonWheelCache {
 
   /// Remembers a built wheel, so that builds for other Python versions can reuse it.
   void add(SourcePackage source, PackageBuildOutcome.Wheel wheel) {
-    wheels.merge(
-        SourceKey.of(source),
-        List.of(wheel),
-        (oldWheels, newWheels) -> Stream.concat(oldWheels.stream(), newWheels.stream()).toList());
+    wheels.computeIfAbsent(SourceKey.of(source), _ -> new CopyOnWriteArrayList<>()).add(wheel);
   }
 
   /// Finds a reusable wheel that this run has already built from the same source, for example for

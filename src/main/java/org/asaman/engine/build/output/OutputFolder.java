@@ -11,7 +11,6 @@ import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +27,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
 /// Writes wheels and their build records (`*.build.json`) to the output folder. Writes are atomic,
@@ -80,10 +80,9 @@ public final class OutputFolder {
       throw new AsamanException(
           new Problem.BuildFailed(
               fileName,
-              "the wheel was built twice with different content",
-              List.of(),
-              "",
-              Hint.of("keep only one of the two requirements that produce it")));
+              Message.of(
+                  "the wheel was built twice with different content",
+                  Hint.of("keep only one of the two requirements that produce it"))));
     }
     Path recordFile = write(recordFolder.resolve(fileName + BuildRecord.SUFFIX), record);
     if (!recordFolder.equals(folder)) {

@@ -8,13 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.project.ReproducibleSdistBuilder;
-import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
@@ -30,7 +28,6 @@ import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
-import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.BuildPlan;
@@ -43,7 +40,6 @@ import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.sdist.GitCommitArchiver;
-import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
@@ -62,14 +58,12 @@ import org.asaman.formats.requirements.Release;
 /// @param rebuilderFactory creates another rebuilder, for a plan with different compilers
 public record PublishedWheelRebuilder(
     BuildPlan plan,
-    SharedBuildResources resources,
     UvRunner uv,
     SourceFetcher sourceFetcher,
     BuildToolSelector toolSelector,
     BuildFrontend frontend,
     WheelBuilder wheelBuilder,
     ReproducibleSdistBuilder sdistBuilder,
-    Supplier<SystemToolchain> systemToolchain,
     TargetSystemFactory systemFactory,
     Function<BuildPlan, PublishedWheelRebuilder> rebuilderFactory) {
 
@@ -114,7 +108,7 @@ public record PublishedWheelRebuilder(
 
   /// Returns a fingerprint of the system compilers and libraries that builds use.
   public String toolchainFingerprint() {
-    return systemToolchain.get().fingerprint();
+    return frontend.runner().systemToolchain().fingerprint();
   }
 
   /// Returns the provider that lists the available conda-forge compilers, with their versions and
@@ -279,16 +273,18 @@ public record PublishedWheelRebuilder(
                         lock.bestMatch(plan.python().target()).projectEntry().pins().wraps())
                     .orElse(List.of()));
     BuiltWheel wheel =
-        resources.withSourceLock(
-            source.tree(),
-            () ->
-                wheelBuilder.build(
-                    pinnedSource, requirementProvider(pinnedSource, tools), repairSettings));
+        wheelBuilder
+            .resources()
+            .withSourceLock(
+                source.tree(),
+                () ->
+                    wheelBuilder.build(
+                        pinnedSource, requirementProvider(pinnedSource, tools), repairSettings));
     return toRebuiltWheel(
         new BuildBackendResponse.Built(wheel.fileName(), wheel.digest()),
         wheel.attempt(),
         wheel.action(),
-        wheel.repaired().map(RepairedWheel::graftedLibraries).orElse(List.of()));
+        wheel.grafts());
   }
 
   private RebuiltWheel toRebuiltWheel(

@@ -109,8 +109,7 @@ public record VariedConditionsWheelRebuilder(
   /// Rebuilds a wheel under changed conditions, such as another path or umask. Successful rebuilds
   /// are cached.
   public RebuildResult rebuild(BuiltWheel wheel, BuildVariant variant) throws InterruptedException {
-    BuildAction action =
-        actionFactory.withToolchain(runner.systemToolchain(), createAction(wheel, variant));
+    BuildAction action = createAction(wheel, variant, runner.systemToolchain());
     Optional<BuildActionResult> cachedResult =
         cachePolicy == CachePolicy.REFRESH ? Optional.empty() : runner.cache().get(action);
     BuildActionResult result =
@@ -130,23 +129,22 @@ public record VariedConditionsWheelRebuilder(
   /// Pass only a freshly built wheel. A cached wheel could be the original one, and comparing a
   /// wheel with itself proves nothing.
   public void cacheAsUnchangedRebuild(BuiltWheel wheel) throws InterruptedException {
-    runner
-        .cache()
-        .put(
-            actionFactory.withToolchain(
-                runner.systemToolchain(), createAction(wheel, UNCHANGED_REBUILD)),
-            wheel.attempt().result());
+    BuildAction action = createAction(wheel, UNCHANGED_REBUILD, runner.systemToolchain());
+    runner.cache().put(action, wheel.attempt().result());
   }
 
-  private BuildAction createAction(BuiltWheel wheel, BuildVariant variant) {
+  private BuildAction createAction(
+      BuiltWheel wheel, BuildVariant variant, SystemToolchain toolchain) {
     BuildFrontend.Attempt attempt = wheel.attempt();
-    return actionFactory.create(
-        wheel.source(),
-        attempt.environment().map(PreparedEnvironment::directoryDigest),
-        attempt.crates(),
-        attempt.satisfiedRequirements(),
-        BuildActionFactory.Goal.BUILD,
-        wheel.source().isFolder() ? variant.forSdist() : variant);
+    return actionFactory.withToolchain(
+        toolchain,
+        actionFactory.create(
+            wheel.source(),
+            attempt.environment().map(PreparedEnvironment::directoryDigest),
+            attempt.crates(),
+            attempt.satisfiedRequirements(),
+            BuildActionFactory.Goal.BUILD,
+            wheel.source().isFolder() ? variant.forSdist() : variant));
   }
 
   private BuildActionResult execute(BuiltWheel wheel, BuildVariant variant, BuildAction action)
@@ -208,9 +206,7 @@ public record VariedConditionsWheelRebuilder(
         cluster.executor(system.workerRequirements(wheel.source().pins()));
     runner.registerInputs(executor, wheel.source(), wheel.attempt().environment());
     BuildActionResult result =
-        executor.execute(
-            actionFactory.withToolchain(remoteToolchain, createAction(wheel, BuildVariant.NONE)),
-            observer);
+        executor.execute(createAction(wheel, BuildVariant.NONE, remoteToolchain), observer);
     return toRebuildResult(wheel, result, BuildVariant.NONE);
   }
 

@@ -29,13 +29,8 @@ public record BuildRecordFactory(
     SharedBuildResources resources,
     TargetSystem system,
     BuildSettings settings,
-    BuildEnvironmentVariables variables,
-    Supplier<SystemToolchain> defaultToolchain) {
+    BuildEnvironmentVariables variables) {
   private static final String PATH = "PATH";
-
-  public BuildRecord create(BuiltWheel wheel) {
-    return create(wheel, defaultToolchain);
-  }
 
   /// Returns the record of a wheel's build inputs.
   ///

@@ -549,11 +549,10 @@ public final class BuildToolWheelBuilder {
         buildStack.removeLast();
       }
     }
-    result
-        .problem()
-        .ifPresent(problem -> {
-          throw new AsamanException(new Problem.BuildDependencyFailed(name.value(), problem));
-        });
+    if (result.problem().isPresent()) {
+      throw new AsamanException(
+          new Problem.BuildDependencyFailed(name.value(), result.problem().get()));
+    }
     return result.value().orElseThrow();
   }
 

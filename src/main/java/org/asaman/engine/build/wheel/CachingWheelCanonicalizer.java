@@ -134,7 +134,7 @@ public record CachingWheelCanonicalizer(DiskCacheStore store, long epoch) {
             copied);
       }
     } catch (AsamanException e) {
-      throw withPackageName(e, folder, source);
+      throw new AsamanException(withPackageName(e.problem(), folder + "/", source.subject()), e);
     } catch (IOException e) {
       throw AsamanException.badFile(
           rawFile, "failed to write the wheel to asaman's cache", e, BuildHints.CHECK_CACHE);
@@ -145,11 +145,6 @@ public record CachingWheelCanonicalizer(DiskCacheStore store, long epoch) {
 
   /// Rewrites a validation error to show the package's name instead of the temporary folder, which
   /// means nothing to the user.
-  private static AsamanException withPackageName(
-      AsamanException e, Path folder, SourcePackage source) {
-    return new AsamanException(withPackageName(e.problem(), folder + "/", source.subject()), e);
-  }
-
   private static Problem withPackageName(Problem problem, String folder, String subject) {
     return switch (problem) {
       case Problem.BadWheel(String wheel, String member, String message, _) ->

@@ -36,12 +36,17 @@ import org.asaman.formats.requirements.Version;
 
 /// Packs the pinned commit of a git dependency into an archive. The rest of asaman then treats that
 /// archive as the dependency's sdist.
-public record GitDependencyArchiver(
-    DiskCacheStore store,
+///
+/// @param request the sdist request of `plan`
+/// @param target the repository and commit that `request` names
+record GitDependencyArchiver(
     SourceFetcher sourceFetcher,
     Map<String, String> environment,
     Optional<String> offlineSource,
-    SourceVersionFinder versionFinder) {
+    SourceVersionFinder versionFinder,
+    PackageBuildPlan plan,
+    SdistFetchRequest.FromRequirement request,
+    RequirementTarget.Git target) {
   /// The maximum number of recent git tags that asaman hides from a build.
   ///
   /// setuptools-scm computes a package's version from git tags. A tag that was pushed after locking
@@ -59,12 +64,8 @@ public record GitDependencyArchiver(
   ///
   /// @param cachePolicy whether the package's version number may come from the cache. A version
   ///   number can be derived from git tags, so a new tag can make the cached number stale
-  SourcePackage fetch(
-      SdistFetchRequest.FromRequirement request,
-      RequirementTarget.Git target,
-      PackageBuildPlan plan,
-      CachePolicy cachePolicy)
-      throws InterruptedException {
+  SourcePackage fetch(CachePolicy cachePolicy) throws InterruptedException {
+    DiskCacheStore store = sourceFetcher.store();
     Optional<Version> version =
         target
             .version()
@@ -77,19 +78,19 @@ public record GitDependencyArchiver(
                                 .replace(target.source().archiveSuffix(), "")
                                 .replaceFirst(".*-", ""))));
     if (offlineSource.isPresent()) {
-      ArchivedCommit bundled = readFromBundle(request, target, version);
+      ArchivedCommit bundled = readFromBundle(version);
       if (plan.lockedPins()
           .filter(pins -> pins.pinFile().kind() == PinnedBuildInputsFile.Kind.BUNDLE)
           .isPresent()) {
-        return readArchive(request, target, Kind.COMMIT, bundled);
+        return readArchive(Kind.COMMIT, bundled);
       }
     }
     if (target.version().isEmpty()
         && version.isPresent()
         && plan.lockedPins().filter(pins -> pins.pinFile().strict()).isPresent()) {
-      requireLockedVersion(version.get(), request, target, plan);
+      requireLockedVersion(version.get());
     }
-    Digest key = cacheKey(target, version);
+    Digest key = cacheKey(version);
     ArchivedCommit archivedCommit =
         JsonCache.find(store, key, ArchivedCommit.class)
             .filter(entry ->
@@ -97,21 +98,18 @@ public record GitDependencyArchiver(
                     && (version.isPresent() || cachePolicy == CachePolicy.USE))
             .orElse(null);
     if (archivedCommit == null) {
-      Version resolvedVersion =
-          version.isPresent() ? version.get() : determineVersion(request, target, plan, 0);
-      archivedCommit =
-          JsonCache.put(
-              store, key, archiveCommit(request, target, Optional.of(resolvedVersion), 0));
+      Version resolvedVersion = version.isPresent() ? version.get() : determineVersion(0);
+      archivedCommit = JsonCache.put(store, key, archiveCommit(Optional.of(resolvedVersion), 0));
     }
     Digest archive = archivedCommit.archive();
     request
         .lockedSdist()
         .ifPresent(
             file -> FileHasher.verify(file.filename(), store.verifiedPath(archive), file.hashes()));
-    return readArchive(request, target, Kind.COMMIT, archivedCommit);
+    return readArchive(Kind.COMMIT, archivedCommit);
   }
 
-  private static Digest cacheKey(RequirementTarget.Git target, Optional<Version> version) {
+  private Digest cacheKey(Optional<Version> version) {
     return Digest.ofLines(
         "commit 1", target.source().commit(), target.source().subdirectory(), version.toString());
   }
@@ -123,20 +121,15 @@ public record GitDependencyArchiver(
   /// Another version is accepted if both conditions hold:
   /// - Without its newest tags, the repository yields the locked version.
   /// - The same settings apply to both versions.
-  private void requireLockedVersion(
-      Version lockedVersion,
-      SdistFetchRequest.FromRequirement request,
-      RequirementTarget.Git target,
-      PackageBuildPlan plan)
-      throws InterruptedException {
+  private void requireLockedVersion(Version lockedVersion) throws InterruptedException {
     // Compare strings: 1.0 and 1.0.0 are equal versions, but produce different wheels.
     String expectedVersion = lockedVersion.toString();
-    if (JsonCache.find(store, cacheKey(target, Optional.empty()), ArchivedCommit.class)
+    if (JsonCache.find(sourceFetcher.store(), cacheKey(Optional.empty()), ArchivedCommit.class)
         .filter(entry -> entry.version().equals(expectedVersion))
         .isPresent()) {
       return;
     }
-    Version actualVersion = determineVersion(request, target, plan, 0);
+    Version actualVersion = determineVersion(0);
     if (actualVersion.toString().equals(expectedVersion)) {
       return;
     }
@@ -151,9 +144,7 @@ public record GitDependencyArchiver(
         // `count` tags, and check whether the version now equals `lockedVersion`. Treat a build
         // error as a mismatch, because some build backends fail if no tag is left.
         if (ValueOrProblem.capture(
-                request.subject(),
-                _ -> {},
-                () -> determineVersion(request, target, plan, count).toString())
+                request.subject(), _ -> {}, () -> determineVersion(count).toString())
             .value()
             .equals(Optional.of(expectedVersion))) {
           return;
@@ -175,12 +166,9 @@ public record GitDependencyArchiver(
   /// This method does not verify that the archive matches the commit, so a tampered lock file could
   /// select any cached file. Build from it only if the lock is a bundle's own, which the user
   /// trusts.
-  private ArchivedCommit readFromBundle(
-      SdistFetchRequest.FromRequirement request,
-      RequirementTarget.Git target,
-      Optional<Version> version) {
+  private ArchivedCommit readFromBundle(Optional<Version> version) {
     DistributionFile file = request.lockedSdist().orElseThrow();
-    Optional<Digest> archive = file.digest().filter(store::has);
+    Optional<Digest> archive = file.digest().filter(sourceFetcher.store()::has);
     if (archive.isEmpty() || version.isEmpty()) {
       throw AsamanException.notFound(
           target.toString(),
@@ -195,28 +183,16 @@ public record GitDependencyArchiver(
   ///
   /// @param hiddenTagCount how many of the newest git tags to hide from the build. Tools such as
   ///   setuptools-scm then compute the version as if those tags did not exist
-  private Version determineVersion(
-      SdistFetchRequest.FromRequirement request,
-      RequirementTarget.Git target,
-      PackageBuildPlan plan,
-      int hiddenTagCount)
-      throws InterruptedException {
+  private Version determineVersion(int hiddenTagCount) throws InterruptedException {
     SourcePackage unversionedSource =
-        readArchive(
-            request,
-            target,
-            Kind.UNVERSIONED_COMMIT,
-            archiveCommit(request, target, Optional.empty(), hiddenTagCount));
+        readArchive(Kind.UNVERSIONED_COMMIT, archiveCommit(Optional.empty(), hiddenTagCount));
     return versionFinder.find(unversionedSource, plan);
   }
 
   /// Packs a commit. An offline run checks it out from the git objects in the locked archive, so it
   /// relies on the commit's id alone.
-  private ArchivedCommit archiveCommit(
-      SdistFetchRequest.FromRequirement request,
-      RequirementTarget.Git target,
-      Optional<Version> version,
-      int hiddenTags) {
+  private ArchivedCommit archiveCommit(Optional<Version> version, int hiddenTags) {
+    DiskCacheStore store = sourceFetcher.store();
     GitCloneCache clones =
         new GitCloneCache(store, environment, GitHostAllowlist.includingParentServer());
     if (offlineSource.isPresent()) {
@@ -252,11 +228,7 @@ public record GitDependencyArchiver(
     }
   }
 
-  private SourcePackage readArchive(
-      SdistFetchRequest.FromRequirement request,
-      RequirementTarget.Git target,
-      Kind kind,
-      ArchivedCommit archivedCommit) {
+  private SourcePackage readArchive(Kind kind, ArchivedCommit archivedCommit) {
     Release release = new Release(target.project(), Version.parse(archivedCommit.version()));
     String fileName = release.name() + "-" + release.version() + target.source().archiveSuffix();
     return sourceFetcher.readArchive(

@@ -1,6 +1,7 @@
 package org.asaman.engine.build.wheel;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
@@ -35,13 +36,16 @@ import org.asaman.formats.requirements.Version;
 /// Prepares a package for building: fetches its source, applies the user's settings, and selects
 /// its compilers and libraries.
 ///
+/// @param environment the user's environment variables, for git
+/// @param offlineSource the bundle that an offline run reads from, for messages
 /// @param sdistIndexCheck verifies that the package index lists a dependency's locked sdist
 /// @param toolIndexCheck verifies that the package index lists a build tool's locked sdist
 /// @param cachePolicy whether the versions of conda packages and git dependencies may come from the
 ///   cache
 public record SourceCodePreparer(
     SourceFetcher sourceFetcher,
-    GitDependencyArchiver gitArchiver,
+    Map<String, String> environment,
+    Optional<String> offlineSource,
     SourceVersionFinder versionFinder,
     TargetSystem system,
     LockedDistributionVerifier sdistIndexCheck,
@@ -108,7 +112,9 @@ public record SourceCodePreparer(
     SourcePackage source =
         plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement request
                 && request.line().target() instanceof RequirementTarget.Git git
-            ? gitArchiver.fetch(request, git, plan, cachePolicy)
+            ? new GitDependencyArchiver(
+                    sourceFetcher, environment, offlineSource, versionFinder, plan, request, git)
+                .fetch(cachePolicy)
             : fetchArchive(plan);
     InstallerBuildSettings settings = plan.installerSettings(source.name());
     if (plan.sdistRequest() instanceof SdistFetchRequest.BuildTool) {

@@ -293,7 +293,7 @@ public record WheelBuilder(
   public BuildRecord createRecord(BuiltWheel wheel) {
     // The last step is to record the inputs that the wheel was built from. Callers skip this step
     // for a wheel that only serves as a build tool.
-    return recordFactory.create(wheel);
+    return recordFactory.create(wheel, frontend.runner()::systemToolchain);
   }
 
   /// Returns the warnings about a wheel and its build. Pure wheels do not depend on the CPU, so

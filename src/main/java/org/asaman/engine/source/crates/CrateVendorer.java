@@ -329,12 +329,11 @@ public record CrateVendorer(
     return new AsamanException(
         new Problem.BuildFailed(
             request.subject(),
-            message,
-            List.of(),
-            "",
-            offlineLocation.isPresent()
-                ? Hint.of("create the bundle again with `asaman bundle`")
-                : Hint.of("report this to the package's maintainers")));
+            Message.of(
+                message,
+                offlineLocation.isPresent()
+                    ? Hint.of("create the bundle again with `asaman bundle`")
+                    : Hint.of("report this to the package's maintainers"))));
   }
 
   /// Unpacks a crate into the cache and returns the directory's digest. Adds the

@@ -213,12 +213,11 @@ public record CondaDependencyResolver(
         return Optional.of(
             new Problem.BuildFailed(
                 source.subject(),
-                strategy.describeFailure(
-                    "it needs %s %s, which is not on conda-forge%s"
-                        .formatted(library, version, toolchainProvider.describeCutoff())),
-                List.of(),
-                "",
-                hints.toArray(Hint[]::new)));
+                Message.of(
+                    strategy.describeFailure(
+                        "it needs %s %s, which is not on conda-forge%s"
+                            .formatted(library, version, toolchainProvider.describeCutoff())),
+                    hints.toArray(Hint[]::new))));
       }
     }
     return Optional.empty();
