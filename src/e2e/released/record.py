@@ -1,8 +1,9 @@
 """Runs a released asaman version and stores the files that it writes, so that tests can check that later versions still read them.
 
-Usage, in src/e2e: python3 -m released.record CHECKOUT NAME
+Usage, in src/e2e: python3 -m released.record CHECKOUT NAME [SAMPLE...]
 
 CHECKOUT is a git checkout of that asaman version. The files are stored in src/test/released/NAME.
+A SAMPLE is tiny, ci, synced, platforms, tagged, older-python, crates or updated. The default is all of them.
 """
 
 import contextlib
@@ -17,9 +18,10 @@ from pathlib import Path
 
 from harness.crates import Registry
 from harness.index import Index
-from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, make_wheel, pack_wheel
-from harness.project import Project, wait_for
+from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, make_wheel, pack_wheel, read_archive
+from harness.project import AUTHOR, Project, wait_for
 from harness.scripted import scripted_sdist
+from harness.shared import Shared
 from released.releases import (
     EARLIER_VERSIONS_DIR,
     REGISTRY_PLACEHOLDER,
@@ -27,6 +29,8 @@ from released.releases import (
     collect_comparison_reports,
     configure_cargo_for_mock_registry,
     prepare_project_for_tiny_package,
+    read_ci_parameters,
+    run_and_read_json_report,
     run_asaman_server,
     serve_directory_as_index,
     serve_index_for_synced_projects,
@@ -114,6 +118,22 @@ SECURITY_PATCH = "--- a/web.py\n+++ b/web.py\n@@ -1 +1 @@\n-safe = False\n+safe 
 # This build script skips compiling Rust, to save time. It writes the crate list from `cargo tree` into the wheel instead.
 LIST_CRATES = """import subprocess
 MADE = sorted(" ".join(line.split()[:2]) for line in subprocess.check_output("cargo tree --prefix none".split(), text=True).splitlines()[1:])"""
+UPDATED_SETTINGS = """[verify.repositories]
+demo = "../repository"
+
+[packages.web]
+patches = [{ path = "fix.patch", fixes = ["CVE-2099-0001"], allow-unused = ["windows.py"] }]
+"""
+# The wheel of `web` has neither file, so only a second build can show that the change to web.in has an effect.
+PATCH_OF_BUILD_INPUTS = SECURITY_PATCH.replace("web.py", "web.in") + SECURITY_PATCH.replace("web.py", "windows.py")
+# This build script reports what build rules 4 changed: whether the patched file is the newest, and which hooks ran before in the process.
+REPORT_BUILD_RULES = """import os
+hooks = []
+def get_requires_for_build_wheel(*_, **__):
+    hooks.append("requires")
+    return []
+MADE = open("web.in").read(), os.path.getmtime("web.in") > os.path.getmtime("backend.py"), hooks"""
+PACK_SRC_DIRECTORY = 'import pathlib\nFILES = {file.name: file.read_text() for file in sorted(pathlib.Path("src").iterdir())}'
 
 
 def list_command_line_options(project):
@@ -158,7 +178,6 @@ def store_asaman_output_for_tiny_package(project, target):
     project.run("mv asaman-accepted.toml accepted.toml; tar -czf data.tar.gz data")
     for file in (project / "reports.json", project.find_one("wheels/*.json")):
         mask_local_python_path(file)
-    target.mkdir()
     for name in STORED_FILES.split():
         shutil.move(project / name, target)
 
@@ -277,24 +296,75 @@ def store_project_with_upgraded_rust_crates(folder, target):
         mask_local_python_path(record)
 
 
+def commit_and_publish_demo_release(folder, index, version, committed, uploaded):
+    """Tags a release of `demo` in the git repository, publishes its sdist, and returns the requirement line.
+
+    The commit and the sdist both get the files `committed`. Only the sdist gets the files `uploaded`.
+    """
+    sdist = scripted_sdist("demo", PACK_SRC_DIRECTORY, committed | uploaded, version=version)
+    files = read_archive(folder.at("index").write(sdist).find_one(f"demo-{version}.tar.gz"))
+    files = {path.partition("/")[2]: content for path, content in files.items()}
+    folder.at("repository").write({path: files[path] for path in files.keys() - {"PKG-INFO", *uploaded}}).commit(f"v{version}")
+    return index.publish(sdist, "2020-01-01T00:00:00Z")
+
+
+def store_project_with_accepted_update(folder, target):
+    """Syncs a project with a C extension and a patch, updates its package `demo`, and accepts the findings that stop the update.
+
+    Copies the project to `target` with its index, the git repository of `demo`, and the report of `verify wheels --since`.
+    The directory `before` gets the files that the update changed, in their old state.
+    """
+    sdists = scripted_sdist("web", REPORT_BUILD_RULES, dict.fromkeys(["web.in", "windows.py"], "safe = False\n"))
+    sdists["fast-1.0.tar.gz"] = make_pure_and_native_packages()["fast-1.0.tar.gz"]
+    project, module = folder.at("project"), {"src/demo.py": "value = 1\n"}
+    with serve_directory_as_index(folder.at("index").write(sdists).path) as index:
+        other_pins = index.publish(sdists, "2020-01-01T00:00:00Z")
+        project.write({"asaman.toml": UPDATED_SETTINGS, "uv.toml": f'[[index]]\nurl = "{index.url}"\n', "fix.patch": PATCH_OF_BUILD_INPUTS})
+        project.write({"requirements.txt": commit_and_publish_demo_release(folder, index, "1.0", module, {}) + other_pins})
+        project.run("asaman sync --no-install --python 3.11; mkdir ../before; cp *requirements* ../before")
+        project.commit()
+        # The two files need different kinds of decision. One hashes a reason code, and the other the content that the commit lacks.
+        demo_pin = commit_and_publish_demo_release(folder, index, "1.1", module | {"src/demo.pth": "import demo\n"}, {"src/table.py": "rows = 1\n"})
+        project.write({"requirements.txt": demo_pin + other_pins}).run("asaman sync --no-install", code=1)
+        project.run("asaman sync --no-install --accept --reason 'a sample'")
+        report = run_and_read_json_report(project, "verify wheels --since HEAD")
+    folder.write({"report.json": json.dumps(report, indent=1) + "\n"})
+    folder.run("git -C repository bundle create -q ../repository.bundle --all; rm -rf repository project/.git project/report.json")
+    shutil.copytree(folder, target)
+
+
+PROJECT_RECORDERS = {
+    "synced": store_project_synced_for_two_pythons,
+    "platforms": store_project_synced_for_two_platforms,
+    "tagged": store_project_with_wheel_build_tags,
+    "older-python": store_project_with_build_python_setting,
+    "crates": store_project_with_upgraded_rust_crates,
+    "updated": store_project_with_accepted_update,
+}
+SAMPLES = ["tiny", "ci", *PROJECT_RECORDERS]
+
+
+def store_sample(sample, checkout, folder, release_dir):
+    """Stores one of SAMPLES in `release_dir`. `folder` is an empty working directory."""
+    if sample == "tiny":
+        with serve_index_with_tiny_package() as index:
+            prepare_project_for_tiny_package(folder, index)
+            store_asaman_output_for_tiny_package(folder.at(XDG_CACHE_HOME=folder / "cache"), release_dir)
+    elif sample == "ci":
+        (release_dir / "ci.json").write_text(json.dumps(read_ci_parameters(Shared(folder), checkout), indent=1) + "\n")
+    else:
+        PROJECT_RECORDERS[sample](folder.at(PIP_FIND_LINKS=None), release_dir / sample)
+
+
 if __name__ == "__main__":
-    if len(sys.argv) != 3:
+    if len(sys.argv) < 3 or not set(sys.argv[3:]) <= set(SAMPLES):
         sys.exit(__doc__)
-    checkout = Path(sys.argv[1]).resolve()
+    checkout, release_dir = Path(sys.argv[1]).resolve(), EARLIER_VERSIONS_DIR / sys.argv[2]
     os.umask(0o022)
-    with tempfile.TemporaryDirectory(prefix="asaman-released.") as folder, serve_index_with_tiny_package() as index:
-        project = Project(folder, os.environ)
-        project.run([checkout / "asaman", "--version"])  # The first run downloads uv, so it cannot use the mock index.
-        project.env["PATH"] = f"{checkout}:{next(checkout.glob('.tools/uv-*'))}:{os.environ['PATH']}"
-        synced = project.at("application", PIP_FIND_LINKS=None)
-        platforms = project.at("team", PIP_FIND_LINKS=None)
-        tagged = project.at("tagged", PIP_FIND_LINKS=None)
-        older_python = project.at("older-python", PIP_FIND_LINKS=None)
-        crates = project.at("crates", PIP_FIND_LINKS=None)
-        prepare_project_for_tiny_package(project, index)
-        store_asaman_output_for_tiny_package(project.at(XDG_CACHE_HOME=f"{folder}/cache"), EARLIER_VERSIONS_DIR / sys.argv[2])
-        store_project_synced_for_two_pythons(synced, EARLIER_VERSIONS_DIR / sys.argv[2] / "synced")
-        store_project_synced_for_two_platforms(platforms, EARLIER_VERSIONS_DIR / sys.argv[2] / "platforms")
-        store_project_with_wheel_build_tags(tagged, EARLIER_VERSIONS_DIR / sys.argv[2] / "tagged")
-        store_project_with_build_python_setting(older_python, EARLIER_VERSIONS_DIR / sys.argv[2] / "older-python")
-        store_project_with_upgraded_rust_crates(crates, EARLIER_VERSIONS_DIR / sys.argv[2] / "crates")
+    release_dir.mkdir(exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix="asaman-released.") as folder:
+        workspace = Project(folder, os.environ | AUTHOR)
+        workspace.run([checkout / "asaman", "--version"])  # The first run downloads uv, so it cannot use the mock index.
+        workspace.env["PATH"] = f"{checkout}:{next(checkout.glob('.tools/uv-*'))}:{os.environ['PATH']}"
+        for sample in sys.argv[3:] or SAMPLES:
+            store_sample(sample, checkout, workspace.at(sample), release_dir)

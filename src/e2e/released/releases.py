@@ -11,6 +11,7 @@ import shutil
 import urllib.error
 import urllib.request
 
+from ci.runners import parse_yaml
 from harness import CHECKOUT
 from harness.index import Index
 from harness.packages import read_archive, sha256
@@ -71,6 +72,38 @@ def read_sbom(folder):
     """Returns the components and dependencies in the folder's sbom.cdx.json, with the index's address masked."""
     sbom = json.loads(re.sub(r"127\.0\.0\.1(:|%3A)\d+", "INDEX", (folder / "sbom.cdx.json").read_text()))
     return sbom["components"], sbom["dependencies"]
+
+
+def read_ci_parameters(shared, checkout):
+    """Returns the inputs, secrets and outputs of the action, the reusable workflow and the GitLab template in `checkout`.
+
+    The result maps a name such as "action.yml inputs.mode" to whether every caller must set that parameter.
+    """
+    action, workflow, template = "action.yml", ".github/workflows/sync.yml", "tools/action/gitlab.yml"
+    first_documents = {file: parse_yaml(shared, (checkout / file).read_text().partition("\n---\n")[0]) for file in (action, workflow, template)}
+    # PyYAML parses the key `on` as the boolean true.
+    github_interfaces = {action: first_documents[action], workflow: first_documents[workflow]["true"]["workflow_call"]}
+    return {
+        f"{file} {kind}.{name}": declaration.get("required", False)
+        for file, interface in github_interfaces.items()
+        for kind in ("inputs", "secrets", "outputs")
+        for name, declaration in interface.get(kind, {}).items()
+    } | {f"{template} inputs.{name}": "default" not in declaration for name, declaration in first_documents[template]["spec"]["inputs"].items()}
+
+
+def list_json_fields(value, path=""):
+    """Returns the set of field paths in a JSON value, for comparing the structure of two values.
+
+    Each path appears both alone and with its type, as in `.name` and `.name: str`. A null field appears only alone, so it matches any type.
+    """
+    paths = {path}
+    if value is not None:
+        paths.add(f"{path}: {type(value).__name__.replace('float', 'int')}")
+    if isinstance(value, dict):
+        paths.update(*(list_json_fields(item, f"{path}.{name}") for name, item in value.items()))
+    if isinstance(value, list):
+        paths.update(*(list_json_fields(item, f"{path}[]") for item in value))
+    return paths
 
 
 def run_and_read_json_report(project, arguments, code=0):

@@ -21,6 +21,7 @@ from released.releases import (
     WHEEL,
     collect_build_and_verify_reports,
     collect_comparison_reports,
+    list_json_fields,
     prepare_project_for_tiny_package,
     run_asaman_server,
     serve_index_with_tiny_package,
@@ -79,21 +80,6 @@ def files_from_earlier_asaman(project, index, releases, stored_patterns):
 def project_with_shared_cache(project, workspace, files_from_earlier_asaman):
     """Returns the project, set to use one asaman cache for this whole module so that the test package `tiny` is built only once."""
     return project.at(XDG_CACHE_HOME=workspace.env["XDG_CACHE_HOME"])
-
-
-def list_json_fields(value, path=""):
-    """Returns the set of field paths in a JSON value, for comparing the structure of two values.
-
-    Each path appears both alone and with its type, as in `.name` and `.name: str`. A null field appears only alone, so it matches any type.
-    """
-    paths = {path}
-    if value is not None:
-        paths.add(f"{path}: {type(value).__name__.replace('float', 'int')}")
-    if isinstance(value, dict):
-        paths.update(*(list_json_fields(item, f"{path}.{name}") for name, item in value.items()))
-    if isinstance(value, list):
-        paths.update(*(list_json_fields(item, f"{path}[]") for item in value))
-    return paths
 
 
 def database_has_outdated_verification_result(file):
