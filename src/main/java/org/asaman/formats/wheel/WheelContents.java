@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -120,8 +121,8 @@ public record WheelContents(
 
   /// Returns the path of each module and data file, by a normalized path that is the same in all
   /// builds of a release.
-  SortedMap<String, String> normalizedPaths() {
-    SortedMap<String, String> paths = new TreeMap<>();
+  NavigableMap<String, String> normalizedPaths() {
+    NavigableMap<String, String> paths = new TreeMap<>();
     for (String path : files.keySet()) {
       if (path.length() <= 1024 && !IGNORED_PATTERN.matcher(path).matches()) {
         String relativePath = DATA_PREFIX_PATTERN.matcher(path).replaceFirst("");

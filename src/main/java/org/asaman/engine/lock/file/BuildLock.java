@@ -414,7 +414,7 @@ public record BuildLock(
         Graphs.findReachable(
             Stream.of(release),
             dependent ->
-                Stream.ofNullable(packages.get(dependent))
+                Optional.ofNullable(packages.get(dependent)).stream()
                     .flatMap(entry -> entry.buildRequirements().stream())
                     .filter(tool -> fromSource || requirement(tool).isSourceOnly())));
   }
