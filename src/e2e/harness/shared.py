@@ -58,8 +58,10 @@ class Shared:
         """
 
         def populate(folder):
+            folder.env["XDG_CACHE_HOME"] = folder
             folder.write(tiny("unused") | {"requirements.txt": example_pins("six", "idna", "markupsafe")})
-            folder.at(XDG_CACHE_HOME=folder).run("asaman lock requirements.txt; asaman build -s unused-1.0.tar.gz; asaman verify wheels")
+            folder.run("asaman lock requirements.txt; asaman build -s unused-1.0.tar.gz")
+            folder.run("asaman verify wheels --find-links .")  # This probes every Python.
 
         return self.create_once("prepared-cache", populate) / "asaman"
 
