@@ -1,4 +1,5 @@
-# Runs the parts of ./check side by side. This workflow has never run: only actionlint and zizmor have read it.
+# Runs the three shares of .ci/run, and the parts of ./check that have heavy tests, side by side.
+# This workflow has never run: only actionlint and zizmor have read it.
 name: check
 on:
   pull_request:
@@ -11,22 +12,24 @@ jobs:
     permissions:
       contents: read
     outputs:
-      parts: ${{ steps.list.outputs.parts }}
+      commands: ${{ steps.list.outputs.commands }}
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
         with:
           persist-credentials: false
       - id: list
-        run: echo "parts=$(./check --list | awk 'NF { print $1 }' | jq -Rnc '[inputs] | unique')" >> "$GITHUB_OUTPUT"
+        run: |
+          { printf '.ci/run %s\n' 1 2 3; ./check --list | awk '$2 ~ /all/ { print "check", $1 }'; } > commands
+          echo "commands=$(jq -Rnc '[inputs] | unique' commands)" >> "$GITHUB_OUTPUT"
 
-  part:
+  test:
     needs: list
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(needs.list.outputs.parts) }}
+        command: ${{ fromJSON(needs.list.outputs.commands) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 90
     permissions:
       contents: read
     steps:
@@ -44,7 +47,7 @@ jobs:
       # Tests also run as other users, who cannot enter the runner's home.
       - run: sudo cp -R . /opt/asaman
       # The runner has no pyenv, so that one test may skip.
-      - run: sudo env PATH="$PATH" JAVA_HOME="$JAVA_HOME_25_X64" RUSTUP_HOME="$HOME/.rustup" CI="$STRICT" /opt/asaman/check "$PART"
+      - run: sudo env PATH="$PATH" JAVA_HOME="$JAVA_HOME_25_X64" RUSTUP_HOME="$HOME/.rustup" CI="$STRICT" "/opt/asaman/${COMMAND% *}" "${COMMAND#* }"
         env:
-          PART: ${{ matrix.part }}
-          STRICT: ${{ matrix.part != 'pythons' }}
+          COMMAND: ${{ matrix.command }}
+          STRICT: ${{ matrix.command != 'check pythons' }}
