@@ -13,7 +13,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32;
 
@@ -131,7 +130,7 @@ public final class CanonicalZipWriter {
           allocateLittleEndian(ZipConstants.LOCAL_HEADER_SIZE + name.length)
               .putInt(ZipConstants.LOCAL_SIGNATURE);
       putCommonFields(header, stored);
-      return header.put(name).array();
+      return toByteArray(header.put(name));
     }
 
     private byte[] centralHeader(boolean stored) {
@@ -144,7 +143,7 @@ public final class CanonicalZipWriter {
       header.putShort((short) 0); // disk number
       header.putShort((short) 0); // internal file attributes
       header.putInt((ZipMember.TYPE_REGULAR | (item.executable() ? 0755 : 0644)) << 16);
-      return header.putInt((int) memberOffset).put(name).array();
+      return toByteArray(header.putInt((int) memberOffset).put(name));
     }
 
     /// Appends the fields that the local and central headers share, from "version needed" to "extra
@@ -189,11 +188,17 @@ public final class CanonicalZipWriter {
     records.putInt(ZipConstants.END_SIGNATURE).putShort((short) 0).putShort((short) 0);
     records.putShort(shortCount).putShort(shortCount);
     records.putInt(directorySize).putInt((int) memberOffset).putShort((short) 0);
-    return Arrays.copyOf(records.array(), records.position());
+    return toByteArray(records);
   }
 
   private static ByteBuffer allocateLittleEndian(int length) {
     return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  private static byte[] toByteArray(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.position()];
+    buffer.flip().get(bytes);
+    return bytes;
   }
 
   private void overwrite(byte[] bytes, long position) throws IOException {
